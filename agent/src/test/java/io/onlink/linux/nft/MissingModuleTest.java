@@ -18,7 +18,14 @@ class MissingModuleTest {
     private static final int NLMSG_ERROR = 2;
 
     /** Answers ENOENT to the first message of a type, and acknowledges the last but one, which ends the transaction. */
-    private record Kernel(int rejected, int[] sequences) implements Datagrams {
+    private static final class Kernel implements Datagrams {
+        private final int rejected;
+        private final int[] sequences = new int[2];
+
+        Kernel(int rejected) {
+            this.rejected = rejected;
+        }
+
         @Override
         public int port() {
             return 1;
@@ -63,7 +70,7 @@ class MissingModuleTest {
     @ParameterizedTest
     @CsvSource({"2566, nft_objref", "2578, nft_counter"})
     void missingModuleIsNamed(int messageType, String module) throws Exception {
-        Datagrams.Source kernel = () -> new Kernel(messageType, new int[2]);
+        Datagrams.Source kernel = () -> new Kernel(messageType);
         try (NftGuard guard = new NftGuard("tunl0", new NetlinkConnection(kernel), new NetlinkConnection(kernel))) {
             assertThatThrownBy(guard::probe)
                     .hasMessage("the kernel module " + module + " is missing; run 'modprobe " + module
