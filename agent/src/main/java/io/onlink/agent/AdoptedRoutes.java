@@ -1,7 +1,7 @@
 package io.onlink.agent;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.Dump;
@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** Routes that the previous run left in the kernel. They stay unchanged until the view of the mesh is complete. */
 final class AdoptedRoutes {
-    private final Map<Ipv4Prefix, Ipv4> gateways = new HashMap<>();
+    private final Map<Prefix, Ipv4> gateways = new HashMap<>();
 
     private AdoptedRoutes() {}
 
@@ -21,7 +21,7 @@ final class AdoptedRoutes {
      *
      * @param claimed subnets that a member has claimed since this run started: their routes are this run's own
      */
-    static AdoptedRoutes of(Dump dump, Set<Ipv4Prefix> claimed) {
+    static AdoptedRoutes of(Dump dump, Set<Prefix> claimed) {
         AdoptedRoutes adopted = new AdoptedRoutes();
         dump.table().routes().stream()
                 .filter(route -> !claimed.contains(route.dst()))

@@ -2,7 +2,7 @@ package io.onlink.agent;
 
 import io.onlink.gossip.swim.Lag;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Departure;
 import io.onlink.mesh.LocalClaim;
@@ -75,7 +75,7 @@ public final class Agent {
     private long adoptingUntil = Long.MAX_VALUE;
 
     /** Subnets that a member has claimed since the start. While adopting, only their routes may be deleted. */
-    private final Set<Ipv4Prefix> claimedSubnets = new HashSet<>();
+    private final Set<Prefix> claimedSubnets = new HashSet<>();
 
     // The state after the previous pass.
     private Status status = Status.STARTING;
@@ -86,7 +86,7 @@ public final class Agent {
     /** The tunnel's MTU after the last pass; 0 before the first. */
     private int tunnelMtu;
 
-    private Set<Ipv4Prefix> conflicts = Set.of();
+    private Set<Prefix> conflicts = Set.of();
     private List<Advertisement> storedPeers = List.of();
 
     public Agent(AgentSettings settings, AgentContext context) {
@@ -325,7 +325,7 @@ public final class Agent {
                 : rejection;
     }
 
-    private boolean mayDelete(Ipv4Prefix dst) {
+    private boolean mayDelete(Prefix dst) {
         return !adopting || claimedSubnets.contains(dst);
     }
 

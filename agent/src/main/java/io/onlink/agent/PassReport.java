@@ -1,6 +1,6 @@
 package io.onlink.agent;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Departure;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
@@ -53,7 +53,7 @@ public record PassReport(
     }
 
     /** Subnets without a route because another program has a route to the same destination. */
-    public Set<Ipv4Prefix> conflicts() {
+    public Set<Prefix> conflicts() {
         if (result == null) {
             return Set.of();
         }
@@ -70,7 +70,7 @@ public record PassReport(
         if (result == null || !result.tunnelUp()) {
             return Set.of();
         }
-        Set<Ipv4Prefix> missing = new HashSet<>();
+        Set<Prefix> missing = new HashSet<>();
         result.failures().forEach(failure -> failure.change().destination().ifPresent(missing::add));
         return result.view().peers().stream()
                 .filter(peer -> peer.subnets().stream().noneMatch(missing::contains))

@@ -1,6 +1,6 @@
 package io.onlink.agent;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -37,7 +37,9 @@ public final class PathMtus {
         return result.view().peers().stream()
                 .map(peer -> new Target(
                         peer.name(),
-                        peer.subnets().stream().map(Ipv4Prefix::base).toList(),
+                        peer.subnets().stream()
+                                .map(subnet -> subnet.base().v4())
+                                .toList(),
                         alive.contains(peer.name()),
                         routed.contains(peer.name()),
                         peer.nodeIp(),
@@ -52,7 +54,7 @@ public final class PathMtus {
 
     /** Sets the MTU of each peer: the measured one or, until there is one, that of the existing route. */
     static PeerView withMtus(PeerView view, Dump dump, Function<NodeName, OptionalInt> measured) {
-        Map<Ipv4Prefix, Route> routes = new HashMap<>();
+        Map<Prefix, Route> routes = new HashMap<>();
         dump.table().routes().stream().filter(Route::intact).forEach(route -> routes.put(route.dst(), route));
         List<Peer> peers = view.peers().stream()
                 .map(peer -> peer.withMtu(measured.apply(peer.name()).orElseGet(() -> routeMtu(peer, routes))))
@@ -60,7 +62,7 @@ public final class PathMtus {
         return new PeerView(peers, view.rejections());
     }
 
-    private static int routeMtu(Peer peer, Map<Ipv4Prefix, Route> routes) {
+    private static int routeMtu(Peer peer, Map<Prefix, Route> routes) {
         Route route = routes.get(peer.subnets().get(0));
         return route != null && route.gateway().equals(peer.nodeIp()) ? route.mtu() : 0;
     }

@@ -1,6 +1,6 @@
 package io.onlink.agent;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerState;
@@ -80,7 +80,7 @@ public record Status(
         int names = width(peer -> peer.name().text());
         int addresses = width(peer -> peer.nodeIp().toString());
         for (Peer peer : view.peers()) {
-            String subnets = peer.subnets().stream().map(Ipv4Prefix::toString).collect(Collectors.joining(", "));
+            String subnets = peer.subnets().stream().map(Prefix::toString).collect(Collectors.joining(", "));
             line(
                     text,
                     "peer",

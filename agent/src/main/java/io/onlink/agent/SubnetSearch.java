@@ -1,7 +1,7 @@
 package io.onlink.agent;
 
 import io.onlink.gossip.Membership;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.Reservations;
@@ -30,7 +30,7 @@ public final class SubnetSearch {
 
     /** Finds the prefixes that this host uses for something else. */
     public interface LocalUse {
-        Collection<Ipv4Prefix> read() throws KernelException;
+        Collection<Prefix> read() throws KernelException;
     }
 
     private final Advertisement self;
@@ -39,7 +39,7 @@ public final class SubnetSearch {
     private final LocalUse usedHere;
     private final LongSupplier clock;
     private MembershipSnapshot mesh = MembershipSnapshot.NONE;
-    private volatile Optional<Ipv4Prefix> told = Optional.empty();
+    private volatile Optional<Prefix> told = Optional.empty();
     private volatile String problem = "starting";
     private long problemAt;
     private boolean reported;
@@ -48,7 +48,7 @@ public final class SubnetSearch {
     /** The clock is monotonic and counts nanoseconds. */
     public SubnetSearch(
             SubnetChoice.Options options,
-            Optional<Ipv4Prefix> former,
+            Optional<Prefix> former,
             Membership membership,
             LocalUse usedHere,
             LongSupplier clock) {
@@ -65,13 +65,13 @@ public final class SubnetSearch {
      *
      * @param stepped called after each step
      */
-    public Optional<Ipv4Prefix> run(EventQueue events, Runnable stepped) throws InterruptedException {
+    public Optional<Prefix> run(EventQueue events, Runnable stepped) throws InterruptedException {
         while (true) {
             EventQueue.Batch batch = events.take(idle());
             if (batch.leave() || batch.stop()) {
                 return Optional.empty();
             }
-            Optional<Ipv4Prefix> chosen = step(batch);
+            Optional<Prefix> chosen = step(batch);
             if (chosen.isPresent()) {
                 return chosen;
             }
@@ -88,7 +88,7 @@ public final class SubnetSearch {
     }
 
     /** Takes in a batch of events. Returns the subnet once this node has it. */
-    Optional<Ipv4Prefix> step(EventQueue.Batch batch) {
+    Optional<Prefix> step(EventQueue.Batch batch) {
         long now = clock.getAsLong();
         if (now - due > STEP.toNanos()) {
             choice.restart(now);
@@ -111,7 +111,7 @@ public final class SubnetSearch {
             reported = true;
             LOG.warn("this host has no subnet yet: {}", trouble);
         }
-        Optional<Ipv4Prefix> wanted = choice.wanted();
+        Optional<Prefix> wanted = choice.wanted();
         if (!wanted.equals(told)) {
             wanted.ifPresent(subnet -> LOG.info("choosing the subnet {}, unless another host has it", subnet));
             membership.advertise(self.reserving(new Reservations(wanted, List.of())));
@@ -133,7 +133,7 @@ public final class SubnetSearch {
 
     /** For {@code onlink status}. Any thread. */
     public String text() {
-        Optional<Ipv4Prefix> wanted = told;
+        Optional<Prefix> wanted = told;
         return wanted.isPresent() && problem.isEmpty()
                 ? "none yet: checking that no other host has " + wanted.get()
                 : "none yet: " + problem;

@@ -4,7 +4,7 @@ import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
 import io.onlink.config.StartupException;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.AuthorityKey;
 import io.onlink.mesh.grant.Grant;
@@ -179,7 +179,7 @@ final class AuthorityCommand {
         Grant grant = new Grant(
                 parsedCommand.matchedOptionValue("--name", ""),
                 values(nodeIps).map(Ipv4::parse).toList(),
-                values(subnets).map(Ipv4Prefix::parse).toList());
+                values(subnets).map(Prefix::parse).toList());
         GrantToken token = sign(directory, grant);
         out.println("# " + grant);
         out.println(token.base64());

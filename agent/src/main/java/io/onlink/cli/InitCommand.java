@@ -6,7 +6,7 @@ import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Key;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.route.KernelException;
 import java.io.PrintStream;
@@ -67,7 +67,7 @@ final class InitCommand {
         out.println("    ssh root@" + config.nodeIp().orElseThrow() + " onlink invite | ssh root@NEW-HOST onlink join");
     }
 
-    private static Ipv4Prefix freePrefix(UsedNetworks used) throws StartupException {
+    private static Prefix freePrefix(UsedNetworks used) throws StartupException {
         return used.freePrefix()
                 .orElseThrow(() -> new StartupException(
                         StartupException.CONFIG,
@@ -76,8 +76,8 @@ final class InitCommand {
     }
 
     private static void checkOverlay(Config config, UsedNetworks used) throws StartupException {
-        for (Ipv4Prefix overlay : config.overlay()) {
-            Optional<Ipv4Prefix> conflict = used.within(overlay);
+        for (Prefix overlay : config.overlay()) {
+            Optional<Prefix> conflict = used.within(overlay);
             if (conflict.isPresent()) {
                 throw new StartupException(
                         StartupException.CONFIG,

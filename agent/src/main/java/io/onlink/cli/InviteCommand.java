@@ -7,7 +7,7 @@ import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
@@ -114,7 +114,7 @@ final class InviteCommand {
                     new Grant(
                             host.get(Setting.NODE_NAME),
                             List.of(Ipv4.parse(host.get(Setting.NODE_IP))),
-                            subnets.stream().map(Ipv4Prefix::parse).toList()));
+                            subnets.stream().map(Prefix::parse).toList()));
             String signers = files.getOrDefault(Setting.AUTHORITY, "");
             if (!signers.isEmpty() && Authority.parse(signers).verify(grant).grant() == null) {
                 throw new IllegalArgumentException(directory + " is not the authority of this mesh");

@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * The networks that a host uses: those of its addresses and routes, also of Docker and VPNs, its name servers, and the
  * hosts that it has TCP connections with.
  */
-record UsedNetworks(List<Ipv4Prefix> networks) {
+record UsedNetworks(List<Prefix> networks) {
     /** Shorter prefixes are default routes. Some VPNs divide theirs in two. */
     private static final int MIN_LENGTH = 8;
 
@@ -24,13 +24,13 @@ record UsedNetworks(List<Ipv4Prefix> networks) {
      * Private networks of 65,536 addresses, in the order in which they are chosen. The first ones are not what k3s (10.42,
      * 10.43), Podman (10.88), Kubernetes (10.96 to 10.111, 10.244) and Docker (172.17 and higher) use by default.
      */
-    private static final List<Ipv4Prefix> CANDIDATES = Stream.of(
+    private static final List<Prefix> CANDIDATES = Stream.of(
                     IntStream.range(50, 88).mapToObj(n -> "10." + n),
                     IntStream.range(112, 128).mapToObj(n -> "10." + n),
                     IntStream.range(16, 32).mapToObj(n -> "172." + n),
                     Stream.of("192.168"))
             .flatMap(start -> start)
-            .map(start -> Ipv4Prefix.parse(start + ".0.0/16"))
+            .map(start -> Prefix.parse(start + ".0.0/16"))
             .toList();
 
     UsedNetworks {
@@ -41,18 +41,18 @@ record UsedNetworks(List<Ipv4Prefix> networks) {
 
     /** Reads the files of the host whose root directory this is. A file that cannot be read counts as empty. */
     static UsedNetworks of(Path root) {
-        List<Ipv4Prefix> found = new ArrayList<>();
+        List<Prefix> found = new ArrayList<>();
         addRoutes(lines(root.resolve("proc/net/fib_trie")), found);
         for (String file : List.of("etc/resolv.conf", "run/systemd/resolve/resolv.conf")) {
             lines(root.resolve(file)).stream()
                     .filter(line -> line.matches("nameserver\\s+[0-9.]+\\s*"))
                     .map(line -> Ipv4.parse(line.replaceAll("[^0-9.]", "")))
-                    .forEach(address -> found.add(new Ipv4Prefix(address, 32)));
+                    .forEach(address -> found.add(new Prefix(address, 32)));
         }
         lines(root.resolve("proc/net/tcp")).stream()
                 .skip(1)
                 .map(UsedNetworks::remoteAddress)
-                .forEach(address -> found.add(new Ipv4Prefix(address, 32)));
+                .forEach(address -> found.add(new Prefix(address, 32)));
         return new UsedNetworks(found);
     }
 
@@ -68,14 +68,14 @@ record UsedNetworks(List<Ipv4Prefix> networks) {
      * Adds the routes of all tables. {@code fib_trie} (net/ipv4/fib_trie.c) has a line {@code |-- 10.42.1.0}, and below it
      * a line {@code /24 link UNICAST} for each route to that address.
      */
-    private static void addRoutes(List<String> lines, List<Ipv4Prefix> found) {
+    private static void addRoutes(List<String> lines, List<Prefix> found) {
         Ipv4 address = Ipv4.ANY;
         for (String line : lines) {
             String[] words = line.strip().split(" ", -1);
             if (words[0].equals("|--")) {
                 address = Ipv4.parse(words[1]);
             } else if (words[0].startsWith("/") && (line.contains("UNICAST") || line.contains("LOCAL"))) {
-                found.add(Ipv4Prefix.of(address, Integer.parseInt(words[0].substring(1))));
+                found.add(Prefix.of(address, Integer.parseInt(words[0].substring(1))));
             }
         }
     }
@@ -87,14 +87,14 @@ record UsedNetworks(List<Ipv4Prefix> networks) {
     }
 
     /** The first private /16 that overlaps none of these networks; empty if there is none. */
-    Optional<Ipv4Prefix> freePrefix() {
+    Optional<Prefix> freePrefix() {
         return CANDIDATES.stream()
                 .filter(candidate -> networks.stream().noneMatch(candidate::overlaps))
                 .findFirst();
     }
 
     /** A network that lies within the prefix; empty if there is none. */
-    Optional<Ipv4Prefix> within(Ipv4Prefix prefix) {
+    Optional<Prefix> within(Prefix prefix) {
         return networks.stream().filter(prefix::contains).findFirst();
     }
 }

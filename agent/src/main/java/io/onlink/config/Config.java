@@ -1,7 +1,7 @@
 package io.onlink.config;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +30,7 @@ import java.util.OptionalInt;
  * @param tunnel a link name
  * @param mtu 68 to 65508 bytes; empty to derive it from the underlay
  * @param bridge a link name; empty for no bridge
+ * @param cni absolute; empty for no CNI configuration
  * @param probe whether to probe peers through the tunnel
  * @param pathMtu whether routes get the measured MTU
  * @param hold 1 s to 1 h
@@ -43,10 +44,10 @@ import java.util.OptionalInt;
 public record Config(
         String nodeName,
         Optional<Ipv4> nodeIp,
-        List<Ipv4Prefix> subnets,
+        List<Prefix> subnets,
         OptionalInt autoSubnet,
         List<Seed> seeds,
-        List<Ipv4Prefix> overlay,
+        List<Prefix> overlay,
         int minPrefixLength,
         Optional<Path> authority,
         Optional<Path> grant,
@@ -59,6 +60,10 @@ public record Config(
         String tunnel,
         OptionalInt mtu,
         Optional<String> bridge,
+        boolean masquerade,
+        Optional<Path> cni,
+        Encrypt encrypt,
+        CarrierSettings carriers,
         Nexthops nexthops,
         PacketGuard guard,
         boolean probe,
@@ -88,7 +93,7 @@ public record Config(
     }
 
     /** The same settings with the subnet that the agent has chosen. */
-    public Config withSubnet(Ipv4Prefix subnet) {
+    public Config withSubnet(Prefix subnet) {
         return new Config(
                 nodeName,
                 nodeIp,
@@ -108,6 +113,10 @@ public record Config(
                 tunnel,
                 mtu,
                 bridge,
+                masquerade,
+                cni,
+                encrypt,
+                carriers,
                 nexthops,
                 guard,
                 probe,
@@ -128,6 +137,13 @@ public record Config(
     /** Whether {@link #hold} was given by flag, environment or file, even if it equals the default. */
     public boolean holdIsSet() {
         return effective.stream().anyMatch(line -> line.setting() == Setting.HOLD && !line.isDefault());
+    }
+
+    /** Whether packets between nodes are encrypted. */
+    public enum Encrypt {
+        OFF,
+        PREFER,
+        REQUIRE
     }
 
     /** Whether routes use nexthop objects in large meshes. */

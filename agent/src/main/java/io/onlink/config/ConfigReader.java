@@ -6,7 +6,7 @@ import io.onlink.config.Config.Nexthops;
 import io.onlink.config.Config.OnStop;
 import io.onlink.config.Config.PacketGuard;
 import io.onlink.config.Values.Located;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,10 +149,10 @@ public final class ConfigReader {
     /** Replaces each invalid value by a default, so that all problems are found. */
     private static Config config(Values values, boolean fileRead) {
         boolean auto = values.isOnly(Setting.SUBNET, "auto.*");
-        List<Located<Ipv4Prefix>> subnets =
+        List<Located<Prefix>> subnets =
                 auto ? List.of() : values.many(Setting.SUBNET, Config.MAX_PREFIXES, ValueParser::subnet);
         List<Located<Seed>> seeds = values.manyUnless("none", Setting.SEED, Config.MAX_SEEDS, Seed::parse);
-        List<Located<Ipv4Prefix>> overlay = values.many(Setting.OVERLAY_CIDR, Config.MAX_PREFIXES, Ipv4Prefix::parse);
+        List<Located<Prefix>> overlay = values.many(Setting.OVERLAY_CIDR, Config.MAX_PREFIXES, Prefix::parse);
         Config config = new Config(
                 values.one(Setting.NODE_NAME, ValueParser::nodeName, ""),
                 values.oneUnless("auto", Setting.NODE_IP, ValueParser::nodeIp),
@@ -172,6 +172,10 @@ public final class ConfigReader {
                 values.one(Setting.TUNNEL, ValueParser::linkName, ""),
                 values.one(Setting.MTU, ValueParser::mtu, OptionalInt.empty()),
                 values.oneUnless("none", Setting.BRIDGE, ValueParser::bridge),
+                values.one(Setting.MASQUERADE, ValueParser::bool, false),
+                values.oneUnless("none", Setting.CNI, ValueParser::absolute),
+                values.one(Setting.ENCRYPT, text -> ValueParser.choice(Config.Encrypt.class, text), Config.Encrypt.OFF),
+                CarrierSettings.read(values),
                 values.one(Setting.NEXTHOPS, text -> ValueParser.choice(Nexthops.class, text), Nexthops.AUTO),
                 values.one(Setting.GUARD, text -> ValueParser.choice(PacketGuard.class, text), PacketGuard.AUTO),
                 values.one(Setting.PROBE, ValueParser::bool, true),
@@ -191,6 +195,7 @@ public final class ConfigReader {
             values.problem(Setting.SUBNET, NO_SUBNET);
         }
         new CrossChecks(config, values).check(subnets, seeds);
+        config.carriers().check(config, values);
         return config;
     }
 }

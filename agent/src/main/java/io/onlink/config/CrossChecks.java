@@ -2,7 +2,7 @@ package io.onlink.config;
 
 import io.onlink.config.Values.Located;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.List;
 
 /** Finds valid values that contradict each other. Invalid values are skipped: they have been reported. */
@@ -18,9 +18,9 @@ final class CrossChecks {
         this.values = values;
     }
 
-    void check(List<Located<Ipv4Prefix>> subnets, List<Located<Seed>> seeds) {
+    void check(List<Located<Prefix>> subnets, List<Located<Seed>> seeds) {
         for (int i = 0; i < subnets.size(); i++) {
-            Located<Ipv4Prefix> subnet = subnets.get(i);
+            Located<Prefix> subnet = subnets.get(i);
             checkRange(subnet);
             subnets.subList(0, i).stream()
                     .filter(other -> other.value().overlaps(subnet.value()))
@@ -39,8 +39,8 @@ final class CrossChecks {
         checkKeys();
     }
 
-    private void checkRange(Located<Ipv4Prefix> subnet) {
-        Ipv4Prefix prefix = subnet.value();
+    private void checkRange(Located<Prefix> subnet) {
+        Prefix prefix = subnet.value();
         if (!prefix.base().isUnicast() || !prefix.last().isUnicast()) {
             problem(subnet, "contains addresses that no host can have: 0/8, loopback, multicast or reserved");
         } else if (values.valid(Setting.OVERLAY_CIDR)
@@ -71,7 +71,7 @@ final class CrossChecks {
         }
     }
 
-    private void checkOwnAddresses(Located<Ipv4Prefix> subnet) {
+    private void checkOwnAddresses(Located<Prefix> subnet) {
         config.nodeIp()
                 .filter(subnet.value()::contains)
                 .ifPresent(ip -> problem(subnet, "contains the node IP " + ip + ", which must be outside the overlay"));
@@ -81,7 +81,7 @@ final class CrossChecks {
                         problem(subnet, "contains the bind address " + ip + ", which must be outside the overlay"));
     }
 
-    private void checkSeed(List<Located<Ipv4Prefix>> subnets, Located<Seed> seed, Ipv4 address) {
+    private void checkSeed(List<Located<Prefix>> subnets, Located<Seed> seed, Ipv4 address) {
         subnets.stream()
                 .filter(subnet -> subnet.value().contains(address))
                 .forEach(subnet -> values.problem(
@@ -133,11 +133,11 @@ final class CrossChecks {
         }
     }
 
-    private void problem(Located<Ipv4Prefix> subnet, String text) {
+    private void problem(Located<Prefix> subnet, String text) {
         values.problem(Setting.SUBNET, subnet.origin(), subnet.value() + " " + text);
     }
 
-    private static String join(List<Ipv4Prefix> prefixes) {
-        return String.join(",", prefixes.stream().map(Ipv4Prefix::toString).toList());
+    private static String join(List<Prefix> prefixes) {
+        return String.join(",", prefixes.stream().map(Prefix::toString).toList());
     }
 }

@@ -93,6 +93,54 @@ public enum Setting {
             Form.one("NAME", "", "none"),
             "A bridge to create for workloads, with the first address of the first subnet; none creates no bridge.",
             "A name such as mybr0, on a host whose workloads have no network yet."),
+    MASQUERADE(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether packets from this node's subnets to addresses outside the mesh get the host's address as source.",
+            "true, if workloads need the internet and the network has no route back to their subnet."),
+    CNI(
+            Form.one("DIR", "", "none"),
+            "A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none.",
+            "/etc/cni/net.d for Kubernetes and containerd."),
+    ENCRYPT(
+            Form.one("WHEN", "", "off"),
+            "Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require"
+                    + " (no traffic with other peers).",
+            "Set prefer on every node, then require on every node. Firewalls must allow IP protocol 50 (ESP)."),
+    DIRECT(
+            Form.one("WHEN", "", "off"),
+            "Whether IPv4 packets to peers on the same link go without a tunnel: auto (once a probe has passed that"
+                    + " way), or off.",
+            "auto on every node, if you trust all hosts on the link: the guard cannot tell who sent such a packet."),
+    UDP(
+            Form.one("WHEN", "", "auto"),
+            "Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.",
+            "Leave it at auto. Use always in a network that never passes IP protocol 4, such as Azure."),
+    LINKS(
+            Form.one("HOW", "", "shared"),
+            "Whether all peers share one tunnel interface, or each has its own: shared or per-peer.",
+            "Leave it at shared. Use per-peer for another mode, or for counters and queues for each peer."),
+    MODE(
+            Form.one("KIND", "", "ipip"),
+            "The kind of the interfaces with links: per-peer. It is ipip, gre, sit (for IPv6), or vti (encrypted).",
+            "The kind that your network requires, the same on all nodes."),
+    KEY(
+            Form.one("NUMBER", "", "none"),
+            "The key in GRE headers with mode: gre, 1 to 4294967295, or none. It is a label, not a secret.",
+            "Set it if your network requires one, the same on all nodes."),
+    TTL(
+            Form.one("HOPS", "", "inherit"),
+            "The TTL of outer packets: 1 to 255, or inherit to copy it from the inner packet.",
+            "64, if traceroute or routing protocols must work through the tunnel across routers."),
+    TOS(
+            Form.one("BYTE", "", "0x00"),
+            "The type of service of outer packets: 0x00 to 0xfc in steps of 4, or inherit to copy it from the inner"
+                    + " packet.",
+            "inherit, if the underlay has to see the DSCP marks of workloads."),
+    PMTUDISC(
+            Form.one("BOOLEAN", "", "auto"),
+            "Whether all outer packets have the flag Don't Fragment. auto is true with a fixed ttl, which requires"
+                    + " it.",
+            "Leave it at auto."),
     NEXTHOPS(
             Form.one("WHEN", "", "auto"),
             "Whether routes use nexthop objects: auto (above 1,000 peers, if the kernel supports them) or never.",

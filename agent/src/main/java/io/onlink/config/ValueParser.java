@@ -1,7 +1,7 @@
 package io.onlink.config;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -86,11 +86,11 @@ final class ValueParser {
         return address;
     }
 
-    static Ipv4Prefix subnet(String text) {
+    static Prefix subnet(String text) {
         if (text.startsWith("auto")) {
             throw bad(text, "cannot be combined with other subnets");
         }
-        return Ipv4Prefix.parse(text);
+        return Prefix.parse(text);
     }
 
     /** The prefix length of a subnet that the agent chooses. */
@@ -228,7 +228,7 @@ final class ValueParser {
     }
 
     static String lower(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Whether this is an address, not a name: no top-level domain is a number (RFC 3696 section 2). */

@@ -4,7 +4,7 @@ import io.onlink.agent.SubnetSearch;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
 import io.onlink.gossip.Membership;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
@@ -27,9 +27,9 @@ final class AutoSubnet {
     private final Config config;
     private final LinuxKernel linux;
     private final int length;
-    private final List<Ipv4Prefix> ranges;
-    private final Optional<Ipv4Prefix> former;
-    private final Optional<Ipv4Prefix> inUse;
+    private final List<Prefix> ranges;
+    private final Optional<Prefix> former;
+    private final Optional<Prefix> inUse;
 
     /**
      * Reads what this host has.
@@ -37,8 +37,7 @@ final class AutoSubnet {
      * @param grant limits the choice
      * @param claimed the subnets of the last run, if they are known
      */
-    AutoSubnet(Config config, Optional<Grant> grant, List<Ipv4Prefix> claimed, LinuxKernel linux)
-            throws KernelException {
+    AutoSubnet(Config config, Optional<Grant> grant, List<Prefix> claimed, LinuxKernel linux) throws KernelException {
         this.config = config;
         this.linux = linux;
         this.length = config.autoSubnet().orElseThrow();
@@ -47,7 +46,7 @@ final class AutoSubnet {
         this.inUse = linux.dump().link(config.tunnel()).stream()
                 .flatMap(tunnel -> tunnel.addresses().stream())
                 .filter(address -> address.length() == 32)
-                .map(address -> Ipv4Prefix.of(address.local(), length))
+                .map(address -> Prefix.of(address.local(), length))
                 .filter(subnet -> isAllowed(subnet) && (claimed.isEmpty() || claimed.equals(List.of(subnet))))
                 .findFirst();
     }
@@ -62,7 +61,7 @@ final class AutoSubnet {
     }
 
     /** The parts of the overlay that are also in a granted prefix. */
-    private static List<Ipv4Prefix> common(List<Ipv4Prefix> overlay, List<Ipv4Prefix> granted) {
+    private static List<Prefix> common(List<Prefix> overlay, List<Prefix> granted) {
         return overlay.stream()
                 .flatMap(one -> granted.stream()
                         .filter(one::overlaps)
@@ -71,7 +70,7 @@ final class AutoSubnet {
                 .toList();
     }
 
-    private boolean isAllowed(Ipv4Prefix subnet) {
+    private boolean isAllowed(Prefix subnet) {
         return subnet.length() == length && ranges.stream().anyMatch(range -> range.contains(subnet));
     }
 
@@ -79,19 +78,19 @@ final class AutoSubnet {
      * The subnet whose address the tunnel has. Workloads may have addresses in it, so it stays as long as the host runs,
      * whatever others claim.
      */
-    Optional<Ipv4Prefix> inUse() {
+    Optional<Prefix> inUse() {
         return inUse;
     }
 
     /** The subnet that this host has, or the one that it wants first. */
-    Ipv4Prefix first() throws StartupException, KernelException {
-        Set<Ipv4Prefix> used = usedHere();
-        Optional<Ipv4Prefix> first =
+    Prefix first() throws StartupException, KernelException {
+        Set<Prefix> used = usedHere();
+        Optional<Prefix> first =
                 inUse.or(() -> former).or(() -> FreeSubnet.find(ranges, length, new NodeName(config.nodeName()), used));
         if (first.isPresent()) {
             return first.get();
         }
-        List<Ipv4Prefix> inside = used.stream()
+        List<Prefix> inside = used.stream()
                 .filter(one -> ranges.stream().anyMatch(one::overlaps))
                 .sorted()
                 .limit(3)
@@ -113,20 +112,20 @@ final class AutoSubnet {
                 former,
                 membership,
                 () -> {
-                    Set<Ipv4Prefix> used = usedHere();
-                    membership.seeds().forEach(seed -> used.add(Ipv4Prefix.of(seed, 32)));
+                    Set<Prefix> used = usedHere();
+                    membership.seeds().forEach(seed -> used.add(Prefix.of(seed, 32)));
                     return used;
                 },
                 clock);
     }
 
     /** Networks and routes of this host, also the mesh's. A route to more than the overlay, such as 10.0.0.0/8, is none. */
-    private Set<Ipv4Prefix> usedHere() throws KernelException {
+    private Set<Prefix> usedHere() throws KernelException {
         List<String> own = Stream.concat(Stream.of(config.tunnel()), config.bridge().stream())
                 .toList();
         Dump dump = linux.dump();
-        Set<Ipv4Prefix> used = new HashSet<>(dump.networksWithout(own));
-        dump.gateways().forEach(gateway -> used.add(Ipv4Prefix.of(gateway, 32)));
+        Set<Prefix> used = new HashSet<>(dump.networksWithout(own));
+        dump.gateways().forEach(gateway -> used.add(Prefix.of(gateway, 32)));
         dump.table().routes().forEach(route -> used.add(route.dst()));
         linux.foreignDestinations(own).stream()
                 .filter(dst -> ranges.stream().anyMatch(range -> range.contains(dst)))

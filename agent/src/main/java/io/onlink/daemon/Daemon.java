@@ -23,7 +23,7 @@ import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.KernelMonitor;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -282,7 +282,7 @@ public final class Daemon {
                 page.subnet = () -> "subnet " + search.text() + "\n";
                 driver.start();
                 watchKeys();
-                Optional<Ipv4Prefix> chosen = search.run(events, watchdog::passed);
+                Optional<Prefix> chosen = search.run(events, watchdog::passed);
                 if (chosen.isEmpty()) {
                     driver.leave();
                     return false;
@@ -478,7 +478,7 @@ public final class Daemon {
 
     /** {@code onlink renumber}: refused as long as this host gets the traffic of its subnet. */
     private CompletionStage<Response> requestRenumber() {
-        String subnet = page.ownSubnets.stream().map(Ipv4Prefix::toString).collect(Collectors.joining(", "));
+        String subnet = page.ownSubnets.stream().map(Prefix::toString).collect(Collectors.joining(", "));
         if (autoSubnet == null) {
             return CompletableFuture.completedFuture(Response.text(
                     409, "this host's settings have the subnet " + subnet + "; change it there and restart the agent"));
@@ -577,7 +577,7 @@ public final class Daemon {
         return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority());
     }
 
-    private Node.Settings nodeSettings(List<Ipv4Prefix> subnets) {
+    private Node.Settings nodeSettings(List<Prefix> subnets) {
         return new Node.Settings(
                 new NodeName(config.nodeName()),
                 config.bind().orElse(links.nodeIp()),
@@ -594,6 +594,7 @@ public final class Daemon {
                 config.resync(),
                 config.viewMaxAge(),
                 config.nexthops() == Config.Nexthops.AUTO,
-                version.version());
+                version.version(),
+                Set.of());
     }
 }

@@ -12,7 +12,7 @@ import io.onlink.host.NetworkdFiles;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.http.Json;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.Firewall;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.ProcFiles;
@@ -152,7 +152,7 @@ public final class Doctor {
         }
         OriginalState original = OriginalState.in(config.stateDir());
         try {
-            List<Ipv4Prefix> subnets = AutoSubnet.resolve(config, kernel).subnets();
+            List<Prefix> subnets = AutoSubnet.resolve(config, kernel).subnets();
             TunnelSettings links = new HostSetup(config, kernel, kernel, original).links(nodeIp.get(), subnets);
             checkMtu(dump, links);
             checkTraffic(dump, links, original);
@@ -285,7 +285,7 @@ public final class Doctor {
     /** The checks of a running agent, for the peers that have routes now. */
     private void checkTraffic(Dump dump, TunnelSettings links, OriginalState original) throws KernelException {
         Firewall.read(); // fails without permission
-        TreeMap<Ipv4, List<Ipv4Prefix>> subnets = new TreeMap<>();
+        TreeMap<Ipv4, List<Prefix>> subnets = new TreeMap<>();
         for (Route route : dump.table().routes()) {
             subnets.computeIfAbsent(route.gateway(), any -> new ArrayList<>()).add(route.dst());
         }

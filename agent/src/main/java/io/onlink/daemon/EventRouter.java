@@ -2,7 +2,7 @@ package io.onlink.daemon;
 
 import io.onlink.agent.EventQueue;
 import io.onlink.gossip.Membership;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.KernelMonitor;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -57,12 +57,12 @@ final class EventRouter implements Membership.Listener, KernelMonitor.Listener {
     }
 
     @Override
-    public void echoed(Ipv4Prefix dst, boolean there) {
+    public void echoed(Prefix dst, boolean there) {
         convergence.notified(dst, there, System.nanoTime());
     }
 
     @Override
-    public void touched(@Nullable Ipv4Prefix dst, int port) {
+    public void touched(@Nullable Prefix dst, int port) {
         attribution.changed(dst, port, System.nanoTime());
     }
 

@@ -5,7 +5,7 @@ import io.onlink.config.Config;
 import io.onlink.http.Json;
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.Rejection;
@@ -64,7 +64,7 @@ final class Explanation {
     private Map<String, Object> facts(Ipv4 address) {
         Map<String, Object> facts = Json.object("address", address);
         for (Peer peer : page.status.view().peers()) {
-            for (Ipv4Prefix subnet : peer.subnets()) {
+            for (Prefix subnet : peer.subnets()) {
                 if (subnet.contains(address)) {
                     addRoute(facts, address, peer, subnet);
                     addHostProblems(facts);
@@ -102,7 +102,7 @@ final class Explanation {
         return rejection.member() + ": " + rejection.text();
     }
 
-    private void addRoute(Map<String, Object> facts, Ipv4 address, Peer peer, Ipv4Prefix subnet) {
+    private void addRoute(Map<String, Object> facts, Ipv4 address, Peer peer, Prefix subnet) {
         facts.put("owner", peer.name());
         facts.put("node_ip", peer.nodeIp());
         facts.put("subnet", subnet);
@@ -124,7 +124,7 @@ final class Explanation {
     }
 
     /** Why packets to a peer's subnet do not enter the tunnel; empty if they do. */
-    private String problem(Ipv4 address, Ipv4Prefix subnet) {
+    private String problem(Ipv4 address, Prefix subnet) {
         if (!page.status.tunnelUp()) {
             return "the tunnel " + config.tunnel() + " is down";
         }
@@ -151,7 +151,7 @@ final class Explanation {
 
     private String withoutOwner(Ipv4 address, boolean refused) {
         Status status = page.status;
-        for (Ipv4Prefix subnet : page.ownSubnets) {
+        for (Prefix subnet : page.ownSubnets) {
             if (subnet.contains(address)) {
                 return "in this host's own subnet " + subnet;
             }

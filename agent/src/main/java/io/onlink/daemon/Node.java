@@ -12,10 +12,11 @@ import io.onlink.gossip.GossipSettings;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.RejoinStore;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.PathMtuDiscovery;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.route.Kernel;
@@ -46,6 +47,7 @@ public final class Node {
      * @param keepWhenIsolated whether all routes stay while no other node is heard
      * @param cachedPeersMaxAge how long peers of the previous run stay without news; zero to ignore them
      * @param version shown to other nodes
+     * @param features advertised to other nodes
      */
     public record Settings(
             NodeName name,
@@ -54,7 +56,7 @@ public final class Node {
             List<Seed> seeds,
             Keyring keyring,
             TunnelSettings links,
-            List<Ipv4Prefix> subnets,
+            List<Prefix> subnets,
             GrantToken grant,
             ClaimPolicy rules,
             Duration hold,
@@ -63,7 +65,8 @@ public final class Node {
             Duration resync,
             Duration cachedPeersMaxAge,
             boolean nexthops,
-            String version) {}
+            String version,
+            Set<Feature> features) {}
 
     private final Settings settings;
     private final NodeStateFile state;
@@ -91,21 +94,22 @@ public final class Node {
         this.cachedPeers = settings.cachedPeersMaxAge().isZero() ? List.of() : cachedPeers;
         this.random = random;
         this.reconciler = new Reconciler(kernel, settings.links(), settings.nexthops(), filter);
-        List<Ipv4Prefix> subnets = settings.subnets().stream().sorted().toList();
+        List<Prefix> subnets = settings.subnets().stream().sorted().toList();
         long generation = state.nextGeneration();
         long seniority = state.seniority(subnets);
         state.keep(generation, seniority, subnets);
         this.self = new Advertisement(
-                settings.name(),
-                random.nextLong() | 1,
-                generation,
-                settings.links().nodeIp(),
-                settings.gossipPort(),
-                subnets,
-                seniority,
-                settings.version(),
-                settings.grant(),
-                false);
+                        settings.name(),
+                        random.nextLong() | 1,
+                        generation,
+                        settings.links().nodeIp(),
+                        settings.gossipPort(),
+                        subnets,
+                        seniority,
+                        settings.version(),
+                        settings.grant(),
+                        false)
+                .offering(settings.features());
     }
 
     /** The first advertisement of this run. */

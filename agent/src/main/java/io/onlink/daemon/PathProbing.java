@@ -45,7 +45,7 @@ final class PathProbing implements AutoCloseable {
             return none();
         }
         TunnelSocket.Place place =
-                new TunnelSocket.Place(config.tunnel(), links.subnet().base(), ProbeThread.PORT);
+                new TunnelSocket.Place(config.tunnel(), links.subnet().base().v4(), ProbeThread.PORT);
         return new PathProbing(ProbeThread.start(place, keys, callbacks), config.tunnel(), config.pathMtu());
     }
 

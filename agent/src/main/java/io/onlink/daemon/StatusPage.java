@@ -3,7 +3,7 @@ package io.onlink.daemon;
 import io.onlink.agent.PassReport;
 import io.onlink.agent.Status;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.probe.Path;
 import io.onlink.route.Failure;
 import io.onlink.route.Link;
@@ -21,7 +21,7 @@ final class StatusPage {
     volatile Status status = Status.STARTING;
 
     /** This host's own subnets; none as long as the agent looks for one. */
-    volatile List<Ipv4Prefix> ownSubnets = List.of();
+    volatile List<Prefix> ownSubnets = List.of();
 
     volatile List<Failure> failures = List.of();
     volatile int tunnelMtu;

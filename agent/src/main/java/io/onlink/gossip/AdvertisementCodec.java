@@ -3,12 +3,12 @@ package io.onlink.gossip;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
 import io.onlink.mesh.grant.GrantToken;
-import io.onlink.proto.v1.Prefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,11 +30,12 @@ public final class AdvertisementCodec {
                 .setGossipPort(advertisement.gossipPort())
                 .setSeniority(advertisement.seniority())
                 .setVersion(advertisement.version())
-                .setEstablished(advertisement.established());
+                .setEstablished(advertisement.established())
+                .setFeatures(Feature.encode(advertisement.features()));
         if (!advertisement.grant().isNone()) {
             message.setGrant(ByteString.copyFrom(advertisement.grant().bytes()));
         }
-        for (Ipv4Prefix subnet : advertisement.subnets()) {
+        for (Prefix subnet : advertisement.subnets()) {
             message.addSubnets(prefix(subnet));
         }
         Reservations reservations = advertisement.reservations();
@@ -49,12 +50,14 @@ public final class AdvertisementCodec {
         return bytes.length <= MAX_BYTES ? bytes : message.clearHeld().build().toByteArray();
     }
 
-    private static Prefix.Builder prefix(Ipv4Prefix prefix) {
-        return Prefix.newBuilder().setAddress(prefix.base().bits()).setLength(prefix.length());
+    private static io.onlink.proto.v1.Prefix.Builder prefix(Prefix prefix) {
+        return io.onlink.proto.v1.Prefix.newBuilder()
+                .setAddress(prefix.base().v4().bits())
+                .setLength(prefix.length());
     }
 
-    private static Ipv4Prefix prefix(Prefix prefix) {
-        return new Ipv4Prefix(new Ipv4(prefix.getAddress()), prefix.getLength());
+    private static Prefix prefix(io.onlink.proto.v1.Prefix prefix) {
+        return new Prefix(new Ipv4(prefix.getAddress()), prefix.getLength());
     }
 
     /**
@@ -82,9 +85,9 @@ public final class AdvertisementCodec {
             throw new MalformedAdvertisementException(
                     message.getSubnetsCount() + " subnets are more than " + Advertisement.MAX_SUBNETS);
         }
-        List<Ipv4Prefix> subnets = new ArrayList<>();
-        for (Prefix prefix : message.getSubnetsList()) {
-            Ipv4Prefix subnet = prefix(prefix);
+        List<Prefix> subnets = new ArrayList<>();
+        for (io.onlink.proto.v1.Prefix prefix : message.getSubnetsList()) {
+            Prefix subnet = prefix(prefix);
             if (!subnets.isEmpty() && subnets.get(subnets.size() - 1).compareTo(subnet) >= 0) {
                 throw new MalformedAdvertisementException("subnets are not in ascending order at " + subnet);
             }
@@ -106,6 +109,7 @@ public final class AdvertisementCodec {
                         message.getHeldList().stream()
                                 .map(held ->
                                         new Reservations.Held(new NodeName(held.getOwner()), prefix(held.getSubnet())))
-                                .toList()));
+                                .toList()),
+                Feature.decode(message.getFeatures()));
     }
 }

@@ -1,7 +1,7 @@
 package io.onlink.guard;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 
 /**
  * The source addresses of packets from one subnet of a peer.
@@ -9,7 +9,7 @@ import io.onlink.inet.Ipv4Prefix;
  * @param outer source in the outer header: the peer's node IP
  * @param inner prefix of the source in the inner header
  */
-public record AllowedSource(Ipv4 outer, Ipv4Prefix inner) implements Comparable<AllowedSource> {
+public record AllowedSource(Ipv4 outer, Prefix inner) implements Comparable<AllowedSource> {
     /** Whether this allows every packet that the other allows. */
     boolean covers(AllowedSource other) {
         return outer.equals(other.outer) && inner.contains(other.inner);

@@ -1,6 +1,6 @@
 package io.onlink.guard;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -14,8 +14,8 @@ public sealed interface GuardChange {
     record Update(
             SortedSet<AllowedSource> addPairs,
             SortedSet<AllowedSource> removePairs,
-            SortedSet<Ipv4Prefix> addOwn,
-            SortedSet<Ipv4Prefix> removeOwn)
+            SortedSet<Prefix> addOwn,
+            SortedSet<Prefix> removeOwn)
             implements GuardChange {
         /** No change. */
         public static final Update NONE = new Update(

@@ -1,6 +1,6 @@
 package io.onlink.guard;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.KernelException;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardReconciler implements TunnelFilter {
     private final Guard guard;
-    private final Collection<Ipv4Prefix> own;
+    private final Collection<Prefix> own;
     private final Listener listener;
     private InstalledGuard installed = InstalledGuard.ABSENT;
 
@@ -49,7 +49,7 @@ public final class GuardReconciler implements TunnelFilter {
      *
      * @param own this node's subnets: the allowed inner destinations
      */
-    public GuardReconciler(Guard guard, Collection<Ipv4Prefix> own, Listener listener) {
+    public GuardReconciler(Guard guard, Collection<Prefix> own, Listener listener) {
         this.guard = guard;
         this.own = List.copyOf(own);
         this.listener = listener;

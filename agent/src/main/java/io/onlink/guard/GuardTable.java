@@ -1,6 +1,6 @@
 package io.onlink.guard;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param pairs pairs of an outer and an inner source
  * @param own prefixes of allowed inner destinations: this node's subnets
  */
-public record GuardTable(SortedSet<AllowedSource> pairs, SortedSet<Ipv4Prefix> own) {
+public record GuardTable(SortedSet<AllowedSource> pairs, SortedSet<Prefix> own) {
     /** Accepts no packet. */
     public static final GuardTable EMPTY = new GuardTable(Collections.emptySortedSet(), Collections.emptySortedSet());
 
@@ -25,7 +25,7 @@ public record GuardTable(SortedSet<AllowedSource> pairs, SortedSet<Ipv4Prefix> o
         own = Collections.unmodifiableSortedSet(minimal(own));
     }
 
-    public static GuardTable of(Collection<AllowedSource> pairs, Collection<Ipv4Prefix> own) {
+    public static GuardTable of(Collection<AllowedSource> pairs, Collection<Prefix> own) {
         return new GuardTable(new TreeSet<>(pairs), new TreeSet<>(own));
     }
 
@@ -65,9 +65,9 @@ public record GuardTable(SortedSet<AllowedSource> pairs, SortedSet<Ipv4Prefix> o
         return minimal;
     }
 
-    private static SortedSet<Ipv4Prefix> minimal(SortedSet<Ipv4Prefix> all) {
-        TreeSet<Ipv4Prefix> minimal = new TreeSet<>();
-        for (Ipv4Prefix prefix : all) {
+    private static SortedSet<Prefix> minimal(SortedSet<Prefix> all) {
+        TreeSet<Prefix> minimal = new TreeSet<>();
+        for (Prefix prefix : all) {
             if (minimal.isEmpty() || !minimal.last().contains(prefix)) {
                 minimal.add(prefix);
             }

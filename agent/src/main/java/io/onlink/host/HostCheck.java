@@ -2,7 +2,7 @@ package io.onlink.host;
 
 import io.onlink.host.HostProblem.Kind;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class HostCheck {
         }
         new TreeMap<Ipv4, Ipv4>(facts.sources())
                 .entrySet().stream().limit(1).forEach(source -> problems.add(wrongSource(facts, source)));
-        new TreeMap<Ipv4Prefix, String>(facts.shadowed())
+        new TreeMap<Prefix, String>(facts.shadowed())
                 .entrySet().stream().limit(1).forEach(route -> problems.add(shadowed(facts, route)));
         if (facts.tracked() >= ALMOST_FULL) {
             problems.add(new HostProblem(
@@ -83,8 +83,8 @@ public final class HostCheck {
                         + " the node IP as src of the route to " + source.getKey());
     }
 
-    private static HostProblem shadowed(HostFacts facts, Map.Entry<Ipv4Prefix, String> route) {
-        Ipv4Prefix subnet = route.getKey();
+    private static HostProblem shadowed(HostFacts facts, Map.Entry<Prefix, String> route) {
+        Prefix subnet = route.getKey();
         return new HostProblem(
                 Kind.SHADOWED,
                 "packets to the peer's subnet " + subnet + " leave through " + route.getValue() + ", not through "

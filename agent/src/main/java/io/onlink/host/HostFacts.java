@@ -1,7 +1,7 @@
 package io.onlink.host;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.BlockingRule;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ public record HostFacts(
         int underlayFilter,
         Map<Ipv4, String> detours,
         Map<Ipv4, Ipv4> sources,
-        Map<Ipv4Prefix, String> shadowed,
+        Map<Prefix, String> shadowed,
         List<BlockingRule> firewall,
         boolean legacyFilter,
         int tracked,

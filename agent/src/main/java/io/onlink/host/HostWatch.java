@@ -3,7 +3,7 @@ package io.onlink.host;
 import io.onlink.config.IoErrors;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.LegacyIptables;
 import io.onlink.linux.nft.BlockingRule;
 import io.onlink.linux.nft.Firewall;
@@ -175,7 +175,7 @@ public final class HostWatch {
                         ProcFiles.read("conf/" + underlay + "/rp_filter").orElse(0));
         Map<Ipv4, String> detours = new HashMap<>();
         Map<Ipv4, Ipv4> sources = new HashMap<>();
-        Map<Ipv4Prefix, String> shadowed = new HashMap<>();
+        Map<Prefix, String> shadowed = new HashMap<>();
         try {
             if (filter == HostCheck.STRICT) {
                 detours.putAll(detours(result, underlay));
@@ -211,8 +211,7 @@ public final class HostWatch {
         List<Remote> peers = new ArrayList<>();
         Set<String> links = new HashSet<>();
         for (Peer peer : result.view().peers().stream().limit(MAX_LOOKUPS).toList()) {
-            peers.add(
-                    new Remote(Ipv4Prefix.of(peer.nodeIp(), 32), peer.subnets().get(0), heard.contains(peer.name())));
+            peers.add(new Remote(Prefix.of(peer.nodeIp(), 32), peer.subnets().get(0), heard.contains(peer.name())));
             links.add(kernel.linkTo(peer.nodeIp()).orElse(""));
         }
         if (links.isEmpty()) {
@@ -235,7 +234,7 @@ public final class HostWatch {
         if (!settings.bridge().isEmpty()) {
             return settings.bridge();
         }
-        Ipv4 last = new Ipv4(settings.subnet().last().bits() - 1);
+        Ipv4 last = new Ipv4(settings.subnet().last().v4().bits() - 1);
         return kernel.connectedLink(last).orElse("");
     }
 
@@ -255,27 +254,27 @@ public final class HostWatch {
     }
 
     /** Asks the kernel, because all routing tables and rules count. Refused routes are reported elsewhere. */
-    private Map<Ipv4Prefix, String> shadowed(ReconcileResult result) throws KernelException {
-        Map<Ipv4Prefix, String> shadowed = new HashMap<>();
+    private Map<Prefix, String> shadowed(ReconcileResult result) throws KernelException {
+        Map<Prefix, String> shadowed = new HashMap<>();
         if (!result.tunnelUp()) {
             return shadowed;
         }
-        Set<Ipv4Prefix> refused = refusedRoutes(result);
-        List<Ipv4Prefix> routed = result.view().peers().stream()
+        Set<Prefix> refused = refusedRoutes(result);
+        List<Prefix> routed = result.view().peers().stream()
                 .map(peer -> peer.subnets().get(0))
                 .filter(subnet -> !refused.contains(subnet))
                 .limit(MAX_LOOKUPS)
                 .toList();
-        for (Ipv4Prefix subnet : routed) {
-            kernel.linkTo(subnet.base())
+        for (Prefix subnet : routed) {
+            kernel.linkTo(subnet.base().v4())
                     .filter(link -> !link.equals(settings.tunnel()))
                     .ifPresent(link -> shadowed.put(subnet, link));
         }
         return shadowed;
     }
 
-    private static Set<Ipv4Prefix> refusedRoutes(ReconcileResult result) {
-        Set<Ipv4Prefix> subnets = new HashSet<>();
+    private static Set<Prefix> refusedRoutes(ReconcileResult result) {
+        Set<Prefix> subnets = new HashSet<>();
         for (Failure failure : result.failures()) {
             if (failure.change() instanceof Change.AddRoute add) {
                 subnets.add(add.route().dst());

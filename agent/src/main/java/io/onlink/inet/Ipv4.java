@@ -1,11 +1,13 @@
 package io.onlink.inet;
 
+import java.nio.ByteBuffer;
+
 /**
  * An IPv4 address (RFC 791).
  *
  * @param bits the first octet is the most significant: 172.16.165.33 is 0xac10a521
  */
-public record Ipv4(int bits) implements Comparable<Ipv4> {
+public record Ipv4(int bits) implements Ip {
     /** 0.0.0.0, "this host" (RFC 1122 section 3.2.1.3). */
     public static final Ipv4 ANY = new Ipv4(0);
 
@@ -40,6 +42,7 @@ public record Ipv4(int bits) implements Comparable<Ipv4> {
     }
 
     /** Whether a host can have this address: not 0/8, loopback, multicast, class E or broadcast (RFC 1122, RFC 6890). */
+    @Override
     public boolean isUnicast() {
         int first = bits >>> 24;
         return first != 0 && first != 127 && first < 224;
@@ -51,8 +54,37 @@ public record Ipv4(int bits) implements Comparable<Ipv4> {
     }
 
     @Override
-    public int compareTo(Ipv4 other) {
-        return Integer.compareUnsigned(bits, other.bits);
+    public Family family() {
+        return Family.IPV4;
+    }
+
+    @Override
+    public byte[] bytes() {
+        return ByteBuffer.allocate(4).putInt(bits).array();
+    }
+
+    @Override
+    public Ipv4 lowest(int length) {
+        return new Ipv4(bits & mask(length));
+    }
+
+    @Override
+    public Ipv4 highest(int length) {
+        return new Ipv4(bits | ~mask(length));
+    }
+
+    private static int mask(int length) {
+        return length == 0 ? 0 : -1 << (32 - length);
+    }
+
+    @Override
+    public Ipv4 next() {
+        return new Ipv4(bits + 1);
+    }
+
+    @Override
+    public int compareTo(Ip other) {
+        return other instanceof Ipv4 ip ? Integer.compareUnsigned(bits, ip.bits) : -1;
     }
 
     // Explicit because addresses are hash keys in every pass: a record's generated methods are slower at first.

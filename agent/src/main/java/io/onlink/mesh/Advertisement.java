@@ -1,9 +1,10 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.GrantToken;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a node tells all others about itself. It is a claim until {@link PeerView} has accepted it.
@@ -19,6 +20,7 @@ import java.util.List;
  * @param grant the authority's permission for this claim, not verified yet
  * @param established whether this run has seen the whole mesh and found its name unused
  * @param reservations for nodes that choose their subnet
+ * @param features what the node supports besides plain IPIP
  */
 public record Advertisement(
         NodeName name,
@@ -26,12 +28,13 @@ public record Advertisement(
         long generation,
         Ipv4 nodeIp,
         int gossipPort,
-        List<Ipv4Prefix> subnets,
+        List<Prefix> subnets,
         long seniority,
         String version,
         GrantToken grant,
         boolean established,
-        Reservations reservations) {
+        Reservations reservations,
+        Set<Feature> features) {
     /** Most subnets of one node. */
     public static final int MAX_SUBNETS = 64;
 
@@ -53,16 +56,17 @@ public record Advertisement(
             throw new IllegalArgumentException("version text of node " + name + " is too long or not plain text");
         }
         subnets = List.copyOf(subnets);
+        features = Set.copyOf(features);
     }
 
-    /** Without reservations. */
+    /** Without reservations and features. */
     public Advertisement(
             NodeName name,
             long boot,
             long generation,
             Ipv4 nodeIp,
             int gossipPort,
-            List<Ipv4Prefix> subnets,
+            List<Prefix> subnets,
             long seniority,
             String version,
             GrantToken grant,
@@ -78,7 +82,8 @@ public record Advertisement(
                 version,
                 grant,
                 established,
-                Reservations.NONE);
+                Reservations.NONE,
+                Set.of());
     }
 
     /** An advertisement in a mesh without an authority. */
@@ -88,7 +93,7 @@ public record Advertisement(
             long generation,
             Ipv4 nodeIp,
             int gossipPort,
-            List<Ipv4Prefix> subnets,
+            List<Prefix> subnets,
             long seniority,
             String version) {
         this(name, boot, generation, nodeIp, gossipPort, subnets, seniority, version, GrantToken.NONE, false);
@@ -107,17 +112,46 @@ public record Advertisement(
                 version,
                 grant,
                 established,
-                reservations);
+                reservations,
+                features);
     }
 
     /** The same claim with other reservations. */
     public Advertisement reserving(Reservations others) {
         return new Advertisement(
-                name, boot, generation, nodeIp, gossipPort, subnets, seniority, version, grant, established, others);
+                name,
+                boot,
+                generation,
+                nodeIp,
+                gossipPort,
+                subnets,
+                seniority,
+                version,
+                grant,
+                established,
+                others,
+                features);
+    }
+
+    /** The same claim with other features. */
+    public Advertisement offering(Set<Feature> others) {
+        return new Advertisement(
+                name,
+                boot,
+                generation,
+                nodeIp,
+                gossipPort,
+                subnets,
+                seniority,
+                version,
+                grant,
+                established,
+                reservations,
+                others);
     }
 
     /** The same node with these subnets, established or not. */
-    Advertisement claiming(List<Ipv4Prefix> claimed, boolean isEstablished) {
+    Advertisement claiming(List<Prefix> claimed, boolean isEstablished) {
         return new Advertisement(
                 name,
                 boot,
@@ -129,7 +163,8 @@ public record Advertisement(
                 version,
                 grant,
                 isEstablished,
-                reservations);
+                reservations,
+                features);
     }
 
     /** Whether both come from the same node, perhaps from different runs: same name, node IP and subnets. */

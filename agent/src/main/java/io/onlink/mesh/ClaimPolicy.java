@@ -1,6 +1,6 @@
 package io.onlink.mesh;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Rejection.Reason;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param minPrefixLength shortest prefix of a subnet, in bits
  * @param authority the authority that must have signed each claim; empty if any member may claim anything
  */
-public record ClaimPolicy(List<Ipv4Prefix> overlay, int minPrefixLength, Optional<Authority> authority) {
+public record ClaimPolicy(List<Prefix> overlay, int minPrefixLength, Optional<Authority> authority) {
     /** Highest valid generation and seniority. No honest node gets this far, and one more does not overflow. */
     public static final long MAX_COUNT = 1L << 62;
 

@@ -1,7 +1,7 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,17 +14,17 @@ import java.util.TreeMap;
 /** Finds a subnet that nothing uses. */
 public final class FreeSubnet {
     /** Addresses that no host can have. */
-    private static final List<Ipv4Prefix> NOT_UNICAST =
-            List.of(Ipv4Prefix.parse("0.0.0.0/8"), Ipv4Prefix.parse("127.0.0.0/8"), Ipv4Prefix.parse("224.0.0.0/3"));
+    private static final List<Prefix> NOT_UNICAST =
+            List.of(Prefix.parse("0.0.0.0/8"), Prefix.parse("127.0.0.0/8"), Prefix.parse("224.0.0.0/3"));
 
     private FreeSubnet() {}
 
     /** How many subnets of that length the ranges have. */
-    public static long count(List<Ipv4Prefix> ranges, int length) {
+    public static long count(List<Prefix> ranges, int length) {
         return ranges.stream().mapToLong(range -> count(range, length)).sum();
     }
 
-    private static long count(Ipv4Prefix range, int length) {
+    private static long count(Prefix range, int length) {
         return range.length() > length ? 0 : 1L << (length - range.length());
     }
 
@@ -36,8 +36,7 @@ public final class FreeSubnet {
      * @param length its prefix length
      * @param used prefixes that it must not overlap
      */
-    public static Optional<Ipv4Prefix> find(
-            List<Ipv4Prefix> ranges, int length, NodeName name, Collection<Ipv4Prefix> used) {
+    public static Optional<Prefix> find(List<Prefix> ranges, int length, NodeName name, Collection<Prefix> used) {
         long count = count(ranges, length);
         if (count == 0) {
             return Optional.empty();
@@ -47,13 +46,13 @@ public final class FreeSubnet {
         long begin = Integer.toUnsignedLong(name.text().hashCode()) % count;
         for (long first : List.of(begin, 0L)) {
             long skip = first;
-            for (Ipv4Prefix range : ranges) {
+            for (Prefix range : ranges) {
                 long here = count(range, length);
                 if (skip < here) {
-                    long base = Integer.toUnsignedLong(range.base().bits());
+                    long base = Integer.toUnsignedLong(range.base().v4().bits());
                     OptionalLong free = firstFree(base + skip * size, base + here * size, size, spans);
                     if (free.isPresent()) {
-                        return Optional.of(new Ipv4Prefix(new Ipv4((int) free.getAsLong()), length));
+                        return Optional.of(new Prefix(new Ipv4((int) free.getAsLong()), length));
                     }
                 }
                 skip = Math.max(0, skip - here);
@@ -75,16 +74,16 @@ public final class FreeSubnet {
     }
 
     /** First and last address of each used prefix that no other one contains. */
-    private static NavigableMap<Long, Long> spans(Collection<Ipv4Prefix> used) {
-        List<Ipv4Prefix> all = new ArrayList<>(used);
+    private static NavigableMap<Long, Long> spans(Collection<Prefix> used) {
+        List<Prefix> all = new ArrayList<>(used);
         all.addAll(NOT_UNICAST);
         all.sort(null);
         NavigableMap<Long, Long> spans = new TreeMap<>();
         long end = -1;
-        for (Ipv4Prefix prefix : all) {
-            long last = Integer.toUnsignedLong(prefix.last().bits());
+        for (Prefix prefix : all) {
+            long last = Integer.toUnsignedLong(prefix.last().v4().bits());
             if (last > end) {
-                spans.put(Integer.toUnsignedLong(prefix.base().bits()), last);
+                spans.put(Integer.toUnsignedLong(prefix.base().v4().bits()), last);
                 end = last;
             }
         }

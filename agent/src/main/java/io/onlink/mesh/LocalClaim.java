@@ -1,7 +1,7 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Reservations.Held;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public final class LocalClaim {
     private final ClaimPolicy rules;
-    private final List<Ipv4Prefix> subnets;
+    private final List<Prefix> subnets;
     private Advertisement now;
 
     /** Advertisements of this node's former runs that gossip still has. */

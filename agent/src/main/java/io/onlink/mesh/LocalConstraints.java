@@ -1,7 +1,7 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Set;
 
 /**
@@ -15,7 +15,7 @@ import java.util.Set;
  * @param local this host's own addresses, which cannot be the node IP of another host
  */
 public record LocalConstraints(
-        Advertisement self, ClaimPolicy rules, Set<Ipv4Prefix> connected, Set<Ipv4> reserved, Set<Ipv4> local) {
+        Advertisement self, ClaimPolicy rules, Set<Prefix> connected, Set<Ipv4> reserved, Set<Ipv4> local) {
     public LocalConstraints {
         local = Set.copyOf(local);
         connected = Set.copyOf(connected);

@@ -1,7 +1,7 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Reservations.Held;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +92,7 @@ public final class MemberTable {
     private final List<Advertisement> refused = new ArrayList<>();
 
     /** Subnets of nodes that are gone or have restarted without any. */
-    private final Map<NodeName, List<Ipv4Prefix>> former = new LinkedHashMap<>();
+    private final Map<NodeName, List<Prefix>> former = new LinkedHashMap<>();
 
     /** Live hosts that use the name of another one. */
     private List<Advertisement> namesakes = List.of();
@@ -240,7 +240,7 @@ public final class MemberTable {
         List<Held> held = new ArrayList<>();
         for (Entry choosing : entries.values()) {
             Advertisement node = choosing.advertisement;
-            Ipv4Prefix wanted = node.reservations().wanted().orElse(null);
+            Prefix wanted = node.reservations().wanted().orElse(null);
             if (wanted == null || choosing.state != PeerState.ALIVE) {
                 continue;
             }

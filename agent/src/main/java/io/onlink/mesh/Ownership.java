@@ -1,7 +1,7 @@
 package io.onlink.mesh;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,19 +35,19 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
      *
      * @param mine this node's own subnets; only the reason of a rejection depends on them
      */
-    static Ownership of(ClaimPolicy rules, Collection<Advertisement> claims, Set<Ipv4Prefix> mine) {
+    static Ownership of(ClaimPolicy rules, Collection<Advertisement> claims, Set<Prefix> mine) {
         return new Contest(rules, mine).decide(claims);
     }
 
     private static final class Contest {
         private final ClaimPolicy rules;
-        private final Set<Ipv4Prefix> mine;
+        private final Set<Prefix> mine;
         private final List<Rejection> rejections = new ArrayList<>();
         private final SortedMap<NodeName, Peer> owners = new TreeMap<>();
-        private final TreeMap<Ipv4Prefix, NodeName> subnetOwners = new TreeMap<>();
-        private final TreeMap<Ipv4, NodeName> nodeIps = new TreeMap<>();
+        private final TreeMap<Prefix, NodeName> subnetOwners = new TreeMap<>();
+        private final TreeMap<Ip, NodeName> nodeIps = new TreeMap<>();
 
-        Contest(ClaimPolicy rules, Set<Ipv4Prefix> mine) {
+        Contest(ClaimPolicy rules, Set<Prefix> mine) {
             this.rules = rules;
             this.mine = mine;
         }
@@ -58,10 +58,10 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
                 if (seen++ > PeerView.MAX_MEMBERS) {
                     reject(claim, Reason.TOO_MANY, "there are more than " + PeerView.MAX_MEMBERS + " members");
                 } else if (claimNodeIp(claim)) {
-                    List<Ipv4Prefix> subnets = claim.subnets().stream()
+                    List<Prefix> subnets = claim.subnets().stream()
                             .filter(subnet -> claimSubnet(claim, subnet))
                             .toList();
-                    owners.put(claim.name(), new Peer(claim.name(), claim.nodeIp(), subnets));
+                    owners.put(claim.name(), new Peer(claim.name(), claim.nodeIp(), subnets, 0, claim.features()));
                 }
             }
             return new Ownership(owners, rejections);
@@ -91,7 +91,7 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
         }
 
         private boolean claimNodeIp(Advertisement claim) {
-            Map.Entry<Ipv4Prefix, NodeName> around = overlapping(Ipv4Prefix.of(claim.nodeIp(), 32));
+            Map.Entry<Prefix, NodeName> around = overlapping(Prefix.of(claim.nodeIp(), 32));
             if (around != null) {
                 String text = "node IP " + claim.nodeIp() + " is inside " + claimedFirst(around);
                 return reject(claim, Reason.NODE_IP, text);
@@ -100,7 +100,7 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
             return first == null || reject(claim, Reason.NODE_IP, "node IP " + claim.nodeIp() + " belongs to " + first);
         }
 
-        private boolean claimSubnet(Advertisement claim, Ipv4Prefix subnet) {
+        private boolean claimSubnet(Advertisement claim, Prefix subnet) {
             if (rules.overlay().stream().noneMatch(allowed -> allowed.contains(subnet))) {
                 return reject(claim, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is not inside " + rules.overlay());
             }
@@ -108,12 +108,12 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
                 return reject(
                         claim, subnet, Reason.TOO_SHORT, subnet + " is shorter than a /" + rules.minPrefixLength());
             }
-            Map.Entry<Ipv4Prefix, NodeName> owned = overlapping(subnet);
+            Map.Entry<Prefix, NodeName> owned = overlapping(subnet);
             if (owned != null) {
                 Reason reason = mine.contains(owned.getKey()) ? Reason.OWN_SUBNET : Reason.CONTESTED;
                 return reject(claim, subnet, reason, subnet + " overlaps " + claimedFirst(owned));
             }
-            Ipv4 inside = nodeIps.ceilingKey(subnet.base());
+            Ip inside = nodeIps.ceilingKey(subnet.base());
             if (inside != null && subnet.contains(inside)) {
                 return reject(claim, subnet, Reason.UNDERLAY, subnet + " contains the node IP " + inside);
             }
@@ -121,17 +121,17 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
             return true;
         }
 
-        private static String claimedFirst(Map.Entry<Ipv4Prefix, NodeName> owned) {
+        private static String claimedFirst(Map.Entry<Prefix, NodeName> owned) {
             return owned.getKey() + ", which " + owned.getValue() + " claimed first";
         }
 
         /** Owned subnets never overlap each other, so only the neighbours in order can overlap a new one. */
-        private Map.@Nullable Entry<Ipv4Prefix, NodeName> overlapping(Ipv4Prefix subnet) {
-            Map.Entry<Ipv4Prefix, NodeName> below = subnetOwners.floorEntry(subnet);
+        private Map.@Nullable Entry<Prefix, NodeName> overlapping(Prefix subnet) {
+            Map.Entry<Prefix, NodeName> below = subnetOwners.floorEntry(subnet);
             if (below != null && below.getKey().overlaps(subnet)) {
                 return below;
             }
-            Map.Entry<Ipv4Prefix, NodeName> above = subnetOwners.higherEntry(subnet);
+            Map.Entry<Prefix, NodeName> above = subnetOwners.higherEntry(subnet);
             return above != null && above.getKey().overlaps(subnet) ? above : null;
         }
 
@@ -140,7 +140,7 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
             return false;
         }
 
-        private boolean reject(Advertisement claim, Ipv4Prefix subnet, Reason reason, String text) {
+        private boolean reject(Advertisement claim, Prefix subnet, Reason reason, String text) {
             rejections.add(new Rejection(claim.name().text(), reason, text, List.of(subnet)));
             return false;
         }

@@ -1,7 +1,7 @@
 package io.onlink.mesh;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,9 +47,9 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
         claims.forEach(local::checkName);
         List<Peer> peers = new ArrayList<>();
         for (Peer owner : ownership.owners().values()) {
-            List<Ipv4Prefix> subnets = local.usable(owner);
+            List<Prefix> subnets = local.usable(owner);
             if (!subnets.isEmpty()) {
-                peers.add(new Peer(owner.name(), owner.nodeIp(), subnets));
+                peers.add(owner.withSubnets(subnets));
             }
         }
         local.rejections.sort(Comparator.comparing(Rejection::member).thenComparing(Rejection::text));
@@ -60,7 +60,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
     private static final class LocalCheck {
         private final LocalConstraints here;
         private final List<Rejection> rejections;
-        private final TreeSet<Ipv4> reserved;
+        private final TreeSet<Ip> reserved;
 
         LocalCheck(LocalConstraints here, List<Rejection> rejections) {
             this.here = here;
@@ -79,7 +79,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
             }
         }
 
-        List<Ipv4Prefix> usable(Peer owner) {
+        List<Prefix> usable(Peer owner) {
             if (owner.name().equals(here.self().name())) {
                 return List.of();
             }
@@ -92,14 +92,14 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
                     .toList();
         }
 
-        private boolean isUsable(Peer owner, Ipv4Prefix subnet) {
-            for (Ipv4Prefix own : here.self().subnets()) {
+        private boolean isUsable(Peer owner, Prefix subnet) {
+            for (Prefix own : here.self().subnets()) {
                 if (own.overlaps(subnet)) {
                     return reject(
                             owner, List.of(subnet), Reason.OWN_SUBNET, subnet + " overlaps this host's subnet " + own);
                 }
             }
-            for (Ipv4Prefix connected : here.connected()) {
+            for (Prefix connected : here.connected()) {
                 // A single address in the subnet is always local in the kernel. The route serves the others.
                 if (connected.length() == 32 ? connected.equals(subnet) : connected.overlaps(subnet)) {
                     return reject(
@@ -109,7 +109,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
                             subnet + " overlaps " + connected + ", which this host is connected to");
                 }
             }
-            Ipv4 inside = reserved.ceiling(subnet.base());
+            Ip inside = reserved.ceiling(subnet.base());
             if (inside != null && subnet.contains(inside)) {
                 return reject(
                         owner,
@@ -120,7 +120,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
             return true;
         }
 
-        private boolean reject(Peer owner, List<Ipv4Prefix> subnets, Reason reason, String text) {
+        private boolean reject(Peer owner, List<Prefix> subnets, Reason reason, String text) {
             rejections.add(new Rejection(owner.name().text(), reason, text, subnets));
             return false;
         }

@@ -1,6 +1,6 @@
 package io.onlink.mesh;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.List;
 import java.util.Locale;
 
@@ -12,7 +12,7 @@ import java.util.Locale;
  * @param text the claim and what it conflicts with, for logs and {@code onlink status}
  * @param subnets the claimed subnets that get no route for this reason; empty if they are unknown
  */
-public record Rejection(String member, Reason reason, String text, List<Ipv4Prefix> subnets) {
+public record Rejection(String member, Reason reason, String text, List<Prefix> subnets) {
     /** A claim whose subnets are unknown. */
     public Rejection(String member, Reason reason, String text) {
         this(member, reason, text, List.of());

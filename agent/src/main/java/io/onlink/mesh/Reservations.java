@@ -1,6 +1,6 @@
 package io.onlink.mesh;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param wanted the subnet that this node chooses if no other node objects
  * @param held answers to nodes that choose, at most {@value #MAX_HELD}
  */
-public record Reservations(Optional<Ipv4Prefix> wanted, List<Held> held) {
+public record Reservations(Optional<Prefix> wanted, List<Held> held) {
     /** Most answers of one node. Others may give further ones. */
     public static final int MAX_HELD = 4;
 
@@ -22,7 +22,7 @@ public record Reservations(Optional<Ipv4Prefix> wanted, List<Held> held) {
      *
      * @param owner the node that has, or had, the subnet
      */
-    public record Held(NodeName owner, Ipv4Prefix subnet) {}
+    public record Held(NodeName owner, Prefix subnet) {}
 
     public Reservations {
         if (held.size() > MAX_HELD) {

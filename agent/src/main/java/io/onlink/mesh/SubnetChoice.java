@@ -1,7 +1,7 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Reservations.Held;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,12 +38,12 @@ public final class SubnetChoice {
      * @param ranges prefixes in which the subnet must lie
      * @param length prefix length of the subnet
      */
-    public record Options(Advertisement self, ClaimPolicy rules, List<Ipv4Prefix> ranges, int length) {
+    public record Options(Advertisement self, ClaimPolicy rules, List<Prefix> ranges, int length) {
         public Options {
             ranges = List.copyOf(ranges);
         }
 
-        private boolean allow(Ipv4Prefix subnet) {
+        private boolean allow(Prefix subnet) {
             return subnet.length() == length && ranges.stream().anyMatch(range -> range.contains(subnet));
         }
     }
@@ -52,12 +52,12 @@ public final class SubnetChoice {
     private final NodeName name;
 
     /** The subnet of an earlier run. */
-    private Optional<Ipv4Prefix> former;
+    private Optional<Prefix> former;
 
     /** Subnets of silent nodes that others still route. They name each one only as long as this node wants it. */
-    private final Set<Ipv4Prefix> held = new HashSet<>();
+    private final Set<Prefix> held = new HashSet<>();
 
-    private Optional<Ipv4Prefix> wanted = Optional.empty();
+    private Optional<Prefix> wanted = Optional.empty();
     private Optional<Ipv4> nameUsedBy = Optional.empty();
 
     /** Whether no other node has been heard. */
@@ -68,7 +68,7 @@ public final class SubnetChoice {
     private long since;
 
     /** A node that has heard nothing yet. */
-    public SubnetChoice(Options options, Optional<Ipv4Prefix> former, long now) {
+    public SubnetChoice(Options options, Optional<Prefix> former, long now) {
         this.options = options;
         this.name = options.self().name();
         this.former = former.filter(options::allow);
@@ -76,7 +76,7 @@ public final class SubnetChoice {
     }
 
     /** The subnet that this node wants now. Empty if it knows too little to choose one, or if none is free. */
-    public Optional<Ipv4Prefix> wanted() {
+    public Optional<Prefix> wanted() {
         return wanted;
     }
 
@@ -110,7 +110,7 @@ public final class SubnetChoice {
      *
      * @param usedHere prefixes that this host uses for something else
      */
-    public void update(MembershipSnapshot mesh, Collection<Ipv4Prefix> usedHere, long now) {
+    public void update(MembershipSnapshot mesh, Collection<Prefix> usedHere, long now) {
         List<Advertisement> others = new ArrayList<>();
         nameUsedBy = Optional.empty();
         for (Advertisement member : mesh.alive()) {
@@ -130,14 +130,14 @@ public final class SubnetChoice {
             complete = mesh.complete();
             since = now;
         }
-        Set<Ipv4Prefix> used = used(others, usedHere);
-        List<Ipv4Prefix> rivals = wantedBy(others);
-        List<Ipv4Prefix> stronger = wantedBy(
+        Set<Prefix> used = used(others, usedHere);
+        List<Prefix> rivals = wantedBy(others);
+        List<Prefix> stronger = wantedBy(
                 others.stream().filter(one -> one.name().compareTo(name) < 0).toList());
         boolean keep = wanted.filter(subnet -> isFree(subnet, used) && isFree(subnet, stronger))
                 .isPresent();
         used.addAll(rivals);
-        Optional<Ipv4Prefix> best = former.filter(subnet -> isFree(subnet, used));
+        Optional<Prefix> best = former.filter(subnet -> isFree(subnet, used));
         if (best.isEmpty() && mesh.complete()) {
             best = FreeSubnet.find(options.ranges(), options.length(), name, used);
         }
@@ -151,21 +151,21 @@ public final class SubnetChoice {
         }
     }
 
-    private void remember(Ipv4Prefix subnet) {
+    private void remember(Prefix subnet) {
         if (former.isEmpty() && options.allow(subnet)) {
             former = Optional.of(subnet);
         }
     }
 
-    private Set<Ipv4Prefix> used(List<Advertisement> others, Collection<Ipv4Prefix> usedHere) {
-        Set<Ipv4Prefix> used = new HashSet<>(usedHere);
-        used.add(Ipv4Prefix.of(options.self().nodeIp(), 32));
+    private Set<Prefix> used(List<Advertisement> others, Collection<Prefix> usedHere) {
+        Set<Prefix> used = new HashSet<>(usedHere);
+        used.add(Prefix.of(options.self().nodeIp(), 32));
         Ownership.of(options.rules(), others, Set.of())
                 .owners()
                 .values()
                 .forEach(owner -> used.addAll(owner.subnets()));
         for (Advertisement other : others) {
-            used.add(Ipv4Prefix.of(other.nodeIp(), 32));
+            used.add(Prefix.of(other.nodeIp(), 32));
             for (Held one : other.reservations().held()) {
                 if (one.owner().equals(name)) {
                     remember(one.subnet());
@@ -178,13 +178,13 @@ public final class SubnetChoice {
         return used;
     }
 
-    private static List<Ipv4Prefix> wantedBy(List<Advertisement> nodes) {
+    private static List<Prefix> wantedBy(List<Advertisement> nodes) {
         return nodes.stream()
                 .flatMap(node -> node.reservations().wanted().stream())
                 .toList();
     }
 
-    private static boolean isFree(Ipv4Prefix subnet, Collection<Ipv4Prefix> used) {
+    private static boolean isFree(Prefix subnet, Collection<Prefix> used) {
         return used.stream().noneMatch(subnet::overlaps);
     }
 }

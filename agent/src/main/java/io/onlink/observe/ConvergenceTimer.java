@@ -1,7 +1,7 @@
 package io.onlink.observe;
 
 import io.onlink.agent.PassReport;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Departure;
 import io.onlink.route.Change;
 import io.onlink.route.Failure;
@@ -36,7 +36,7 @@ public final class ConvergenceTimer {
         void converged(String kind, long nanos);
     }
 
-    private record Notification(Ipv4Prefix dst, boolean added) {
+    private record Notification(Prefix dst, boolean added) {
         String kind() {
             return added ? "join" : "leave";
         }
@@ -47,7 +47,7 @@ public final class ConvergenceTimer {
     }
 
     /** The kernel has added or deleted one of our routes. */
-    public synchronized void notified(Ipv4Prefix dst, boolean added, long now) {
+    public synchronized void notified(Prefix dst, boolean added, long now) {
         Notification notification = new Notification(dst, added);
         Long since = awaited.remove(notification);
         if (since != null) {

@@ -1,7 +1,7 @@
 package io.onlink.observe;
 
 import io.onlink.agent.PassReport;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Departure;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
@@ -29,7 +29,7 @@ public final class HistoryRecorder {
     private final ChangeAttribution attribution;
     private Map<NodeName, Peer> peers = Map.of();
     private final Map<NodeName, Departure> departed = new HashMap<>();
-    private Set<Ipv4Prefix> conflicts = Set.of();
+    private Set<Prefix> conflicts = Set.of();
     private boolean isolated;
 
     public HistoryRecorder(History history, ChangeAttribution attribution) {
@@ -174,7 +174,7 @@ public final class HistoryRecorder {
         };
     }
 
-    private static @Nullable Ipv4Prefix destination(Change change) {
+    private static @Nullable Prefix destination(Change change) {
         if (change instanceof Change.AddRoute add) {
             return add.route().dst();
         }
@@ -184,14 +184,14 @@ public final class HistoryRecorder {
         return change instanceof Change.DeleteRoute delete ? delete.route().dst() : null;
     }
 
-    private void conflicts(Set<Ipv4Prefix> now) {
-        List<Ipv4Prefix> added = difference(now, conflicts);
+    private void conflicts(Set<Prefix> now) {
+        List<Prefix> added = difference(now, conflicts);
         added.stream()
                 .limit(MAX_ENTRIES)
                 .forEach(dst -> conflict(
                         What.BLOCKED, dst, "no route to " + dst + ": another program has a route to this destination"));
         more(What.BLOCKED, added.size(), " more routes conflict with those of other programs");
-        List<Ipv4Prefix> resolved = difference(conflicts, now);
+        List<Prefix> resolved = difference(conflicts, now);
         resolved.stream()
                 .limit(MAX_ENTRIES)
                 .forEach(dst -> conflict(What.UNBLOCKED, dst, "the other program's route to " + dst + " is gone"));
@@ -199,11 +199,11 @@ public final class HistoryRecorder {
         conflicts = now;
     }
 
-    private static List<Ipv4Prefix> difference(Set<Ipv4Prefix> these, Set<Ipv4Prefix> others) {
+    private static List<Prefix> difference(Set<Prefix> these, Set<Prefix> others) {
         return these.stream().filter(dst -> !others.contains(dst)).sorted().toList();
     }
 
-    private void conflict(What what, Ipv4Prefix dst, String text) {
+    private void conflict(What what, Prefix dst, String text) {
         String peer = peers.values().stream()
                 .filter(one -> one.subnets().contains(dst))
                 .findFirst()
@@ -230,7 +230,7 @@ public final class HistoryRecorder {
         return peer.nodeIp() + " with " + join(peer.subnets());
     }
 
-    private static String join(List<Ipv4Prefix> subnets) {
-        return subnets.stream().map(Ipv4Prefix::toString).collect(Collectors.joining(","));
+    private static String join(List<Prefix> subnets) {
+        return subnets.stream().map(Prefix::toString).collect(Collectors.joining(","));
     }
 }

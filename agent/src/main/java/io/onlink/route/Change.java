@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Optional;
 
 /**
@@ -21,7 +21,7 @@ public sealed interface Change {
     }
 
     /** The destination of the route that is added or replaced; empty for all other changes. */
-    default Optional<Ipv4Prefix> destination() {
+    default Optional<Prefix> destination() {
         if (this instanceof AddRoute add) {
             return Optional.of(add.route().dst());
         }

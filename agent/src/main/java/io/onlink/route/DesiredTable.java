@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import java.util.ArrayList;
@@ -84,12 +84,12 @@ public final class DesiredTable {
         if (table.nexthops().isEmpty() || Arrays.stream(ids).noneMatch(id -> id == NO_ID)) {
             return;
         }
-        Map<Ipv4Prefix, Long> byDst = new HashMap<>();
-        Map<Long, List<Ipv4Prefix>> dstsById = new HashMap<>();
+        Map<Prefix, Long> byDst = new HashMap<>();
+        Map<Long, List<Prefix>> dstsById = new HashMap<>();
         table.nexthops().forEach(nexthop -> dstsById.put(nexthop.id(), new ArrayList<>(1)));
         for (Route route : table.routes()) {
             byDst.put(route.dst(), route.nexthop());
-            List<Ipv4Prefix> dsts = dstsById.get(route.nexthop());
+            List<Prefix> dsts = dstsById.get(route.nexthop());
             if (dsts != null) {
                 dsts.add(route.dst());
             }
@@ -100,7 +100,7 @@ public final class DesiredTable {
             if (id == null || ids[i] != NO_ID) {
                 continue;
             }
-            List<Ipv4Prefix> dsts = dstsById.get(id);
+            List<Prefix> dsts = dstsById.get(id);
             // If other peers' subnets use the object too, changing it would send their packets to this peer.
             if (dsts != null && peer.subnets().containsAll(dsts) && used.add(id)) {
                 ids[i] = id;

@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ public record Dump(
     }
 
     /** The networks that this host is connected to, without those of some links. */
-    public Set<Ipv4Prefix> networksWithout(Collection<String> names) {
+    public Set<Prefix> networksWithout(Collection<String> names) {
         return links.stream()
                 .filter(link -> !names.contains(link.name()))
                 .flatMap(link -> link.addresses().stream())

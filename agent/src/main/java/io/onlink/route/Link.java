@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.List;
 
 /**
@@ -44,8 +44,8 @@ public record Link(String name, String kind, int mtu, boolean up, List<Address> 
         }
 
         /** The connected subnet. */
-        public Ipv4Prefix prefix() {
-            return Ipv4Prefix.of(local, length);
+        public Prefix prefix() {
+            return Prefix.of(local, length);
         }
 
         @Override

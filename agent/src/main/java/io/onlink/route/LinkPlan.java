@@ -95,8 +95,8 @@ public final class LinkPlan {
             changes.add(new Change.EnableForwarding());
         }
         if (!want.bridge().isEmpty()) {
-            Link.Address gateway =
-                    Link.Address.ours(want.subnet().firstHost(), want.subnet().length());
+            Link.Address gateway = Link.Address.ours(
+                    want.subnet().firstHost().v4(), want.subnet().length());
             link(dump, new Change.CreateLink(want.bridge(), "bridge", Ipv4.ANY), gateway, 0, changes);
         }
         // The kernel allows one ipip link for each pair of local and remote address. tunl0 has the pair without any.

@@ -1,6 +1,6 @@
 package io.onlink.route;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.PeerView;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -59,7 +59,7 @@ public final class Reconciler {
      * @param mayDelete which of our routes may be deleted if no peer wants them
      * @throws KernelException if the kernel could not be read or changed at all; the next pass can continue
      */
-    public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Ipv4Prefix> mayDelete)
+    public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
             throws KernelException {
         Dump dump = dump();
         List<Change> applied = new ArrayList<>();
@@ -147,7 +147,7 @@ public final class Reconciler {
             }
         });
         // After a failure an old route may still be there in place of the desired one.
-        Set<Ipv4Prefix> replaced = new HashSet<>();
+        Set<Prefix> replaced = new HashSet<>();
         if (failures.isEmpty()) {
             desired.routes().forEach(route -> replaced.add(route.dst()));
         }

@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 
 /**
  * One of our routes: in the main table, through the tunnel, flag onlink, metric 0, tos 0.
@@ -13,7 +13,7 @@ import io.onlink.inet.Ipv4Prefix;
  *     {@code RTAX_LOCK}, {@code RTAX_ADVMSS}); 0 for the tunnel's own
  * @param intact whether all other attributes are as we write them; always true for a desired route
  */
-public record Route(Ipv4Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean intact) implements Comparable<Route> {
+public record Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean intact) implements Comparable<Route> {
     /**
      * Marks our routes, nexthop objects and addresses ({@code rtm_protocol}); named "onlink" in {@code rt_protos.d}.
      */
@@ -23,17 +23,17 @@ public record Route(Ipv4Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean
     public static final int SEGMENT_HEADERS = 40;
 
     /** A route with the tunnel's own MTU. */
-    public Route(Ipv4Prefix dst, Ipv4 gateway, long nexthop, boolean intact) {
+    public Route(Prefix dst, Ipv4 gateway, long nexthop, boolean intact) {
         this(dst, gateway, nexthop, 0, intact);
     }
 
     /** A desired route without a nexthop object. */
-    public static Route plain(Ipv4Prefix dst, Ipv4 gateway) {
+    public static Route plain(Prefix dst, Ipv4 gateway) {
         return new Route(dst, gateway, 0, true);
     }
 
     /** A desired route with a nexthop object. */
-    public static Route through(Ipv4Prefix dst, Nexthop nexthop) {
+    public static Route through(Prefix dst, Nexthop nexthop) {
         return new Route(dst, nexthop.gateway(), nexthop.id(), true);
     }
 

@@ -1,6 +1,6 @@
 package io.onlink.route;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class RouteDiff {
      * @param mayDelete which destinations that are not desired may be deleted. The others keep their routes and the
      *     nexthop objects of these
      */
-    public static List<Change> between(Table installed, Table desired, Predicate<Ipv4Prefix> mayDelete) {
+    public static List<Change> between(Table installed, Table desired, Predicate<Prefix> mayDelete) {
         Map<Long, Nexthop> unusedNexthops = new LinkedHashMap<>();
         installed.nexthops().forEach(nexthop -> unusedNexthops.put(nexthop.id(), nexthop));
         List<Change> changes = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class RouteDiff {
 
     /** Adds the changes for the desired destinations. Returns the installed routes to all other destinations. */
     private static List<Route> addAndReplace(Table installed, Table desired, List<Change> changes) {
-        Map<Ipv4Prefix, List<Route>> have = new LinkedHashMap<>();
+        Map<Prefix, List<Route>> have = new LinkedHashMap<>();
         installed
                 .routes()
                 .forEach(route -> have.computeIfAbsent(route.dst(), any -> new ArrayList<>(1))

@@ -2,6 +2,7 @@ package io.onlink.route;
 
 import io.onlink.mesh.PeerView;
 import java.util.Collection;
+import java.util.Set;
 
 /**
  * The packet guard as the {@link Reconciler} uses it. Each pass calls {@link #ensure}, {@link #widen} and
@@ -32,6 +33,14 @@ public interface TunnelFilter {
      * @throws KernelException if that fails; the pass ends without any other change
      */
     void ensure(Collection<Route> routes) throws KernelException;
+
+    /**
+     * Replaces the rules of the carriers. A pass calls it before it creates their links and ports, and again after it
+     * has deleted some.
+     *
+     * @param routes our installed routes. Their sources are allowed, besides those of the view
+     */
+    default void carriers(Set<GuardRule> rules, PeerView view, Collection<Route> routes) throws KernelException {}
 
     /** Before routes change: also allows all peers of the view. */
     void widen(PeerView view, Collection<Route> routes) throws KernelException;

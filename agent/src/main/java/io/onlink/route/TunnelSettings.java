@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 
 /**
  * The desired configuration of this host's links.
@@ -13,10 +13,9 @@ import io.onlink.inet.Ipv4Prefix;
  * @param bridge name of the bridge that gets the subnet's first address, empty for none
  * @param forwarding whether to enable {@code net.ipv4.ip_forward}
  */
-public record TunnelSettings(
-        String tunnel, Ipv4Prefix subnet, Ipv4 nodeIp, int mtu, String bridge, boolean forwarding) {
+public record TunnelSettings(String tunnel, Prefix subnet, Ipv4 nodeIp, int mtu, String bridge, boolean forwarding) {
     /** The tunnel's own address: the subnet's base address as a /32. */
     Link.Address tunnelAddress() {
-        return Link.Address.ours(subnet.base(), 32);
+        return Link.Address.ours(subnet.base().v4(), 32);
     }
 }

@@ -1,7 +1,7 @@
 package io.onlink.state;
 
 import io.onlink.config.IoErrors;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
 import java.io.IOException;
@@ -58,19 +58,19 @@ public final class NodeStateFile {
     }
 
     /** The seniority of this node's claim to exactly these subnets; 0 if there is none. */
-    public long seniority(List<Ipv4Prefix> subnets) {
+    public long seniority(List<Prefix> subnets) {
         String[] words = read("seniority").split(" ", 2);
         return words.length == 2 && isValid(words[0]) && words[1].equals(text(subnets)) ? Long.parseLong(words[0]) : 0;
     }
 
     /** The subnets of this node's last claim; empty if there was none, or if it has left the mesh. */
-    public List<Ipv4Prefix> subnets() {
+    public List<Prefix> subnets() {
         String[] words = read("seniority").split(" ", -1);
         if (words.length != 3 || !words[2].equals(node)) {
             return List.of();
         }
         try {
-            return Arrays.stream(words[1].split(",", -1)).map(Ipv4Prefix::parse).toList();
+            return Arrays.stream(words[1].split(",", -1)).map(Prefix::parse).toList();
         } catch (IllegalArgumentException e) {
             return List.of();
         }
@@ -83,7 +83,7 @@ public final class NodeStateFile {
     }
 
     /** Writes both for the next run. Without subnets, the last claim stays: this node chooses its subnet again. */
-    public void keep(long generation, long seniority, List<Ipv4Prefix> subnets) {
+    public void keep(long generation, long seniority, List<Prefix> subnets) {
         disk.execute(() -> {
             write("generation", Long.toString(generation));
             if (!subnets.isEmpty()) {
@@ -97,8 +97,8 @@ public final class NodeStateFile {
         disk.execute(() -> write("seniority", "0"));
     }
 
-    private String text(List<Ipv4Prefix> subnets) {
-        return subnets.stream().map(Ipv4Prefix::toString).collect(Collectors.joining(",")) + " " + node;
+    private String text(List<Prefix> subnets) {
+        return subnets.stream().map(Prefix::toString).collect(Collectors.joining(",")) + " " + node;
     }
 
     private void write(String name, String text) {

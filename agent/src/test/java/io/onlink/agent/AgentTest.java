@@ -3,7 +3,7 @@ package io.onlink.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Claims;
@@ -72,7 +72,7 @@ class AgentTest {
 
     @Test
     void previousRoutesStayForTheHoldAfterJoining() throws InterruptedException {
-        kernel.routeByHand(Route.plain(Ipv4Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244")));
+        kernel.routeByHand(Route.plain(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244")));
         step(0);
         assertThat(routes()).isEqualTo("10.42.2.0/24 via 172.16.165.244 dev tunl0 proto onlink onlink\n");
         events.gossip(Claims.alive("c 172.16.168.113 10.42.3.0/24"));
@@ -86,14 +86,14 @@ class AgentTest {
 
     @Test
     void anAlteredPreviousRouteStaysToo() throws InterruptedException {
-        kernel.routeByHand(new Route(Ipv4Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244"), 0, false));
+        kernel.routeByHand(new Route(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244"), 0, false));
         step(0);
         assertThat(routes()).startsWith("10.42.2.0/24 via 172.16.165.244");
     }
 
     @Test
     void previousRoutesAreSafeBeforeJoining() throws InterruptedException {
-        kernel.routeByHand(Route.plain(Ipv4Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244")));
+        kernel.routeByHand(Route.plain(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244")));
         MembershipSnapshot whole = Claims.alive("x 172.16.165.9 10.42.2.0/24 @9\nc 172.16.168.113 10.42.3.0/24");
         events.gossip(new MembershipSnapshot(whole.alive(), Set.of(), List.of(), false));
         step(0);
@@ -222,7 +222,7 @@ class AgentTest {
         Advertisement b = Claims.one("b 172.16.165.244 10.42.2.0/24");
         LocalConstraints atB = new LocalConstraints(
                 b,
-                new ClaimPolicy(List.of(Ipv4Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                 Set.of(),
                 Set.of(),
                 Set.of());
@@ -364,7 +364,7 @@ class AgentTest {
 
     @Test
     void anIncompleteViewDeletesNothing() throws InterruptedException {
-        kernel.routeByHand(Route.plain(Ipv4Prefix.parse("10.42.9.0/24"), Ipv4.parse("172.16.165.9")));
+        kernel.routeByHand(Route.plain(Prefix.parse("10.42.9.0/24"), Ipv4.parse("172.16.165.9")));
         MembershipSnapshot some = Claims.alive(B_AND_C);
         events.gossip(new MembershipSnapshot(some.alive(), Set.of(), List.of(), false));
         step(1);

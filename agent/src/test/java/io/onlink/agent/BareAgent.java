@@ -2,7 +2,7 @@ package io.onlink.agent;
 
 import io.onlink.daemon.Node;
 import io.onlink.gossip.Membership;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -31,7 +31,7 @@ public final class BareAgent {
     private final EventQueue events = new EventQueue();
     private @Nullable Agent agent;
     private @Nullable SubnetSearch search;
-    private Optional<Ipv4Prefix> chosen = Optional.empty();
+    private Optional<Prefix> chosen = Optional.empty();
     private @Nullable PassReport last;
     private long due;
 
@@ -61,14 +61,14 @@ public final class BareAgent {
     /** Looks for a subnet instead of running the loop. */
     public void search(
             SubnetChoice.Options options,
-            Optional<Ipv4Prefix> former,
+            Optional<Prefix> former,
             Membership membership,
             SubnetSearch.LocalUse usedHere) {
         search = new SubnetSearch(options, former, membership, usedHere, clock);
     }
 
     /** The subnet that the search has found. */
-    public Optional<Ipv4Prefix> chosen() {
+    public Optional<Prefix> chosen() {
         return chosen;
     }
 
@@ -89,7 +89,7 @@ public final class BareAgent {
     }
 
     /** The peer that gets packets for this subnet; null if there is none. */
-    public @Nullable NodeName owner(Ipv4Prefix dst) {
+    public @Nullable NodeName owner(Prefix dst) {
         PassReport report = last;
         return report == null
                 ? null
@@ -179,7 +179,7 @@ public final class BareAgent {
     }
 
     /** Destinations for which another program has a route. */
-    public Set<Ipv4Prefix> blocked() {
+    public Set<Prefix> blocked() {
         PassReport report = last;
         return report == null ? Set.of() : report.conflicts();
     }

@@ -3,7 +3,7 @@ package io.onlink.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.log.LogLines;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.Change;
@@ -29,7 +29,7 @@ class ChangeLogTest {
 
     private static Change add(int subnet) {
         return new Change.AddRoute(
-                Route.plain(Ipv4Prefix.parse("10.42." + subnet + ".0/24"), Ipv4.parse("172.16.165.244")));
+                Route.plain(Prefix.parse("10.42." + subnet + ".0/24"), Ipv4.parse("172.16.165.244")));
     }
 
     private static ReconcileResult result(List<Change> applied, List<Failure> failures) {

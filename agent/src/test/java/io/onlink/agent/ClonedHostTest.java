@@ -2,7 +2,7 @@ package io.onlink.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.NodeName;
 import io.onlink.state.NodeStateFile;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A host is cloned with its state directory. The clone gets another name, but keeps the subnet. */
 class ClonedHostTest {
-    private static final List<Ipv4Prefix> SUBNETS = List.of(Ipv4Prefix.parse("10.42.2.0/24"));
+    private static final List<Prefix> SUBNETS = List.of(Prefix.parse("10.42.2.0/24"));
 
     @TempDir
     Path original;

@@ -2,7 +2,7 @@ package io.onlink.agent;
 
 import io.onlink.gossip.Membership;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Claims;
@@ -74,11 +74,11 @@ public final class DrivenAgent {
         this.kernel = kernel;
         now = start;
         TunnelSettings links =
-                new TunnelSettings("tunl0", Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
+                new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
         AgentSettings settings = new AgentSettings(
                 self,
                 links,
-                new ClaimPolicy(List.of(Ipv4Prefix.parse("10.42.0.0/16")), 8, authority),
+                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, authority),
                 seedAddresses,
                 Duration.ofSeconds(60),
                 false,

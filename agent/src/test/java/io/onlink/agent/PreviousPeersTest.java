@@ -3,7 +3,7 @@ package io.onlink.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.MembershipSnapshot;
@@ -110,7 +110,7 @@ class PreviousPeersTest {
 
     @Test
     void unknownRoutesOfThePreviousRunStay() throws InterruptedException {
-        kernel.routeByHand(Route.plain(Ipv4Prefix.parse("10.42.9.0/24"), Ipv4.parse("172.16.165.9")));
+        kernel.routeByHand(Route.plain(Prefix.parse("10.42.9.0/24"), Ipv4.parse("172.16.165.9")));
         DrivenAgent driven = started();
         driven.step(24 * 3600);
         assertThat(kernel.toString()).isEqualTo("10.42.9.0/24 via 172.16.165.9 dev tunl0 proto onlink onlink\n");

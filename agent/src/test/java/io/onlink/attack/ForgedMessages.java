@@ -3,7 +3,7 @@ package io.onlink.attack;
 import com.google.protobuf.ByteString;
 import io.onlink.gossip.AdvertisementCodec;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import io.onlink.proto.v1.Contact;
@@ -58,8 +58,7 @@ final class ForgedMessages {
     }
 
     private static ByteString claim(String name, int host, long boot, String... subnets) {
-        List<Ipv4Prefix> prefixes =
-                List.of(subnets).stream().map(Ipv4Prefix::parse).toList();
+        List<Prefix> prefixes = List.of(subnets).stream().map(Prefix::parse).toList();
         return ByteString.copyFrom(AdvertisementCodec.encode(new Advertisement(
                 new NodeName(name), boot, 99, Ipv4.parse("172.31.7." + host), 5114, prefixes, 1, "0.1.0")));
     }

@@ -1,6 +1,6 @@
 package io.onlink.bench;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.PeerView;
@@ -47,7 +47,7 @@ public final class Bench {
         long start = System.nanoTime();
         try (LinuxKernel kernel = LinuxKernel.open(tunnel)) {
             print("open", "cold", start);
-            Ipv4Prefix subnet = Mesh.SELF.subnets().get(0);
+            Prefix subnet = Mesh.SELF.subnets().get(0);
             TunnelSettings settings = new TunnelSettings(tunnel, subnet, Mesh.SELF.nodeIp(), 0, "", false);
             Bench bench = new Bench(
                     new Reconciler(kernel, settings, nexthops ? 0 : PEERS, TunnelFilter.OPEN),
@@ -94,7 +94,7 @@ public final class Bench {
     }
 
     private void pass(String what, PeerView view, int expected) throws KernelException {
-        Predicate<Ipv4Prefix> any = dst -> true;
+        Predicate<Prefix> any = dst -> true;
         long start = System.nanoTime();
         ReconcileResult outcome = reconciler.reconcile(dump -> view, any);
         print(what, when, start);

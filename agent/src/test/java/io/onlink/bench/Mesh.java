@@ -1,7 +1,7 @@
 package io.onlink.bench;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.LocalConstraints;
@@ -22,7 +22,7 @@ final class Mesh {
 
     private static final LocalConstraints HERE = new LocalConstraints(
             SELF,
-            new ClaimPolicy(List.of(Ipv4Prefix.parse("10.0.0.0/8")), 8, Optional.empty()),
+            new ClaimPolicy(List.of(Prefix.parse("10.0.0.0/8")), 8, Optional.empty()),
             Set.of(),
             Set.of(),
             Set.of());
@@ -67,7 +67,7 @@ final class Mesh {
     }
 
     private static Advertisement advertisement(String name, String nodeIp, String subnet, long seniority) {
-        List<Ipv4Prefix> subnets = List.of(Ipv4Prefix.parse(subnet));
+        List<Prefix> subnets = List.of(Prefix.parse(subnet));
         return new Advertisement(new NodeName(name), 1, 1, Ipv4.parse(nodeIp), 5114, subnets, seniority, "bench");
     }
 }

@@ -2,7 +2,7 @@ package io.onlink.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +44,7 @@ class UsedNetworksTest {
                 """);
         UsedNetworks used = UsedNetworks.of(root);
         assertThat(used.networks())
-                .extracting(Ipv4Prefix::toString)
+                .extracting(Prefix::toString)
                 .containsExactly(
                         "10.50.7.0/24",
                         "10.50.7.0/26",
@@ -53,7 +53,7 @@ class UsedNetworksTest {
                         "10.52.0.2/32",
                         "0.0.0.0/32",
                         "10.53.3.5/32");
-        assertThat(used.freePrefix()).contains(Ipv4Prefix.parse("10.51.0.0/16"));
+        assertThat(used.freePrefix()).contains(Prefix.parse("10.51.0.0/16"));
     }
 
     private void write(String file, String text) throws Exception {
@@ -72,11 +72,11 @@ class UsedNetworksTest {
         "10.0.0.0/8 172.16.0.0/12 192.168.1.0/24,",
     })
     void prefixIsFree(String used, String free) {
-        List<Ipv4Prefix> networks = Stream.of(used.split(" ", -1))
+        List<Prefix> networks = Stream.of(used.split(" ", -1))
                 .filter(text -> !text.isEmpty())
-                .map(Ipv4Prefix::parse)
+                .map(Prefix::parse)
                 .toList();
-        assertThat(new UsedNetworks(networks).freePrefix().map(Ipv4Prefix::toString))
+        assertThat(new UsedNetworks(networks).freePrefix().map(Prefix::toString))
                 .isEqualTo(java.util.Optional.ofNullable(free));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +118,10 @@ class ConfigReaderTest {
                         "tunl0",
                         OptionalInt.empty(),
                         Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        Config.Encrypt.OFF,
+                        CarrierSettings.DEFAULT,
                         Config.Nexthops.AUTO,
                         Config.PacketGuard.AUTO,
                         true,
@@ -179,6 +183,10 @@ class ConfigReaderTest {
                         "onlink0",
                         OptionalInt.of(1480),
                         Optional.of("mybr0"),
+                        false,
+                        Optional.empty(),
+                        Config.Encrypt.OFF,
+                        CarrierSettings.DEFAULT,
                         Config.Nexthops.NEVER,
                         Config.PacketGuard.TC,
                         false,
@@ -312,7 +320,7 @@ class ConfigReaderTest {
         return new Reading(directory);
     }
 
-    private static List<Ipv4Prefix> prefixes(String... texts) {
-        return Arrays.stream(texts).map(Ipv4Prefix::parse).toList();
+    private static List<Prefix> prefixes(String... texts) {
+        return Arrays.stream(texts).map(Prefix::parse).toList();
     }
 }

@@ -7,7 +7,7 @@ import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.LocalConstraints;
@@ -38,7 +38,7 @@ class ExplanationTest {
         LocalConstraints here = new LocalConstraints(
                 Claims.one("a 172.16.165.33 10.42.1.0/24 @1"),
                 new ClaimPolicy(config.overlay(), 8, Optional.empty()),
-                Set.of(Ipv4Prefix.parse("10.42.6.0/24")),
+                Set.of(Prefix.parse("10.42.6.0/24")),
                 Set.of(),
                 Set.of());
         PeerView view = PeerView.of(here, Claims.of("""
@@ -49,7 +49,7 @@ class ExplanationTest {
         page.status = new Status(true, true, 3, 2, 0, view, 0, "", "", 0, true, Map.of());
         page.ownSubnets = config.subnets();
         page.tunnelMtu = 1480;
-        Route taken = Route.plain(Ipv4Prefix.parse("10.42.3.0/24"), Ipv4.parse("172.16.165.11"));
+        Route taken = Route.plain(Prefix.parse("10.42.3.0/24"), Ipv4.parse("172.16.165.11"));
         page.failures = List.of(new Failure(new Change.AddRoute(taken), "EEXIST", "a conflicting object exists"));
         page.measured = () -> List.of(
                 new Path(new NodeName("b"), Ipv4.parse("10.42.2.0"), PathVerdict.OK, "ok", true, 412_345, 0, 1480));

@@ -9,7 +9,7 @@ import io.onlink.guard.GuardChange;
 import io.onlink.guard.GuardCounts;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.observe.metrics.AgentMetrics;
@@ -33,7 +33,7 @@ class GuardCountersTest {
     private final GuardCounters counters = new GuardCounters(guard);
 
     private static Peer peer(String name, Ipv4 nodeIp, String subnet) {
-        return new Peer(new NodeName(name), nodeIp, List.of(Ipv4Prefix.parse(subnet)));
+        return new Peer(new NodeName(name), nodeIp, List.of(Prefix.parse(subnet)));
     }
 
     /** A guard with given counters, which may be unreadable. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.FakeKernel;
@@ -19,7 +19,7 @@ class LeaveTest {
     private final FakeKernel kernel = new FakeKernel("172.16.165.33/24", true);
     private final Reconciler reconciler = new Reconciler(
             kernel,
-            new TunnelSettings("tunl0", Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true),
+            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true),
             0,
             TunnelFilter.OPEN);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.agent.Status;
 import io.onlink.config.ConfigReader;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerState;
@@ -46,7 +46,7 @@ class MeshPageTest {
                 .mapToObj(i -> new Peer(
                         new NodeName("h" + i),
                         Ipv4.parse("172.16.0." + i),
-                        List.of(Ipv4Prefix.parse("10.50." + i + ".0/24"))))
+                        List.of(Prefix.parse("10.50." + i + ".0/24"))))
                 .toList();
         Status status = new Status(
                 true,

@@ -9,7 +9,7 @@ import io.onlink.guard.FakeGuard;
 import io.onlink.guard.GuardChange;
 import io.onlink.guard.Tables;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.GuardBackend;
 import io.onlink.mesh.PeerView;
 import io.onlink.observe.history.History;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PacketGuardTest {
     private static final TunnelSettings LINKS =
-            new TunnelSettings("tunl0", Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
 
     private final List<String> log = new ArrayList<>();
     private final FakeGuard nftables = new FakeGuard("nftables", log);

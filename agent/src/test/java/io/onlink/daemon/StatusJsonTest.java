@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.Status;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerState;
@@ -21,7 +21,7 @@ class StatusJsonTest {
 
     @Test
     void statusHasPeersAndAllLines() {
-        Peer peer = new Peer(B, Ipv4.parse("172.16.165.244"), List.of(Ipv4Prefix.parse("10.42.2.0/24")));
+        Peer peer = new Peer(B, Ipv4.parse("172.16.165.244"), List.of(Prefix.parse("10.42.2.0/24")));
         PeerView view = new PeerView(List.of(peer), List.of());
         Status status = new Status(true, true, 1, 1, 0, view, 0, "", "", 0, true, Map.of(B, PeerState.REACHABLE));
         assertThat(StatusJson.status(true, status, "tunnel    up\nhost      a \"b\"  c\n"))

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
 import io.onlink.mesh.grant.GrantToken;
-import io.onlink.proto.v1.Prefix;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -24,13 +23,13 @@ class AdvertisementCodecTest {
             -2,
             Ipv4.parse("172.16.165.33"),
             5114,
-            List.of(Ipv4Prefix.parse("10.42.1.0/24"), Ipv4Prefix.parse("192.168.0.0/16")),
+            List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("192.168.0.0/16")),
             3,
             "0.1.0");
 
     private static final Reservations RESERVATIONS = new Reservations(
             Optional.empty(),
-            List.of(new Reservations.Held(new NodeName("silent".repeat(8)), Ipv4Prefix.parse("10.42.2.0/24"))));
+            List.of(new Reservations.Held(new NodeName("silent".repeat(8)), Prefix.parse("10.42.2.0/24"))));
 
     @Test
     void decodesWhatItEncodes() {
@@ -40,8 +39,8 @@ class AdvertisementCodecTest {
 
     @Test
     void theLargestAdvertisementFits() {
-        List<Ipv4Prefix> subnets = IntStream.range(0, Advertisement.MAX_SUBNETS)
-                .mapToObj(i -> Ipv4Prefix.parse("10.42." + i + ".0/24"))
+        List<Prefix> subnets = IntStream.range(0, Advertisement.MAX_SUBNETS)
+                .mapToObj(i -> Prefix.parse("10.42." + i + ".0/24"))
                 .toList();
         Advertisement largest = new Advertisement(
                 new NodeName("n".repeat(63)),
@@ -64,7 +63,7 @@ class AdvertisementCodecTest {
     @Test
     void carriesReservations() {
         Advertisement choosing =
-                EXAMPLE.reserving(new Reservations(Optional.of(Ipv4Prefix.parse("10.42.7.0/24")), RESERVATIONS.held()));
+                EXAMPLE.reserving(new Reservations(Optional.of(Prefix.parse("10.42.7.0/24")), RESERVATIONS.held()));
         assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(choosing)))
                 .isEqualTo(choosing);
     }
@@ -132,8 +131,8 @@ class AdvertisementCodecTest {
                 .setVersion("0.1.0");
     }
 
-    private static Prefix prefix(String base, int length) {
-        return Prefix.newBuilder()
+    private static io.onlink.proto.v1.Prefix prefix(String base, int length) {
+        return io.onlink.proto.v1.Prefix.newBuilder()
                 .setAddress(Ipv4.parse(base).bits())
                 .setLength(length)
                 .build();

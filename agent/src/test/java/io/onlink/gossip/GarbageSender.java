@@ -2,7 +2,7 @@ package io.onlink.gossip;
 
 import io.onlink.crypto.KeyFile;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.lab.Netns;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
@@ -41,7 +41,7 @@ public final class GarbageSender {
                 1,
                 Ipv4.parse("172.31.7.3"),
                 5114,
-                List.of(Ipv4Prefix.parse("10.42.3.0/24")),
+                List.of(Prefix.parse("10.42.3.0/24")),
                 0,
                 "garbage");
         GossipSettings settings =

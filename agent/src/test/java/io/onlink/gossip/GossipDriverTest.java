@@ -9,7 +9,7 @@ import io.onlink.gossip.swim.Member;
 import io.onlink.gossip.swim.Message;
 import io.onlink.gossip.swim.State;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -79,7 +79,7 @@ class GossipDriverTest extends LoopbackMesh {
                 2,
                 Ipv4.parse("127.0.1.99"),
                 port,
-                List.of(Ipv4Prefix.parse("10.42.2.0/25"), Ipv4Prefix.parse("10.43.0.0/16")),
+                List.of(Prefix.parse("10.42.2.0/25"), Prefix.parse("10.43.0.0/16")),
                 old.seniority(),
                 "0.1.1");
         long start = System.nanoTime();

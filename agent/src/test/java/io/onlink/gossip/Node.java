@@ -6,7 +6,7 @@ import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -86,7 +86,7 @@ final class Node implements AutoCloseable, Membership.Listener {
                 generation,
                 Ipv4.parse("127.0.1." + n),
                 port,
-                List.of(Ipv4Prefix.parse("10.42." + n + ".0/24")),
+                List.of(Prefix.parse("10.42." + n + ".0/24")),
                 n,
                 "0.1.0");
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.PathMtuDiscovery;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
@@ -47,7 +47,7 @@ class PathMtuTest {
 
     private static Transport open(int network, Transport.Inbox inbox) throws MembershipException {
         Ipv4 ip = Ipv4.parse("10.9." + network + ".2");
-        List<Ipv4Prefix> subnets = List.of(Ipv4Prefix.parse("10.42." + network + ".0/24"));
+        List<Prefix> subnets = List.of(Prefix.parse("10.42." + network + ".0/24"));
         Advertisement self =
                 new Advertisement(new NodeName("n" + network), 100 + network, 1, ip, PORT, subnets, network, "0.1.0");
         GossipSettings settings = new GossipSettings(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.Change;
@@ -31,7 +31,7 @@ class GuardReconcilerTest {
     private static final String PAIR_B = "172.16.165.244 . 10.42.2.0/24";
     private static final String PAIR_C = "172.16.168.113 . 10.42.3.0/24";
     private static final TunnelSettings AT_A =
-            new TunnelSettings("tunl0", Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
 
     private final List<String> log = new ArrayList<>();
     private final List<InstalledGuard.Standing> repairs = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.onlink.guard;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,11 +14,11 @@ public final class Tables {
         List<AllowedSource> all = new ArrayList<>();
         for (String pair : pairs) {
             String[] parts = pair.split(" \\. ", -1);
-            all.add(new AllowedSource(Ipv4.parse(parts[0]), Ipv4Prefix.parse(parts[1])));
+            all.add(new AllowedSource(Ipv4.parse(parts[0]), Prefix.parse(parts[1])));
         }
-        List<Ipv4Prefix> subnets = new ArrayList<>();
+        List<Prefix> subnets = new ArrayList<>();
         for (String subnet : own.split(",", -1)) {
-            subnets.add(Ipv4Prefix.parse(subnet));
+            subnets.add(Prefix.parse(subnet));
         }
         return GuardTable.of(all, subnets);
     }
@@ -33,8 +33,8 @@ public final class Tables {
         List<AllowedSource> pairs = new ArrayList<>();
         for (int i = 1; i <= count * subnets; i++) {
             Ipv4 peer = new Ipv4(0x0a630000 + (i + subnets - 1) / subnets);
-            pairs.add(new AllowedSource(peer, new Ipv4Prefix(new Ipv4(0x64000000 + (i << 8)), 24)));
+            pairs.add(new AllowedSource(peer, new Prefix(new Ipv4(0x64000000 + (i << 8)), 24)));
         }
-        return GuardTable.of(pairs, List.of(Ipv4Prefix.parse("10.42.1.0/24")));
+        return GuardTable.of(pairs, List.of(Prefix.parse("10.42.1.0/24")));
     }
 }

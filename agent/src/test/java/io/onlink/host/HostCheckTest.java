@@ -3,7 +3,7 @@ package io.onlink.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.BlockingRule;
 import io.onlink.linux.nft.BlockingRule.Owner;
 import io.onlink.linux.nft.BlockingRule.Way;
@@ -187,7 +187,7 @@ class HostCheckTest {
 
     @Test
     void routeWithPriorityOverOursIsReported() {
-        Map<Ipv4Prefix, String> shadowed = Map.of(Ipv4Prefix.parse("10.42.2.0/24"), "eth0");
+        Map<Prefix, String> shadowed = Map.of(Prefix.parse("10.42.2.0/24"), "eth0");
         assertThat(texts(new HostFacts(
                         "tunl0", "eth0", ON, 0, Map.of(), Map.of(), shadowed, List.of(), false, 0, Set.of())))
                 .containsExactly(

@@ -66,15 +66,15 @@ class Ipv4Test {
     @ParameterizedTest
     @CsvSource({"/08", "/00", "/032", "/ 8", "/٨"})
     void prefixLengthHasNoLeadingZero(String length) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Ipv4Prefix.parse("0.0.0.0" + length));
+        assertThatIllegalArgumentException().isThrownBy(() -> Prefix.parse("0.0.0.0" + length));
     }
 
     @Test
     void containsAndOverlapsAgreeWithTheAddresses() {
         Seeded.cases(2000, random -> {
             Ipv4 near = new Ipv4(random.nextInt());
-            Ipv4Prefix one = Ipv4Prefix.of(near, random.nextInt(33));
-            Ipv4Prefix other = Ipv4Prefix.of(new Ipv4(near.bits() ^ 1 << random.nextInt(32)), random.nextInt(33));
+            Prefix one = Prefix.of(near, random.nextInt(33));
+            Prefix other = Prefix.of(new Ipv4(near.bits() ^ 1 << random.nextInt(32)), random.nextInt(33));
             boolean ends = one.contains(other.base()) && one.contains(other.last());
             assertThat(one.contains(other)).as(one + " " + other).isEqualTo(ends && other.length() >= one.length());
             boolean apart =
@@ -83,7 +83,7 @@ class Ipv4Test {
                     .as(one + " " + other)
                     .isEqualTo(!apart)
                     .isEqualTo(other.overlaps(one));
-            assertThat(Ipv4Prefix.parse(one.toString())).isEqualTo(one);
+            assertThat(Prefix.parse(one.toString())).isEqualTo(one);
             assertThat(one.contains(near)).isTrue();
             assertThat(one.contains(one.firstHost())).isTrue();
         });
@@ -91,8 +91,8 @@ class Ipv4Test {
 
     @Test
     void prefixesAreOrderedByAddressThenLength() {
-        assertThat(Ipv4Prefix.parse("10.0.0.0/8"))
-                .isLessThan(Ipv4Prefix.parse("10.0.0.0/9"))
-                .isLessThan(Ipv4Prefix.parse("192.0.0.0/2"));
+        assertThat(Prefix.parse("10.0.0.0/8"))
+                .isLessThan(Prefix.parse("10.0.0.0/9"))
+                .isLessThan(Prefix.parse("192.0.0.0/2"));
     }
 }

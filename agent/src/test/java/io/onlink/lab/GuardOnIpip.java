@@ -11,7 +11,7 @@ import io.onlink.guard.GuardDiff;
 import io.onlink.guard.GuardTable;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.NftGuard;
 import io.onlink.linux.tc.TcGuard;
 import java.io.IOException;
@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
  * one line for each case; the exit status is 0 if all cases passed.
  */
 final class GuardOnIpip {
-    private static final Ipv4Prefix OWN = Ipv4Prefix.parse("10.42.1.0/24");
+    private static final Prefix OWN = Prefix.parse("10.42.1.0/24");
 
     /** Outer headers of one packet; without a guard the kernel removes one after the other. */
     private static final int HEADERS = 60;
@@ -89,7 +89,7 @@ final class GuardOnIpip {
     }
 
     private static AllowedSource pair(String outer, String inner) {
-        return new AllowedSource(Ipv4.parse(outer), Ipv4Prefix.parse(inner));
+        return new AllowedSource(Ipv4.parse(outer), Prefix.parse(inner));
     }
 
     private void run() throws Exception {

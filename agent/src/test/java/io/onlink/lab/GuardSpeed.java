@@ -4,7 +4,7 @@ import io.onlink.guard.AllowedSource;
 import io.onlink.guard.GuardChange;
 import io.onlink.guard.GuardTable;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.tc.TcGuard;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -103,13 +103,12 @@ final class GuardSpeed {
 
     private static GuardTable table(int peers, boolean alike) {
         TreeSet<AllowedSource> pairs = new TreeSet<>();
-        pairs.add(new AllowedSource(Ipv4.parse("10.99.0.2"), Ipv4Prefix.parse("10.42.2.0/24")));
+        pairs.add(new AllowedSource(Ipv4.parse("10.99.0.2"), Prefix.parse("10.42.2.0/24")));
         for (int i = 1; i < peers; i++) {
             // Peers with the same last octet share a bucket; the measured peer is the last in it.
             String outer = alike ? "10." + (10 + i / 200) + "." + i % 200 + ".2" : "10.98." + i / 250 + "." + i % 250;
-            pairs.add(
-                    new AllowedSource(Ipv4.parse(outer), Ipv4Prefix.parse("10.43." + i / 250 + "." + i % 250 + "/32")));
+            pairs.add(new AllowedSource(Ipv4.parse(outer), Prefix.parse("10.43." + i / 250 + "." + i % 250 + "/32")));
         }
-        return GuardTable.of(pairs, Set.of(Ipv4Prefix.parse("10.42.1.0/24")));
+        return GuardTable.of(pairs, Set.of(Prefix.parse("10.42.1.0/24")));
     }
 }

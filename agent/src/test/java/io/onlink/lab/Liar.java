@@ -8,7 +8,7 @@ import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.RejoinStore;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -33,8 +33,8 @@ final class Liar {
     }
 
     public static void main(String[] args) throws Exception {
-        List<Ipv4Prefix> subnets =
-                Arrays.stream(args).skip(4).map(Ipv4Prefix::parse).sorted().toList();
+        List<Prefix> subnets =
+                Arrays.stream(args).skip(4).map(Prefix::parse).sorted().toList();
         Advertisement lie = new Advertisement(
                 new NodeName(args[2]), args[2].hashCode() | 1, 1, Ipv4.parse(args[3]), 5114, subnets, 0, "liar");
         GossipSettings gossip = new GossipSettings(

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.Seeded;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("netns")
 class FakeKernelTest {
     private static final TunnelSettings LINKS = new TunnelSettings(
-            Namespace.TUNNEL, Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 1480, "", false);
+            Namespace.TUNNEL, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 1480, "", false);
 
     /** Maps iproute2's error messages to the names that the fake kernel uses. */
     private static final Map<String, String> ERRORS = Map.of(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -15,8 +15,8 @@ class AdvertisementTest {
     private static final Ipv4 NODE_IP = Ipv4.parse("172.16.165.244");
 
     private static Advertisement of(long boot, long generation, int port, int subnets, String version) {
-        List<Ipv4Prefix> prefixes = IntStream.range(0, subnets)
-                .mapToObj(i -> Ipv4Prefix.parse("10.42." + i + ".0/24"))
+        List<Prefix> prefixes = IntStream.range(0, subnets)
+                .mapToObj(i -> Prefix.parse("10.42." + i + ".0/24"))
                 .toList();
         return new Advertisement(new NodeName("b"), boot, generation, NODE_IP, port, prefixes, 0, version);
     }

@@ -1,7 +1,7 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +24,7 @@ public final class Claims {
         if (words[end - 1].startsWith("@")) {
             seniority = Long.parseLong(words[--end].substring(1));
         }
-        List<Ipv4Prefix> subnets =
-                Arrays.stream(words, 2, end).map(Ipv4Prefix::parse).toList();
+        List<Prefix> subnets = Arrays.stream(words, 2, end).map(Prefix::parse).toList();
         NodeName name = new NodeName(words[0]);
         return new Advertisement(
                 name, name.hashCode() * 31L + 1, 1, Ipv4.parse(words[1]), 5114, subnets, seniority, "test");
@@ -40,8 +39,8 @@ public final class Claims {
     public static LocalConstraints atA() {
         return new LocalConstraints(
                 one("a 172.16.165.33 10.42.1.0/24"),
-                new ClaimPolicy(List.of(Ipv4Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
-                Set.of(Ipv4Prefix.parse("172.16.165.0/24")),
+                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                Set.of(Prefix.parse("172.16.165.0/24")),
                 Set.of(Ipv4.parse("172.16.168.113")),
                 Set.of());
     }

@@ -2,7 +2,7 @@ package io.onlink.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -15,10 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FreeSubnetTest {
-    private static List<Ipv4Prefix> prefixes(String text) {
+    private static List<Prefix> prefixes(String text) {
         return Arrays.stream(text.strip().split(" +", -1))
                 .filter(word -> !word.isEmpty())
-                .map(Ipv4Prefix::parse)
+                .map(Prefix::parse)
                 .toList();
     }
 
@@ -41,17 +41,17 @@ class FreeSubnetTest {
     })
     void findsTheFirstFreeSubnetFromThePlaceOfTheName(String ranges, int length, String used, String expected) {
         assertThat(FreeSubnet.find(prefixes(ranges), length, new NodeName("a"), prefixes(used)))
-                .isEqualTo(expected.isEmpty() ? Optional.empty() : Optional.of(Ipv4Prefix.parse(expected)));
+                .isEqualTo(expected.isEmpty() ? Optional.empty() : Optional.of(Prefix.parse(expected)));
     }
 
     /** Hosts that choose one after another fill the whole overlay, whatever their names are. */
     @Test
     void everySubnetIsFound() {
         SplittableRandom random = new SplittableRandom(1);
-        List<Ipv4Prefix> ranges = prefixes("10.42.0.0/20 192.168.4.0/23 10.99.0.0/30");
-        Set<Ipv4Prefix> used = new HashSet<>();
+        List<Prefix> ranges = prefixes("10.42.0.0/20 192.168.4.0/23 10.99.0.0/30");
+        Set<Prefix> used = new HashSet<>();
         for (int i = 0; i < 18; i++) {
-            Optional<Ipv4Prefix> found =
+            Optional<Prefix> found =
                     FreeSubnet.find(ranges, 24, new NodeName("host" + random.nextInt()), new ArrayList<>(used));
             assertThat(found).isPresent();
             assertThat(used).noneMatch(found.get()::overlaps);

@@ -8,7 +8,7 @@ import static io.onlink.mesh.Reachability.UNDERLAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -68,7 +68,7 @@ class MemberTableTest {
     }
 
     private static Advertisement wanting(String node, String subnet) {
-        return Claims.one(node).reserving(new Reservations(Optional.of(Ipv4Prefix.parse(subnet)), List.of()));
+        return Claims.one(node).reserving(new Reservations(Optional.of(Prefix.parse(subnet)), List.of()));
     }
 
     private List<Reservations.Held> held(Reservations.Held... told) {

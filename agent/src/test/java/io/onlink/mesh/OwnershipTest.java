@@ -3,7 +3,7 @@ package io.onlink.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Grants;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** Every node decides the same about conflicting claims, in whatever order they arrive. */
 class OwnershipTest {
-    private static final List<Ipv4Prefix> OVERLAY = List.of(Ipv4Prefix.parse("10.42.0.0/16"));
+    private static final List<Prefix> OVERLAY = List.of(Prefix.parse("10.42.0.0/16"));
     private static final ClaimPolicy OPEN = new ClaimPolicy(OVERLAY, 18, Optional.empty());
     private static final int SETS = 400;
 
-    private static Map<NodeName, List<Ipv4Prefix>> owned(SortedMap<NodeName, Peer> owners) {
-        Map<NodeName, List<Ipv4Prefix>> owned = new TreeMap<>();
+    private static Map<NodeName, List<Prefix>> owned(SortedMap<NodeName, Peer> owners) {
+        Map<NodeName, List<Prefix>> owned = new TreeMap<>();
         owners.forEach((name, peer) -> owned.put(name, peer.subnets()));
         return owned;
     }
@@ -41,10 +41,10 @@ class OwnershipTest {
             boolean inside = random.nextInt(8) == 0;
             Ipv4 ip =
                     inside ? new Ipv4(0x0a2a0001 + random.nextInt(0x1000)) : new Ipv4(0xac10a501 + random.nextInt(20));
-            Set<Ipv4Prefix> subnets = new java.util.TreeSet<>();
+            Set<Prefix> subnets = new java.util.TreeSet<>();
             for (int s = random.nextInt(3); s >= 0; s--) {
                 int base = random.nextInt(20) == 0 ? 0x0a2b0000 : 0x0a2a0000;
-                subnets.add(Ipv4Prefix.of(new Ipv4(base | random.nextInt(0x1000)), 17 + random.nextInt(12)));
+                subnets.add(Prefix.of(new Ipv4(base | random.nextInt(0x1000)), 17 + random.nextInt(12)));
             }
             claims.add(new Advertisement(
                     new NodeName(name),
@@ -80,7 +80,7 @@ class OwnershipTest {
     void everyNodeDecidesTheSame() {
         for (int seed = 0; seed < SETS; seed++) {
             List<Advertisement> claims = conflictingClaims(new Random(seed));
-            Map<NodeName, List<Ipv4Prefix>> owned =
+            Map<NodeName, List<Prefix>> owned =
                     owned(Ownership.of(OPEN, claims, Set.of()).owners());
             for (Advertisement self : claims) {
                 List<Advertisement> others =
@@ -101,7 +101,7 @@ class OwnershipTest {
         }
     }
 
-    private static boolean has(PeerView view, NodeName name, Ipv4Prefix subnet) {
+    private static boolean has(PeerView view, NodeName name, Prefix subnet) {
         return view.peers().stream()
                 .anyMatch(peer -> peer.name().equals(name) && peer.subnets().contains(subnet));
     }
@@ -115,9 +115,9 @@ class OwnershipTest {
         for (int seed = 0; seed < SETS; seed++) {
             SortedMap<NodeName, Peer> owners = Ownership.of(OPEN, conflictingClaims(new Random(seed)), Set.of())
                     .owners();
-            List<Ipv4Prefix> all =
+            List<Prefix> all =
                     owners.values().stream().flatMap(p -> p.subnets().stream()).toList();
-            for (Ipv4Prefix one : all) {
+            for (Prefix one : all) {
                 assertThat(all.stream().filter(one::overlaps))
                         .as("seed %d", seed)
                         .containsExactly(one);

@@ -3,7 +3,7 @@ package io.onlink.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,10 +60,10 @@ class PeerViewTest {
     void singleAddressInAPeersSubnetKeepsItsRoute(String connected, String subnet, boolean accepted) {
         LocalConstraints here = new LocalConstraints(
                 Claims.one("a 10.1.0.1 10.42.1.0/24"),
-                new ClaimPolicy(List.of(Ipv4Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
-                Set.of(Ipv4Prefix.parse(connected)),
+                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                Set.of(Prefix.parse(connected)),
                 Set.of(),
-                Set.of(Ipv4Prefix.parse(connected).base()));
+                Set.of(Prefix.parse(connected).base().v4()));
         PeerView view = PeerView.of(here, Claims.of("b 10.1.0.2 " + subnet));
         assertThat(view.peers()).hasSize(accepted ? 1 : 0);
         assertThat(view.rejections())
@@ -75,8 +75,8 @@ class PeerViewTest {
     void subnetsAroundUnderlayAddressesAreRejected() {
         LocalConstraints here = new LocalConstraints(
                 Claims.one("a 10.1.0.1 10.42.1.0/24"),
-                new ClaimPolicy(List.of(Ipv4Prefix.parse("10.0.0.0/8")), 8, Optional.empty()),
-                Set.of(Ipv4Prefix.parse("10.1.0.0/24")),
+                new ClaimPolicy(List.of(Prefix.parse("10.0.0.0/8")), 8, Optional.empty()),
+                Set.of(Prefix.parse("10.1.0.0/24")),
                 Set.of(Ipv4.parse("10.9.9.9")),
                 Set.of());
         PeerView view = PeerView.of(here, Claims.of("""
@@ -154,7 +154,7 @@ class PeerViewTest {
         PeerView view = PeerView.of(
                 new LocalConstraints(
                         Claims.one("a 172.16.165.33 10.42.1.0/24 @5"),
-                        new ClaimPolicy(List.of(Ipv4Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                        new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                         Set.of(),
                         Set.of(),
                         Set.of()),
@@ -190,7 +190,7 @@ class PeerViewTest {
         PeerView view = PeerView.of(
                 new LocalConstraints(
                         Claims.one("a 172.16.165.33 10.42.1.0/24 @0"),
-                        new ClaimPolicy(List.of(Ipv4Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                        new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                         Set.of(),
                         Set.of(),
                         Set.of()),

@@ -3,7 +3,7 @@ package io.onlink.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Reservations.Held;
 import java.time.Duration;
 import java.util.Arrays;
@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 
 /** Host m looks for a /24 in an overlay of four. Alone, it takes 10.42.1.0/24: the hash of "m" is 109. */
 class SubnetChoiceTest {
-    private static final Ipv4Prefix FIRST = Ipv4Prefix.parse("10.42.1.0/24");
-    private static final List<Ipv4Prefix> OVERLAY = List.of(Ipv4Prefix.parse("10.42.0.0/22"));
+    private static final Prefix FIRST = Prefix.parse("10.42.1.0/24");
+    private static final List<Prefix> OVERLAY = List.of(Prefix.parse("10.42.0.0/22"));
 
     private SubnetChoice choice = choice(Optional.empty());
 
-    private static SubnetChoice choice(Optional<Ipv4Prefix> former) {
+    private static SubnetChoice choice(Optional<Prefix> former) {
         SubnetChoice.Options options = new SubnetChoice.Options(
                 Claims.one("m 172.16.0.13 @0"), new ClaimPolicy(OVERLAY, 8, Optional.empty()), OVERLAY, 24);
         return new SubnetChoice(options, former, 0);
@@ -27,19 +27,19 @@ class SubnetChoiceTest {
 
     private static Advertisement wants(String name, String subnet) {
         return Claims.one(name + " 172.16.0." + (int) name.charAt(0) + " @0")
-                .reserving(new Reservations(Optional.of(Ipv4Prefix.parse(subnet)), List.of()));
+                .reserving(new Reservations(Optional.of(Prefix.parse(subnet)), List.of()));
     }
 
     private static Advertisement holds(String owner, String subnet) {
         return Claims.one("h 172.16.0.8 10.42.3.0/24")
                 .reserving(new Reservations(
-                        Optional.empty(), List.of(new Held(new NodeName(owner), Ipv4Prefix.parse(subnet)))));
+                        Optional.empty(), List.of(new Held(new NodeName(owner), Prefix.parse(subnet)))));
     }
 
     /** The wanted subnet after these members are heard; empty text if there is none. */
     private String hear(double seconds, Advertisement... members) {
         update(new MembershipSnapshot(Arrays.asList(members), Set.of(), List.of(), true), seconds);
-        return choice.wanted().map(Ipv4Prefix::toString).orElse("");
+        return choice.wanted().map(Prefix::toString).orElse("");
     }
 
     private void update(MembershipSnapshot mesh, double seconds) {
@@ -102,7 +102,7 @@ class SubnetChoiceTest {
 
     @Test
     void theFormerSubnetIsPreferred() {
-        choice = choice(Optional.of(Ipv4Prefix.parse("10.42.2.0/24")));
+        choice = choice(Optional.of(Prefix.parse("10.42.2.0/24")));
         assertThat(hear(0, Claims.one("a 172.16.0.1 10.42.0.0/24"))).isEqualTo("10.42.2.0/24");
         assertThat(hear(1, Claims.one("a 172.16.0.1 10.42.2.0/24"))).isEqualTo(FIRST.toString());
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.DrivenAgent;
 import io.onlink.agent.PassReport;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 /** Times are nanoseconds of the agent's clock, which starts at 0. */
 class ConvergenceTimerTest {
     private static final String B_AND_C = "b 172.16.165.244 10.42.2.0/24\nc 172.16.168.113 10.42.3.0/24";
-    private static final Ipv4Prefix OF_B = Ipv4Prefix.parse("10.42.2.0/24");
-    private static final Ipv4Prefix OF_C = Ipv4Prefix.parse("10.42.3.0/24");
+    private static final Prefix OF_B = Prefix.parse("10.42.2.0/24");
+    private static final Prefix OF_C = Prefix.parse("10.42.3.0/24");
     private static final long SECOND = 1_000_000_000;
 
     private final DrivenAgent driven = new DrivenAgent(0);
@@ -186,7 +186,7 @@ class ConvergenceTimerTest {
         driven.events.gossip(Claims.alive(B_AND_C + "\nd 172.16.168.114 10.42.4.0/24"), 2 * SECOND, 2 * SECOND);
         step(1);
         convergence.notified(OF_B, true, 4 * SECOND);
-        convergence.notified(Ipv4Prefix.parse("10.42.4.0/24"), true, 4 * SECOND);
+        convergence.notified(Prefix.parse("10.42.4.0/24"), true, 4 * SECOND);
         assertThat(seen).containsExactly("join " + 2 * SECOND);
     }
 

@@ -3,7 +3,7 @@ package io.onlink.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.DrivenAgent;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -129,7 +129,7 @@ class HistoryRecorderTest {
         gossip(B);
         driven.kernel.hand("ip route del 10.42.2.0/24");
         attribution.changed(
-                Ipv4Prefix.parse("10.42.2.0/24"), (int) ProcessHandle.current().pid(), now);
+                Prefix.parse("10.42.2.0/24"), (int) ProcessHandle.current().pid(), now);
         driven.events.kernelChanged();
         assertThat(step(0.1))
                 .singleElement()

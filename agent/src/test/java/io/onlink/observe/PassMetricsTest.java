@@ -6,7 +6,7 @@ import io.onlink.agent.PassReport;
 import io.onlink.agent.PathMtus;
 import io.onlink.agent.Status;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Claims;
@@ -52,7 +52,7 @@ class PassMetricsTest {
 
     private void pass(String trigger, String claims) throws KernelException {
         TunnelSettings links =
-                new TunnelSettings("tunl0", Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
+                new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
         PeerView view = PeerView.of(Claims.atA(), Claims.of(claims));
         ReconcileResult result = new Reconciler(kernel, links, true).reconcile(dump -> view, dst -> true);
         passMetrics.count(report(trigger, view, result, view.equals(before)));
@@ -151,7 +151,7 @@ class PassMetricsTest {
     void aRefusedReplacementCountsAsAMissingRoute() throws KernelException {
         pass("event", "b 172.16.165.244 10.42.2.0/24");
         PeerView view = PeerView.of(Claims.atA(), Claims.of("b 172.16.165.7 10.42.2.0/24"));
-        Ipv4Prefix dst = Ipv4Prefix.parse("10.42.2.0/24");
+        Prefix dst = Prefix.parse("10.42.2.0/24");
         Change replace = new Change.ReplaceRoute(
                 Route.plain(dst, Ipv4.parse("172.16.165.244")), Route.plain(dst, Ipv4.parse("172.16.165.7")));
         ReconcileResult refused = new ReconcileResult(
@@ -202,7 +202,7 @@ class PassMetricsTest {
                 mesh.stream().filter(claim -> !claim.equals(self)).toList();
         LocalConstraints here = new LocalConstraints(
                 self,
-                new ClaimPolicy(List.of(Ipv4Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                 Set.of(),
                 Set.of(),
                 Set.of());

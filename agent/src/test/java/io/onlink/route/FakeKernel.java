@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ public final class FakeKernel implements Kernel, Links {
     private final Map<String, Link> links = new TreeMap<>();
     private final Map<String, Integer> indexes = new HashMap<>();
     private final Map<String, String> alternativeNames = new HashMap<>();
-    private final Set<Ipv4Prefix> refused = new HashSet<>();
+    private final Set<Prefix> refused = new HashSet<>();
     private final Set<Long> usedByOldRoutes = new HashSet<>();
     private final List<String> log = new ArrayList<>();
     private final boolean nexthopObjects;
@@ -206,7 +206,7 @@ public final class FakeKernel implements Kernel, Links {
 
     /** Refuses routes to this destination with EINVAL from now on. */
     public void refuse(String dst) {
-        refused.add(Ipv4Prefix.parse(dst));
+        refused.add(Prefix.parse(dst));
     }
 
     /** Ends {@link #refuse}. */

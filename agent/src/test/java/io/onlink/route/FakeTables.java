@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ final class FakeTables {
     private final Map<Long, Hop> hops = new TreeMap<>();
 
     /** A route. Its key is destination and metric. With a nexthop object it has no device and gateway of its own. */
-    record Fib(Ipv4Prefix dst, int metric, String protocol, long nhid, Ipv4 gateway, String device, boolean onlink) {
+    record Fib(Prefix dst, int metric, String protocol, long nhid, Ipv4 gateway, String device, boolean onlink) {
         boolean sameKey(Fib other) {
             return dst.equals(other.dst) && metric == other.metric;
         }

@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ record IpCommand(String object, String verb, Map<String, String> words) {
 
     FakeTables.Fib route() {
         return new FakeTables.Fib(
-                Ipv4Prefix.parse(text("subject")),
+                Prefix.parse(text("subject")),
                 (int) number("metric"),
                 protocol(),
                 number("nhid"),
@@ -70,7 +70,7 @@ record IpCommand(String object, String verb, Map<String, String> words) {
                 ? route.nhid() == number("nhid")
                 : route.nhid() == 0 || (!has("via") && !has("dev"));
         return path
-                && route.dst().equals(Ipv4Prefix.parse(text("subject")))
+                && route.dst().equals(Prefix.parse(text("subject")))
                 && (!has("metric") || route.metric() == number("metric"))
                 && (!has("proto") || route.protocol().equals(protocol()))
                 && (!has("via") || route.gateway().equals(gateway()))

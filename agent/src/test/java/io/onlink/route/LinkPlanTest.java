@@ -3,7 +3,7 @@ package io.onlink.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,7 +27,7 @@ class LinkPlanTest {
 
     private static TunnelSettings want(int mtu, String bridge) {
         return new TunnelSettings(
-                "tunl0", Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), mtu, bridge, true);
+                "tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), mtu, bridge, true);
     }
 
     private static List<String> changes(TunnelSettings want, boolean forwarding, Link... links) {
@@ -67,8 +67,7 @@ class LinkPlanTest {
     }
 
     private static TunnelSettings named(String tunnel, String bridge) {
-        return new TunnelSettings(
-                tunnel, Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, bridge, true);
+        return new TunnelSettings(tunnel, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, bridge, true);
     }
 
     @Test
@@ -193,8 +192,8 @@ class LinkPlanTest {
     @Test
     void forwardingIsEnabledOnlyIfRequested() {
         assertThat(changes(want(0, ""), false, ETH0, TUNNEL)).containsExactly("sysctl -w net.ipv4.ip_forward=1");
-        TunnelSettings without = new TunnelSettings(
-                "tunl0", Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+        TunnelSettings without =
+                new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
         assertThat(changes(without, false, ETH0, TUNNEL)).isEmpty();
     }
 

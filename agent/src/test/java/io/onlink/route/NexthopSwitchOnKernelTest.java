@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Claims;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("netns")
 class NexthopSwitchOnKernelTest {
     private static final TunnelSettings AT_A = new TunnelSettings(
-            Namespace.TUNNEL, Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+            Namespace.TUNNEL, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
     private static final PeerView B_AND_C =
             PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.2.0/24\nc 172.16.168.113 10.42.3.0/24"));
     private static final String PLAIN = """

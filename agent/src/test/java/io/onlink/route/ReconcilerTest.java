@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
 import java.util.Collection;
@@ -19,8 +19,8 @@ class ReconcilerTest {
             10.42.2.0/24 via 172.16.165.244 dev tunl0 proto onlink onlink
             10.42.3.0/24 via 172.16.168.113 dev tunl0 proto onlink onlink
             """;
-    private static final TunnelSettings AT_A = new TunnelSettings(
-            "tunl0", Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "mybr0", true);
+    private static final TunnelSettings AT_A =
+            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "mybr0", true);
 
     private static FakeKernel kernel(boolean nexthops) {
         return new FakeKernel("172.16.165.33/24", nexthops);
@@ -255,7 +255,7 @@ class ReconcilerTest {
         pass(kernel, B_AND_C);
         kernel.hand("ip address add 192.0.2.9/32 dev tunl0");
         TunnelSettings moved =
-                new TunnelSettings("tunl0", Ipv4Prefix.parse("10.42.9.0/24"), AT_A.nodeIp(), 0, "mybr0", true);
+                new TunnelSettings("tunl0", Prefix.parse("10.42.9.0/24"), AT_A.nodeIp(), 0, "mybr0", true);
         new Reconciler(kernel, moved, true).reconcile(dump -> PeerView.EMPTY, dst -> false);
         assertThat(kernel.link("tunl0")).isEqualTo("tunl0 UP mtu 1480 [192.0.2.9/32, 10.42.9.0/32]");
         assertThat(kernel.link("mybr0")).isEqualTo("mybr0 UP mtu 1480 [10.42.9.1/24]");
@@ -268,7 +268,7 @@ class ReconcilerTest {
         pass(kernel, B_AND_C);
         kernel.hand("ip address add 10.42.1.7/24 dev mybr0");
         TunnelSettings moved =
-                new TunnelSettings("tunl0", Ipv4Prefix.parse("10.42.9.0/24"), AT_A.nodeIp(), 0, "mybr0", true);
+                new TunnelSettings("tunl0", Prefix.parse("10.42.9.0/24"), AT_A.nodeIp(), 0, "mybr0", true);
         Reconciler agent = new Reconciler(kernel, moved, true);
         assertThat(agent.reconcile(dump -> PeerView.EMPTY, dst -> false).failures())
                 .extracting(Failure::toString)

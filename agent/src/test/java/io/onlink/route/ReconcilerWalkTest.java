@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.Seeded;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReconcilerWalkTest {
     private static final int STEPS = 25;
     private static final TunnelSettings LINKS =
-            new TunnelSettings("tunl0", Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
+            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -2,7 +2,7 @@ package io.onlink.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -14,15 +14,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The installed routes, the desired routes, and the {@code ip} commands from one to the other. */
 class RouteDiffTest {
-    private static boolean all(Ipv4Prefix dst) {
+    private static boolean all(Prefix dst) {
         return true;
     }
 
-    private static boolean none(Ipv4Prefix dst) {
+    private static boolean none(Prefix dst) {
         return false;
     }
 
-    private static List<String> changes(String installed, String desired, Predicate<Ipv4Prefix> mayDelete) {
+    private static List<String> changes(String installed, String desired, Predicate<Prefix> mayDelete) {
         return RouteDiff.between(Tables.of(installed), Tables.of(desired), mayDelete).stream()
                 .map(Change::toString)
                 .toList();
@@ -188,7 +188,7 @@ class RouteDiffTest {
                 10.42.2.0/24 nhid 5 via 172.16.165.2
                 10.42.3.0/24 nhid 6 via 172.16.165.3
                 """;
-        assertThat(changes(installed, "", dst -> dst.equals(Ipv4Prefix.parse("10.42.3.0/24"))))
+        assertThat(changes(installed, "", dst -> dst.equals(Prefix.parse("10.42.3.0/24"))))
                 .containsExactly(
                         "ip route del 10.42.3.0/24 nhid 6 via 172.16.165.3", "ip nexthop del id 6 via 172.16.165.3");
     }

@@ -1,7 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +30,7 @@ final class Tables {
                 nexthops.add(new Nexthop(Long.parseLong(words[1]), gateway, intact));
             } else {
                 long nexthop = words[1].equals("nhid") ? Long.parseLong(words[2]) : 0;
-                routes.add(new Route(Ipv4Prefix.parse(words[0]), gateway, nexthop, mtu, intact));
+                routes.add(new Route(Prefix.parse(words[0]), gateway, nexthop, mtu, intact));
             }
         }
         return Table.of(routes, nexthops);

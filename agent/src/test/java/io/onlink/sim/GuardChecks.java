@@ -4,7 +4,7 @@ import io.onlink.guard.AllowedSource;
 import io.onlink.guard.GuardTable;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.route.Change;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,7 @@ final class GuardChecks {
     }
 
     /** Called after an agent has changed the kernel of its host. */
-    void wrote(SimHost host, List<Change> changes, Map<Ipv4Prefix, Ipv4> before, Map<Ipv4Prefix, Ipv4> after) {
+    void wrote(SimHost host, List<Change> changes, Map<Prefix, Ipv4> before, Map<Prefix, Ipv4> after) {
         if (!host.guard.isIntact() && changes.stream().anyMatch(GuardChecks::letsPacketsIn)) {
             violated(host + " applies " + changes + " without an intact guard");
         }
@@ -78,7 +78,7 @@ final class GuardChecks {
     }
 
     /** At the end of a run, the guard admits the sources of the routes and no others. */
-    void checkEnd(SimHost host, Map<Ipv4Prefix, Ipv4> routes) {
+    void checkEnd(SimHost host, Map<Prefix, Ipv4> routes) {
         List<AllowedSource> pairs = routes.entrySet().stream()
                 .map(route -> new AllowedSource(route.getValue(), route.getKey()))
                 .toList();

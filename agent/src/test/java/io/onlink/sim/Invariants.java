@@ -2,7 +2,7 @@ package io.onlink.sim;
 
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.Change;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ final class Invariants {
     static final long KERNEL_RECOVERY = 35 * SECOND;
     static final long HOLD = io.onlink.agent.BareAgent.HOLD.toNanos();
     private static final long SETTLING_LIMIT = HOLD + 45 * SECOND;
-    private static final Ipv4Prefix UNDERLAY = Ipv4Prefix.parse("172.16.0.0/16");
+    private static final Prefix UNDERLAY = Prefix.parse("172.16.0.0/16");
 
     /** Receives the changes that an agent makes to its host. */
     interface Watcher extends ModelKernel.Watcher, ModelGuard.Watcher {
@@ -127,7 +127,7 @@ final class Invariants {
     }
 
     /** Called when a host has chosen a subnet, before it creates its tunnel. */
-    void subnetChosen(SimHost host, Ipv4Prefix subnet) {
+    void subnetChosen(SimHost host, Prefix subnet) {
         if (sinceFalseMessage() < RECOVERY || host.processHealth.healthyFor(now()) < CONNECTED) {
             return;
         }
@@ -175,7 +175,7 @@ final class Invariants {
             }
 
             @Override
-            public void wrote(List<Change> changes, Map<Ipv4Prefix, Ipv4> before, Map<Ipv4Prefix, Ipv4> after) {
+            public void wrote(List<Change> changes, Map<Prefix, Ipv4> before, Map<Prefix, Ipv4> after) {
                 world.log(() -> host + " writes " + changes);
                 world.time().addToHash(changes.toString().hashCode());
                 checkSettled(host, changes);
@@ -198,7 +198,7 @@ final class Invariants {
     }
 
     private void checkAddedRoute(SimHost host, Change change) {
-        Ipv4Prefix dst;
+        Prefix dst;
         if (change instanceof Change.AddRoute add) {
             dst = add.route().dst();
             agentOf(host).routeAdded(dst);
@@ -219,7 +219,7 @@ final class Invariants {
     }
 
     /** The hosts of a routing loop for the prefix, or an empty set if there is none. */
-    private Set<SimHost> loop(SimHost start, Ipv4Prefix dst) {
+    private Set<SimHost> loop(SimHost start, Prefix dst) {
         Set<SimHost> seen = new LinkedHashSet<>();
         SimHost at = start;
         while (at != null && at.subnets.stream().noneMatch(subnet -> subnet.contains(dst))) {
@@ -237,7 +237,7 @@ final class Invariants {
      * if each host knows only one claim. This ends when both hosts know both claims.
      */
     private void checkLoops(SimHost host) {
-        for (Ipv4Prefix dst : host.kernel.gateways().keySet()) {
+        for (Prefix dst : host.kernel.gateways().keySet()) {
             Set<SimHost> loop = loop(host, dst);
             if (!loop.isEmpty()
                     && loop.stream()
@@ -299,7 +299,7 @@ final class Invariants {
             boolean healthy = host.agentHealth.healthyFor(now()) >= RECOVERY
                     && host.kernelHealth.healthyFor(now()) >= KERNEL_RECOVERY;
             if (healthy) {
-                Map<Ipv4Prefix, Ipv4> routes = host.kernel.gateways();
+                Map<Prefix, Ipv4> routes = host.kernel.gateways();
                 world.hosts().stream().filter(peer -> peer != host).forEach(peer -> checkPeer(host, peer, routes));
                 checkMemberCount(host);
                 checkLoops(host);
@@ -314,10 +314,10 @@ final class Invariants {
         }
     }
 
-    private void checkPeer(SimHost host, SimHost peer, Map<Ipv4Prefix, Ipv4> routes) {
+    private void checkPeer(SimHost host, SimHost peer, Map<Prefix, Ipv4> routes) {
         HealthTimer path = world.network().path(host, peer);
         if (peer.agentHealth.healthyFor(now()) >= RECOVERY && path.healthyFor(now()) >= RECOVERY) {
-            for (Ipv4Prefix subnet : peer.subnets) {
+            for (Prefix subnet : peer.subnets) {
                 if (!peer.ip.equals(routes.get(subnet)) && shareHealthySeed(host, peer)) {
                     violated("I1: " + host + " has " + routes.get(subnet) + " for " + subnet + " of " + peer);
                 }
@@ -383,7 +383,7 @@ final class Invariants {
         SimAgent agent = host.agent;
         boolean quiet =
                 host.agentHealth.healthyFor(now()) > RECOVERY && host.kernelHealth.healthyFor(now()) > KERNEL_RECOVERY;
-        Map<Ipv4Prefix, Ipv4> before = Map.copyOf(kernel.gateways());
+        Map<Prefix, Ipv4> before = Map.copyOf(kernel.gateways());
         change.run();
         long changedAt = now();
         world.time().in(3 * SECOND, () -> {
@@ -401,7 +401,7 @@ final class Invariants {
         });
     }
 
-    private void checkRepaired(SimHost host, Ipv4Prefix subnet, Map<Ipv4Prefix, Ipv4> before) {
+    private void checkRepaired(SimHost host, Prefix subnet, Map<Prefix, Ipv4> before) {
         Ipv4 is = host.kernel.gateways().get(subnet);
         if (!Objects.equals(is, before.get(subnet))) {
             violated("I1: " + host + " has after 3 s " + is + " for " + subnet + ", expected " + before.get(subnet));
@@ -422,7 +422,7 @@ final class Invariants {
         if (!violations.isEmpty()) {
             return;
         }
-        Map<Ipv4Prefix, Ipv4> all = new TreeMap<>();
+        Map<Prefix, Ipv4> all = new TreeMap<>();
         List<SimHost> running = world.hosts().stream().filter(SimHost::running).toList();
         running.forEach(host -> host.subnets.forEach(subnet -> all.put(subnet, host.ip)));
         if (running.size() < 2 && running.stream().allMatch(this::mayAssumeIsolation)) {
@@ -430,7 +430,7 @@ final class Invariants {
         }
         Set<Long> views = new HashSet<>();
         for (SimHost host : running) {
-            Map<Ipv4Prefix, Ipv4> want = new TreeMap<>(all);
+            Map<Prefix, Ipv4> want = new TreeMap<>(all);
             host.subnets.forEach(want::remove);
             world.hosts().stream()
                     .filter(peer -> peer.power && peer.agent == null && !peer.left)

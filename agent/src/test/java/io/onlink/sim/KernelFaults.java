@@ -1,6 +1,6 @@
 package io.onlink.sim;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -96,7 +96,7 @@ final class KernelFaults {
     private void rejectedRoute() {
         SimHost host = faults.randomHost();
         ModelKernel kernel = host.kernel;
-        Ipv4Prefix subnet = faults.otherHost(host).subnet();
+        Prefix subnet = faults.otherHost(host).subnet();
         world.log(() -> host + " rejects routes to " + subnet);
         host.changeKernelFaults(1);
         kernel.refuse(subnet);

@@ -7,7 +7,7 @@ import io.onlink.gossip.swim.Member;
 import io.onlink.gossip.swim.Message;
 import io.onlink.gossip.swim.State;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
@@ -49,7 +49,7 @@ final class MaliciousMember {
                 new Contact(at, 5114, boot), 0, State.ALIVE, payload, randomBytes(Bytes.TOKEN_LENGTH), List.of());
     }
 
-    private Member memberWith(Ipv4 nodeIp, List<Ipv4Prefix> subnets) {
+    private Member memberWith(Ipv4 nodeIp, List<Prefix> subnets) {
         long boot = ++boots;
         boolean ranked = world.hosts().stream().allMatch(host -> host.version().hasSeniority());
         long rank = ranked && random.nextBoolean() ? ClaimPolicy.MAX_COUNT : 0;
@@ -71,18 +71,18 @@ final class MaliciousMember {
 
     private void sendClaims() {
         SimHost victim = faults.randomHost();
-        Ipv4Prefix own = victim.subnet();
-        List<Ipv4Prefix> candidates = List.of(
-                Ipv4Prefix.parse("0.0.0.0/0"),
-                Ipv4Prefix.parse("0.0.0.0/1"),
-                Ipv4Prefix.parse("10.42.0.0/15"),
-                Ipv4Prefix.parse("172.16.0.0/16"),
-                Ipv4Prefix.of(victim.ip, 32),
+        Prefix own = victim.subnet();
+        List<Prefix> candidates = List.of(
+                Prefix.parse("0.0.0.0/0"),
+                Prefix.parse("0.0.0.0/1"),
+                Prefix.parse("10.42.0.0/15"),
+                Prefix.parse("172.16.0.0/16"),
+                Prefix.of(victim.ip, 32),
                 own,
-                Ipv4Prefix.of(own.base(), 25),
-                Ipv4Prefix.of(own.last(), 32),
-                Ipv4Prefix.parse("10.42.200.0/24"));
-        List<Ipv4Prefix> subnets = candidates.stream()
+                Prefix.of(own.base(), 25),
+                Prefix.of(own.last(), 32),
+                Prefix.parse("10.42.200.0/24"));
+        List<Prefix> subnets = candidates.stream()
                 .filter(prefix -> random.nextBoolean())
                 .sorted()
                 .distinct()
@@ -119,7 +119,7 @@ final class MaliciousMember {
     private void inventMembers() {
         List<Member> members = new ArrayList<>();
         for (int i = random.nextInt(1, 60); i > 0; i--) {
-            members.add(memberWith(SimHost.ip(100 + random.nextInt(100)), List.of(Ipv4Prefix.parse("10.43.250.0/26"))));
+            members.add(memberWith(SimHost.ip(100 + random.nextInt(100)), List.of(Prefix.parse("10.43.250.0/26"))));
         }
         world.log(() -> "a malicious member invents " + members.size() + " members");
         send(members);

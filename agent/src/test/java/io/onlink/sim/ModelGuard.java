@@ -8,7 +8,7 @@ import io.onlink.guard.GuardDiff;
 import io.onlink.guard.GuardTable;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.route.KernelException;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -26,8 +26,7 @@ final class ModelGuard {
         void violated(String what);
     }
 
-    private static final AllowedSource UNKNOWN_SOURCE =
-            new AllowedSource(SimHost.ip(250), Ipv4Prefix.parse("0.0.0.0/0"));
+    private static final AllowedSource UNKNOWN_SOURCE = new AllowedSource(SimHost.ip(250), Prefix.parse("0.0.0.0/0"));
 
     private final Watcher watcher;
     private InstalledGuard installed = InstalledGuard.ABSENT;
@@ -81,16 +80,16 @@ final class ModelGuard {
     }
 
     /** Whether the guard admits packets from that subnet through that host. */
-    boolean admits(Ipv4 outer, Ipv4Prefix inner) {
+    boolean admits(Ipv4 outer, Prefix inner) {
         return admits(installed.table(), outer, inner);
     }
 
     /** Like {@link #admits}, but true if there is no intact guard. */
-    boolean passes(Ipv4 outer, Ipv4Prefix inner) {
+    boolean passes(Ipv4 outer, Prefix inner) {
         return !isIntact() || admits(outer, inner);
     }
 
-    static boolean admits(GuardTable table, Ipv4 outer, Ipv4Prefix inner) {
+    static boolean admits(GuardTable table, Ipv4 outer, Prefix inner) {
         return table.pairs().contains(new AllowedSource(outer, inner))
                 || table.pairs().stream()
                         .anyMatch(pair ->

@@ -1,7 +1,7 @@
 package io.onlink.sim;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.route.Change;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
@@ -29,7 +29,7 @@ final class ModelKernel {
         void overrun();
 
         /** Destinations with a conflicting route. */
-        Set<Ipv4Prefix> blocked();
+        Set<Prefix> blocked();
     }
 
     /** Receives everything that an agent writes, with Onlink's routes before and after. */
@@ -37,7 +37,7 @@ final class ModelKernel {
         /** A dump failed. */
         void interrupted();
 
-        void wrote(List<Change> changes, Map<Ipv4Prefix, Ipv4> before, Map<Ipv4Prefix, Ipv4> after);
+        void wrote(List<Change> changes, Map<Prefix, Ipv4> before, Map<Prefix, Ipv4> after);
 
         void violated(String what);
     }
@@ -45,7 +45,7 @@ final class ModelKernel {
     private final FakeKernel tables;
     private final Watcher watcher;
     private @Nullable Listener agent;
-    private @Nullable Map<Ipv4Prefix, Ipv4> gateways;
+    private @Nullable Map<Prefix, Ipv4> gateways;
     private @Nullable Dump dump;
 
     private boolean dropping;
@@ -86,7 +86,7 @@ final class ModelKernel {
             if (!alive.get()) {
                 watcher.violated("I7: an agent that has ended writes " + changes);
             }
-            Map<Ipv4Prefix, Ipv4> before = gateways();
+            Map<Prefix, Ipv4> before = gateways();
             List<?> foreign = tables.foreign();
             List<Failure> failures = tables.apply(changes);
             changed();
@@ -140,8 +140,8 @@ final class ModelKernel {
     }
 
     /** The gateways of Onlink's routes, by destination. */
-    Map<Ipv4Prefix, Ipv4> gateways() {
-        Map<Ipv4Prefix, Ipv4> cached = gateways;
+    Map<Prefix, Ipv4> gateways() {
+        Map<Prefix, Ipv4> cached = gateways;
         if (cached == null) {
             cached = new TreeMap<>();
             try {
@@ -184,7 +184,7 @@ final class ModelKernel {
     }
 
     /** Rejects routes to that destination. Null ends that. */
-    void refuse(@Nullable Ipv4Prefix dst) {
+    void refuse(@Nullable Prefix dst) {
         if (dst == null) {
             tables.refuseNone();
         } else {

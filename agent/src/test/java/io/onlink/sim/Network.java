@@ -5,7 +5,7 @@ import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Member;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -163,7 +163,7 @@ final class Network {
 
     /** Whether a packet to that tunnel address gets an answer. Loss is random. */
     boolean tunnelAnswers(SimHost from, Ipv4 nodeIp, Ipv4 tunnelAddress) {
-        for (Map.Entry<Ipv4Prefix, Ipv4> route : from.kernel.gateways().entrySet()) {
+        for (Map.Entry<Prefix, Ipv4> route : from.kernel.gateways().entrySet()) {
             boolean leadsToPeer =
                     route.getKey().contains(tunnelAddress) && route.getValue().equals(nodeIp);
             SimHost target = leadsToPeer ? host(nodeIp) : null;
@@ -184,7 +184,7 @@ final class Network {
 
     /** Whether the peer's kernel can answer the host through the tunnel. Ignores random loss. */
     boolean answersThroughTunnel(SimHost host, SimHost peer) {
-        Ipv4Prefix source = host.subnet();
+        Prefix source = host.subnet();
         return answers(host, peer)
                 && peer.guard.passes(host.ip, source)
                 && host.ip.equals(peer.kernel.gateways().get(source));

@@ -1,7 +1,7 @@
 package io.onlink.sim;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Map;
 import java.util.Objects;
 
@@ -27,7 +27,7 @@ final class RouteRetentionChecks {
     }
 
     /** Called after an agent has changed the routes of its host. */
-    void wrote(SimHost host, Map<Ipv4Prefix, Ipv4> before, Map<Ipv4Prefix, Ipv4> after) {
+    void wrote(SimHost host, Map<Prefix, Ipv4> before, Map<Prefix, Ipv4> after) {
         before.forEach((dst, gateway) -> {
             SimHost peer = world.network().host(gateway);
             if (!gateway.equals(after.get(dst))
@@ -48,7 +48,7 @@ final class RouteRetentionChecks {
      * Checks that the peer was not lost because the host is isolated. With fewer than three peers the host cannot notice
      * that; one more is needed here because a route may be of the previous run.
      */
-    private void checkIsolation(SimHost host, SimHost peer, Ipv4Prefix dst, Map<Ipv4Prefix, Ipv4> before) {
+    private void checkIsolation(SimHost host, SimHost peer, Prefix dst, Map<Prefix, Ipv4> before) {
         SimAgent agent = Objects.requireNonNull(host.agent);
         long isolatedFor = world.hosts().stream()
                 .filter(other -> other != host)
@@ -71,7 +71,7 @@ final class RouteRetentionChecks {
     }
 
     /** Whether a false claim may have created the route, or replaced one whose owner has no known seniority. */
-    private boolean mayBeFalseClaim(SimHost host, SimHost peer, Ipv4Prefix dst, Map<Ipv4Prefix, Ipv4> after) {
+    private boolean mayBeFalseClaim(SimHost host, SimHost peer, Prefix dst, Map<Prefix, Ipv4> after) {
         SimAgent agent = Objects.requireNonNull(host.agent);
         if (agent.isOwnedByOther(dst, peer.name) || agent.isFromOtherClaim(dst, peer.name)) {
             return true; // another member claimed the peer's address and prefix, and its routes are removed with it
@@ -90,7 +90,7 @@ final class RouteRetentionChecks {
         return unranked && (taken || world.invariants().sinceFalseMessage() < FALSE_MESSAGE_EFFECT);
     }
 
-    private void checkRemoval(SimHost host, SimHost peer, Ipv4Prefix dst) {
+    private void checkRemoval(SimHost host, SimHost peer, Prefix dst) {
         SimAgent agent = Objects.requireNonNull(host.agent);
         long lostFor = agent.lostFor(peer.name);
         // A host that was silent after gossip lost it has no hold, although its route may be removed later.

@@ -11,7 +11,7 @@ import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.guard.GuardReconciler;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -67,7 +67,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private final List<Runnable> overdue = new ArrayList<>();
     private List<Advertisement> alive = List.of();
     private final Map<NodeName, Long> lostAt = new HashMap<>();
-    private final Set<Ipv4Prefix> added = new HashSet<>();
+    private final Set<Prefix> added = new HashSet<>();
     private final Set<Long> knownBoots = new HashSet<>();
     private final Map<Ipv4, Long> probeLostAt = new HashMap<>();
     private long completeAt = Long.MAX_VALUE;
@@ -376,12 +376,12 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /** Called when the agent adds a route. */
-    void routeAdded(Ipv4Prefix dst) {
+    void routeAdded(Prefix dst) {
         added.add(dst);
     }
 
     /** Whether the route must come from another node's claim, because this run does not know the node. */
-    boolean isFromOtherClaim(Ipv4Prefix dst, NodeName node) {
+    boolean isFromOtherClaim(Prefix dst, NodeName node) {
         return !knows(node)
                 && (added.contains(dst)
                         || cachedPeers.stream().anyMatch(peer -> peer.subnets().contains(dst)));
@@ -395,7 +395,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /** Whether this agent considers another node the owner of the prefix. That node may claim the same node IP. */
-    boolean isOwnedByOther(Ipv4Prefix dst, NodeName node) {
+    boolean isOwnedByOther(Prefix dst, NodeName node) {
         NodeName owner = agent.owner(dst);
         return owner != null && !owner.equals(node);
     }
@@ -425,7 +425,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     @Override
-    public Set<Ipv4Prefix> blocked() {
+    public Set<Prefix> blocked() {
         return agent.blocked();
     }
 

@@ -7,7 +7,7 @@ import io.onlink.daemon.Node;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.grant.GrantToken;
@@ -17,11 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A host: its kernel, its disk, and its agent, if one runs. */
 final class SimHost {
-    static final ClaimPolicy POLICY = new ClaimPolicy(List.of(Ipv4Prefix.parse("10.42.0.0/15")), 8, Optional.empty());
+    static final ClaimPolicy POLICY = new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/15")), 8, Optional.empty());
     private static final Duration VIEW_MAX_AGE = Duration.ofHours(24);
     private static final int UNDERLAY = 0xac100000; // 172.16.0.0/16
 
@@ -32,7 +33,7 @@ final class SimHost {
     Ipv4 ip;
 
     /** With {@code subnet: auto}, empty until the host has chosen one. */
-    List<Ipv4Prefix> subnets;
+    List<Prefix> subnets;
 
     /** Healthy while an agent runs and is not paused. */
     final HealthTimer agentHealth = new HealthTimer(false);
@@ -93,10 +94,10 @@ final class SimHost {
         this.version = auto && any == AgentVersion.OLDER ? AgentVersion.CURRENT : any;
         this.name = new NodeName(auto && world.plan().seed() % 2 == 0 ? sameHash(number) : "n" + number);
         this.ip = ip(number);
-        Ipv4Prefix first = Ipv4Prefix.parse("10.42." + number + ".0/24");
+        Prefix first = Prefix.parse("10.42." + number + ".0/24");
         this.subnets = auto
                 ? List.of()
-                : number % 3 == 0 ? List.of(first, Ipv4Prefix.parse("10.43." + number + ".128/25")) : List.of(first);
+                : number % 3 == 0 ? List.of(first, Prefix.parse("10.43." + number + ".128/25")) : List.of(first);
         this.kernel = newKernel();
         this.guard = new ModelGuard(world.invariants().watcher(this));
     }
@@ -110,8 +111,8 @@ final class SimHost {
     }
 
     /** Its first subnet, or any other one if it has none. */
-    Ipv4Prefix subnet() {
-        return subnets.isEmpty() ? Ipv4Prefix.parse("10.42.255.255/32") : subnets.get(0);
+    Prefix subnet() {
+        return subnets.isEmpty() ? Prefix.parse("10.42.255.255/32") : subnets.get(0);
     }
 
     static Ipv4 ip(int number) {
@@ -176,7 +177,9 @@ final class SimHost {
         }
         boolean search = world.plan().auto()
                 && !chosen
-                && (renumber || subnets.isEmpty() || !kernel.hasTunnelAddress(subnet().base()));
+                && (renumber
+                        || subnets.isEmpty()
+                        || !kernel.hasTunnelAddress(subnet().base().v4()));
         if (search) {
             subnets = List.of();
         }
@@ -195,7 +198,7 @@ final class SimHost {
     }
 
     /** The agent has found a subnet, and starts with it. */
-    void start(Ipv4Prefix subnet) {
+    void start(Prefix subnet) {
         world.log(() -> this + " has chosen " + subnet);
         world.invariants().subnetChosen(this, subnet);
         subnets = List.of(subnet);
@@ -312,7 +315,8 @@ final class SimHost {
                 BareAgent.RESYNC,
                 VIEW_MAX_AGE,
                 true,
-                "sim");
+                "sim",
+                Set.of());
     }
 
     @Override

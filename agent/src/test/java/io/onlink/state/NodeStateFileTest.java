@@ -2,7 +2,7 @@ package io.onlink.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
 import java.io.IOException;
@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeStateFileTest {
     private static final NodeName NAME = new NodeName("b");
-    private static final List<Ipv4Prefix> SUBNETS =
-            List.of(Ipv4Prefix.parse("10.42.1.0/24"), Ipv4Prefix.parse("10.42.7.0/24"));
+    private static final List<Prefix> SUBNETS = List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("10.42.7.0/24"));
 
     @TempDir
     Path directory;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import java.io.IOException;
@@ -52,7 +52,7 @@ class ReleasedFormatsTest {
     @Test
     void generationAndSeniorityAreRead() {
         NodeStateFile state = new NodeStateFile(directory, new NodeName("node1"));
-        List<Ipv4Prefix> subnets = List.of(Ipv4Prefix.parse("10.42.1.0/24"));
+        List<Prefix> subnets = List.of(Prefix.parse("10.42.1.0/24"));
         assertThat(state.nextGeneration()).isEqualTo(2);
         assertThat(state.seniority(subnets)).isEqualTo(1);
         state.keep(2, 1, subnets);

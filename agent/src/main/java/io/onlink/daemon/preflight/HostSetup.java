@@ -6,7 +6,7 @@ import io.onlink.config.StartupException;
 import io.onlink.host.NetworkdFiles;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.PeerView;
@@ -44,7 +44,7 @@ public final class HostSetup {
     private static final Logger LOG = LoggerFactory.getLogger(HostSetup.class);
 
     /** A destination that no route has. */
-    private static final Ipv4Prefix NOWHERE = Ipv4Prefix.parse("255.255.255.255/32");
+    private static final Prefix NOWHERE = Prefix.parse("255.255.255.255/32");
 
     private final Config config;
     private final Kernel kernel;
@@ -76,7 +76,7 @@ public final class HostSetup {
     }
 
     /** Checks the settings against this host's addresses. */
-    public TunnelSettings links(Ipv4 nodeIp, List<Ipv4Prefix> subnets) throws StartupException, KernelException {
+    public TunnelSettings links(Ipv4 nodeIp, List<Prefix> subnets) throws StartupException, KernelException {
         TunnelSettings links = new TunnelSettings(
                 config.tunnel(),
                 subnets.get(0),
@@ -117,8 +117,8 @@ public final class HostSetup {
      * Rejects a subnet that overlaps a network of the underlay. A single address in the subnet, such as one that keepalived
      * moves between hosts, is no network, unless it is the node IP.
      */
-    static void checkSubnets(List<Ipv4Prefix> subnets, Ipv4 nodeIp, Link underlay) throws StartupException {
-        for (Ipv4Prefix subnet : subnets) {
+    static void checkSubnets(List<Prefix> subnets, Ipv4 nodeIp, Link underlay) throws StartupException {
+        for (Prefix subnet : subnets) {
             for (Link.Address address : underlay.addresses()) {
                 boolean network = address.length() < 32 || address.local().equals(nodeIp);
                 if (network && address.prefix().overlaps(subnet)) {
@@ -255,7 +255,8 @@ public final class HostSetup {
 
     /** Tests the permission by deleting a route that does not exist. If the links are complete, nothing else has needed it. */
     private void checkRights() throws StartupException, KernelException {
-        Change nothing = new Change.DeleteRoute(Route.plain(NOWHERE, NOWHERE.base()));
+        Change nothing =
+                new Change.DeleteRoute(Route.plain(NOWHERE, NOWHERE.base().v4()));
         for (Failure failure : kernel.apply(List.of(nothing))) {
             throw new StartupException(
                     StartupException.statusOf(failure.errno()),

@@ -8,7 +8,7 @@ import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
 import io.onlink.daemon.preflight.ConfigFileCheck;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -131,7 +131,7 @@ public final class CdsWarmup {
                                 config,
                                 build,
                                 linux -> new DryRunKernel(
-                                        linux, Ipv4.parse(nodeIp), Ipv4Prefix.parse(subnet), routed::countDown))
+                                        linux, Ipv4.parse(nodeIp), Prefix.parse(subnet), routed::countDown))
                         .run(),
                 place -> 0,
                 (config, fix, json, out) -> 0,

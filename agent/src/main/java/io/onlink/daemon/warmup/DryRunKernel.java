@@ -1,7 +1,7 @@
 package io.onlink.daemon.warmup;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.route.Change;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
@@ -29,11 +29,16 @@ final class DryRunKernel implements Kernel {
      *
      * @param routed called when a route is added
      */
-    DryRunKernel(Kernel real, Ipv4 nodeIp, Ipv4Prefix subnet, Runnable routed) {
+    DryRunKernel(Kernel real, Ipv4 nodeIp, Prefix subnet, Runnable routed) {
         this.real = real;
         this.links = List.of(
                 new Link("eth0", "veth", 1500, true, List.of(new Link.Address(nodeIp, 24, Link.Maker.OTHER))),
-                new Link("tunl0", "ipip", 1480, true, List.of(new Link.Address(subnet.base(), 32, Link.Maker.US))));
+                new Link(
+                        "tunl0",
+                        "ipip",
+                        1480,
+                        true,
+                        List.of(new Link.Address(subnet.base().v4(), 32, Link.Maker.US))));
         this.routed = routed;
     }
 

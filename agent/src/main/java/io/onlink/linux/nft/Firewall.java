@@ -1,7 +1,7 @@
 package io.onlink.linux.nft;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.Datagrams;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
@@ -116,7 +116,7 @@ public final class Firewall {
                     : Optional.of(rule(base, drop.get(), packet, Optional.empty(), passesReplies));
         }
         for (Ipv4 address : walk.destinations().stream().limit(MAX_DESTINATIONS).toList()) {
-            Optional<Rule> single = new FirewallWalk(rules, packet.to(Ipv4Prefix.of(address, 32))).drop(base);
+            Optional<Rule> single = new FirewallWalk(rules, packet.to(Prefix.of(address, 32))).drop(base);
             if (single.isPresent()) {
                 return Optional.of(rule(base, single.get(), packet, Optional.of(address), false));
             }

@@ -1,6 +1,6 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.BlockingRule.Way;
 import io.onlink.linux.nft.MeshTraffic.Device;
 
@@ -23,8 +23,8 @@ record MeshPacket(
         int port,
         Device input,
         Device output,
-        Ipv4Prefix source,
-        Ipv4Prefix destination,
+        Prefix source,
+        Prefix destination,
         boolean heard,
         boolean reply) {
     static final int IPIP = 4;
@@ -32,7 +32,7 @@ record MeshPacket(
     static final int UDP = 17;
 
     /** The same packet with another destination. */
-    MeshPacket to(Ipv4Prefix other) {
+    MeshPacket to(Prefix other) {
         return new MeshPacket(way, protocol, port, input, output, source, other, heard, reply);
     }
 

@@ -1,7 +1,7 @@
 package io.onlink.linux.nft;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.BlockingRule.Way;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +23,9 @@ public record MeshTraffic(
         Device workloads,
         Ipv4 nodeIp,
         int gossipPort,
-        Ipv4Prefix subnet,
+        Prefix subnet,
         List<Remote> peers) {
-    private static final Ipv4Prefix ANY = Ipv4Prefix.of(Ipv4.ANY, 0);
+    private static final Prefix ANY = Prefix.of(Ipv4.ANY, 0);
 
     /** The name and index of a link. */
     public record Device(String name, int index) {
@@ -43,7 +43,7 @@ public record MeshTraffic(
      * @param subnet its subnet
      * @param heard whether its packets arrive through the tunnel
      */
-    public record Remote(Ipv4Prefix node, Ipv4Prefix subnet, boolean heard) {}
+    public record Remote(Prefix node, Prefix subnet, boolean heard) {}
 
     public MeshTraffic {
         peers = List.copyOf(peers);
@@ -51,7 +51,7 @@ public record MeshTraffic(
 
     /** One packet of each kind for each peer. */
     List<MeshPacket> packets() {
-        Ipv4Prefix own = Ipv4Prefix.of(nodeIp, 32);
+        Prefix own = Prefix.of(nodeIp, 32);
         List<MeshPacket> packets = new ArrayList<>();
         for (Remote peer : peers.isEmpty() ? List.of(new Remote(ANY, ANY, false)) : peers) {
             for (int protocol : List.of(MeshPacket.UDP, MeshPacket.TCP)) {
@@ -67,15 +67,15 @@ public record MeshTraffic(
         return packets;
     }
 
-    private MeshPacket in(Way way, int protocol, int port, Ipv4Prefix from, Ipv4Prefix to, boolean heard) {
+    private MeshPacket in(Way way, int protocol, int port, Prefix from, Prefix to, boolean heard) {
         return new MeshPacket(way, protocol, port, underlay, Device.NONE, from, to, heard, false);
     }
 
-    private MeshPacket out(Way way, int protocol, int port, Ipv4Prefix from, Ipv4Prefix to) {
+    private MeshPacket out(Way way, int protocol, int port, Prefix from, Prefix to) {
         return new MeshPacket(way, protocol, port, Device.NONE, underlay, from, to, false, false);
     }
 
-    private static MeshPacket forwarded(Way way, Device input, Device output, Ipv4Prefix from, Ipv4Prefix to) {
+    private static MeshPacket forwarded(Way way, Device input, Device output, Prefix from, Prefix to) {
         return new MeshPacket(way, MeshPacket.TCP, 0, input, output, from, to, false, false);
     }
 }

@@ -5,7 +5,7 @@ import io.onlink.guard.DropReason;
 import io.onlink.guard.GuardChange;
 import io.onlink.guard.GuardTable;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.Uapi;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class NftBatch {
         return estimateBytes(pairs, changed.size(), change.addOwn()) + estimateBytes(0, 0, change.removeOwn());
     }
 
-    private static long estimateBytes(long pairs, long peers, Collection<Ipv4Prefix> own) {
+    private static long estimateBytes(long pairs, long peers, Collection<Prefix> own) {
         return FIXED_BYTES + peers * PEER_BYTES + (pairs + own.size()) * NftElement.PREFIX_BYTES;
     }
 
@@ -110,7 +110,7 @@ final class NftBatch {
         layout.chains().forEach(chain -> chain.write(start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE)));
         layout.rules().forEach(this::rule);
         SortedSet<Ipv4> peers = nodeIps(content.pairs());
-        Map<Ipv4, List<Ipv4Prefix>> prefixes = prefixes(content.pairs());
+        Map<Ipv4, List<Prefix>> prefixes = prefixes(content.pairs());
         prefixes.forEach(this::addChain);
         elements(NftUapi.NFT_MSG_NEWSETELEM, NftLayout.SENDERS, peers, NftElement::writeJump);
         for (NftSet set : NftLayout.PEER_SETS) {
@@ -130,9 +130,9 @@ final class NftBatch {
             flush(peer);
             start(NftUapi.NFT_MSG_DELCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, NftLayout.chainOf(peer));
         }
-        Map<Ipv4, List<Ipv4Prefix>> prefixes = prefixes(target.pairs());
+        Map<Ipv4, List<Prefix>> prefixes = prefixes(target.pairs());
         for (Ipv4 peer : minus(new TreeSet<>(changedPeers(change)), removed)) {
-            List<Ipv4Prefix> inner = Objects.requireNonNull(prefixes.get(peer));
+            List<Prefix> inner = Objects.requireNonNull(prefixes.get(peer));
             if (added.contains(peer)) {
                 addChain(peer, inner);
             } else {
@@ -149,8 +149,8 @@ final class NftBatch {
         }
     }
 
-    private static Map<Ipv4, List<Ipv4Prefix>> prefixes(Collection<AllowedSource> pairs) {
-        Map<Ipv4, List<Ipv4Prefix>> prefixes = new TreeMap<>();
+    private static Map<Ipv4, List<Prefix>> prefixes(Collection<AllowedSource> pairs) {
+        Map<Ipv4, List<Prefix>> prefixes = new TreeMap<>();
         pairs.forEach(pair -> prefixes.computeIfAbsent(pair.outer(), peer -> new ArrayList<>())
                 .add(pair.inner()));
         return prefixes;
@@ -161,12 +161,12 @@ final class NftBatch {
         start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, NftLayout.chainOf(peer));
     }
 
-    private void addChain(Ipv4 peer, List<Ipv4Prefix> prefixes) {
+    private void addChain(Ipv4 peer, List<Prefix> prefixes) {
         start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE).text(NftUapi.NFTA_CHAIN_NAME, NftLayout.chainOf(peer));
         addPeerRule(peer, prefixes);
     }
 
-    private void addPeerRule(Ipv4 peer, List<Ipv4Prefix> prefixes) {
+    private void addPeerRule(Ipv4 peer, List<Prefix> prefixes) {
         if (prefixes.size() > 1) {
             setId++;
             NftSet.writeAnonymous(start(NftUapi.NFT_MSG_NEWSET, Uapi.NLM_F_CREATE), setId);

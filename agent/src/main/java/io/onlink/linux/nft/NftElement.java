@@ -1,7 +1,7 @@
 package io.onlink.linux.nft;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
@@ -40,10 +40,10 @@ record NftElement(long key, String jump, boolean end, long packets, long bytes) 
     /**
      * The prefix that covers exactly the addresses from {@code lowest} to {@code highest}, or null if there is none.
      */
-    static @Nullable Ipv4Prefix prefix(Ipv4 lowest, Ipv4 highest) {
+    static @Nullable Prefix prefix(Ipv4 lowest, Ipv4 highest) {
         int differ = lowest.bits() ^ highest.bits();
         int length = Integer.numberOfLeadingZeros(differ);
-        Ipv4Prefix prefix = Ipv4Prefix.of(lowest, length);
+        Prefix prefix = Prefix.of(lowest, length);
         return prefix.base().equals(lowest) && prefix.last().equals(highest) ? prefix : null;
     }
 
@@ -68,9 +68,9 @@ record NftElement(long key, String jump, boolean end, long packets, long bytes) 
      * Writes an interval as two elements: its first address and the first address after it. The second one is omitted
      * if the interval ends at 255.255.255.255.
      */
-    static void writePrefix(MessageWriter list, Ipv4Prefix prefix) {
-        writeAddress(list, prefix.base());
-        int after = prefix.last().bits() + 1;
+    static void writePrefix(MessageWriter list, Prefix prefix) {
+        writeAddress(list, prefix.base().v4());
+        int after = prefix.last().v4().bits() + 1;
         if (after != 0) {
             element(list, e -> {
                 e.be32(NftUapi.NFTA_SET_ELEM_FLAGS, NftUapi.NFT_SET_ELEM_INTERVAL_END);

@@ -2,7 +2,7 @@ package io.onlink.linux.nft;
 
 import io.onlink.guard.DropReason;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
@@ -209,18 +209,18 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
      * @param prefixes the inner sources; if there are several, the caller writes them to the anonymous set
      * @param setId ID of that set in the transaction
      */
-    static NftRule peerRule(Ipv4 peer, Collection<Ipv4Prefix> prefixes, int setId) {
+    static NftRule peerRule(Ipv4 peer, Collection<Prefix> prefixes, int setId) {
         List<NftExpression> steps = new ArrayList<>();
         steps.add(INNER_SOURCE);
-        Ipv4Prefix first = prefixes.iterator().next();
+        Prefix first = prefixes.iterator().next();
         if (prefixes.size() > 1) {
             steps.add(new LookupAnonymous(setId));
-        } else if (first.base().equals(first.last())) {
+        } else if (first.base().equals(first.last().v4())) {
             // nft rejects a range of one value.
-            steps.add(Compare.address(Comparison.EQ, first.base()));
+            steps.add(Compare.address(Comparison.EQ, first.base().v4()));
         } else {
-            steps.add(Compare.address(Comparison.GTE, first.base()));
-            steps.add(Compare.address(Comparison.LTE, first.last()));
+            steps.add(Compare.address(Comparison.GTE, first.base().v4()));
+            steps.add(Compare.address(Comparison.LTE, first.last().v4()));
         }
         steps.addAll(ACCEPT_PEER);
         return new NftRule(chainOf(peer), steps);

@@ -5,7 +5,7 @@ import io.onlink.guard.DropReason;
 import io.onlink.guard.GuardTable;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageWriter;
@@ -118,14 +118,14 @@ final class NftReader {
             if (!sender.jump().equals(NftLayout.chainOf(peer)) || chain.size() != 1) {
                 return InstalledGuard.ALTERED;
             }
-            SortedSet<Ipv4Prefix> prefixes = prefixes(chain.get(0));
+            SortedSet<Prefix> prefixes = prefixes(chain.get(0));
             if (prefixes == null) {
                 return InstalledGuard.ALTERED;
             }
             prefixes.forEach(prefix -> pairs.add(new AllowedSource(peer, prefix)));
             expected++;
         }
-        SortedSet<Ipv4Prefix> own = intervals(elements(NftLayout.OWN.name()));
+        SortedSet<Prefix> own = intervals(elements(NftLayout.OWN.name()));
         if (own == null || objects != expected) {
             return InstalledGuard.ALTERED;
         }
@@ -141,7 +141,7 @@ final class NftReader {
     }
 
     /** The inner sources in the rule of a peer. Null if it is another rule, or if they are no prefixes. */
-    private @Nullable SortedSet<Ipv4Prefix> prefixes(byte[] rule) throws KernelException {
+    private @Nullable SortedSet<Prefix> prefixes(byte[] rule) throws KernelException {
         if (rule.length == sample.length && Arrays.equals(withoutAddresses(rule), sample)) {
             ByteBuffer bytes = ByteBuffer.wrap(rule);
             return prefixes(new Ipv4(bytes.getInt(firstAt)), new Ipv4(bytes.getInt(lastAt)));
@@ -169,8 +169,8 @@ final class NftReader {
         return prefixes(first, last);
     }
 
-    private static @Nullable SortedSet<Ipv4Prefix> prefixes(Ipv4 first, Ipv4 last) {
-        Ipv4Prefix prefix = NftElement.prefix(first, last);
+    private static @Nullable SortedSet<Prefix> prefixes(Ipv4 first, Ipv4 last) {
+        Prefix prefix = NftElement.prefix(first, last);
         return prefix == null ? null : new TreeSet<>(Set.of(prefix));
     }
 
@@ -311,7 +311,7 @@ final class NftReader {
         }
     }
 
-    private static @Nullable SortedSet<Ipv4Prefix> intervals(List<NftElement> elements) {
+    private static @Nullable SortedSet<Prefix> intervals(List<NftElement> elements) {
         SortedSet<Ipv4> starts = new TreeSet<>();
         SortedSet<Ipv4> ends = new TreeSet<>();
         elements.forEach(element -> (element.end() ? ends : starts).add(element.address()));
@@ -319,12 +319,12 @@ final class NftReader {
     }
 
     /** Converts interval boundaries to prefixes. Returns null if an interval is no prefix. */
-    static @Nullable SortedSet<Ipv4Prefix> intervals(SortedSet<Ipv4> starts, SortedSet<Ipv4> ends) {
-        SortedSet<Ipv4Prefix> prefixes = new TreeSet<>();
+    static @Nullable SortedSet<Prefix> intervals(SortedSet<Ipv4> starts, SortedSet<Ipv4> ends) {
+        SortedSet<Prefix> prefixes = new TreeSet<>();
         for (Ipv4 start : starts) {
             SortedSet<Ipv4> after = ends.tailSet(new Ipv4(start.bits() + 1));
             int last = after.isEmpty() ? -1 : after.first().bits() - 1;
-            Ipv4Prefix prefix = NftElement.prefix(start, new Ipv4(last));
+            Prefix prefix = NftElement.prefix(start, new Ipv4(last));
             if (prefix == null) {
                 return null;
             }

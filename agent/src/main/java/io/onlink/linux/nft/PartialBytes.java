@@ -1,6 +1,6 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -42,10 +42,12 @@ final class PartialBytes {
     }
 
     /** An address in the prefix. */
-    static PartialBytes address(Ipv4Prefix prefix) {
+    static PartialBytes address(Prefix prefix) {
         int mask = prefix.length() == 0 ? 0 : -1 << (Integer.SIZE - prefix.length());
         return new PartialBytes(
-                ByteBuffer.allocate(Integer.BYTES).putInt(prefix.base().bits()).array(),
+                ByteBuffer.allocate(Integer.BYTES)
+                        .putInt(prefix.base().v4().bits())
+                        .array(),
                 ByteBuffer.allocate(Integer.BYTES).putInt(mask).array());
     }
 

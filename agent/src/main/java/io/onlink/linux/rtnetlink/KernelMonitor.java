@@ -1,6 +1,6 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.MessageReader;
@@ -51,7 +51,7 @@ public final class KernelMonitor implements AutoCloseable {
     private volatile boolean closed;
 
     /** Destinations where a foreign route conflicts with one of ours. */
-    private volatile Set<Ipv4Prefix> watched = Set.of();
+    private volatile Set<Prefix> watched = Set.of();
 
     /** Called on the monitor's thread. Implementations must return quickly. */
     public interface Listener {
@@ -69,7 +69,7 @@ public final class KernelMonitor implements AutoCloseable {
          *
          * @param there whether the route was added, not deleted
          */
-        default void echoed(Ipv4Prefix dst, boolean there) {}
+        default void echoed(Prefix dst, boolean there) {}
 
         /**
          * Called for each change that {@link #changed} reports, before it.
@@ -77,7 +77,7 @@ public final class KernelMonitor implements AutoCloseable {
          * @param dst destination of the changed route; null if something else changed
          * @param port netlink port ID of the program that made the change, usually its process ID; 0 for the kernel
          */
-        default void touched(@Nullable Ipv4Prefix dst, int port) {}
+        default void touched(@Nullable Prefix dst, int port) {}
 
         /**
          * Called when notifications cannot be received. {@link #overrun} follows as soon as they can be received again.
@@ -266,7 +266,7 @@ public final class KernelMonitor implements AutoCloseable {
     }
 
     /** Also reports the deletion of foreign routes to these destinations. Can be called from any thread. */
-    public void watch(Set<Ipv4Prefix> destinations) {
+    public void watch(Set<Prefix> destinations) {
         watched = Set.copyOf(destinations);
     }
 
@@ -293,7 +293,7 @@ public final class KernelMonitor implements AutoCloseable {
     }
 
     private boolean removesWatchedRoute(MessageReader message) throws NetlinkException {
-        Set<Ipv4Prefix> destinations = watched;
+        Set<Prefix> destinations = watched;
         return !destinations.isEmpty()
                 && RouteMessage.isMain(message)
                 && destinations.contains(RouteMessage.decode(message).dst());

@@ -1,7 +1,7 @@
 package io.onlink.linux.rtnetlink;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkCounts;
@@ -125,7 +125,7 @@ public final class LinuxKernel implements Kernel, Links {
      * Destinations of other programs' routes in the main table, without default routes and those through these links. A
      * router can have a million.
      */
-    public List<Ipv4Prefix> foreignDestinations(Collection<String> without) throws KernelException {
+    public List<Prefix> foreignDestinations(Collection<String> without) throws KernelException {
         Set<Integer> excluded = new HashSet<>();
         for (String link : without) {
             links.index(link).ifPresent(excluded::add);

@@ -1,7 +1,7 @@
 package io.onlink.linux.rtnetlink;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *     an encapsulation
  */
 public record RouteMessage(
-        Ipv4Prefix dst,
+        Prefix dst,
         int tos,
         long table,
         int protocol,
@@ -157,7 +157,7 @@ public record RouteMessage(
     }
 
     /** The destination, without decoding the other attributes. */
-    static Ipv4Prefix destination(MessageReader message) throws NetlinkException {
+    static Prefix destination(MessageReader message) throws NetlinkException {
         AttributeReader attributes = message.attributes(RTMSG_BYTES);
         while (attributes.next()) {
             if (attributes.type() == Uapi.RTA_DST) {
@@ -186,11 +186,11 @@ public record RouteMessage(
         return ours || none ? mtu : OTHER_METRICS;
     }
 
-    private static Ipv4Prefix prefix(Ipv4 dst, int length) throws NetlinkException {
-        if (length > 32 || !Ipv4Prefix.of(dst, length).base().equals(dst)) {
+    private static Prefix prefix(Ipv4 dst, int length) throws NetlinkException {
+        if (length > 32 || !Prefix.of(dst, length).base().equals(dst)) {
             throw new NetlinkException("a route to " + dst + "/" + length + ", which is no prefix");
         }
-        return Ipv4Prefix.of(dst, length);
+        return Prefix.of(dst, length);
     }
 
     /** The route as the kernel returns it after the agent has written it. {@code oif} is the tunnel's index. */
@@ -286,12 +286,12 @@ public record RouteMessage(
         }
     }
 
-    private static MessageWriter start(MessageWriter writer, int flags, Ipv4Prefix dst, int routeFlags) {
+    private static MessageWriter start(MessageWriter writer, int flags, Prefix dst, int routeFlags) {
         return writer.start(Uapi.RTM_NEWROUTE, flags)
                 .bytes(Uapi.AF_INET, dst.length(), 0, 0)
                 .bytes(Uapi.RT_TABLE_MAIN, Route.PROTOCOL, Uapi.RT_SCOPE_UNIVERSE, Uapi.RTN_UNICAST)
                 .u32(routeFlags)
-                .address(Uapi.RTA_DST, dst.base());
+                .address(Uapi.RTA_DST, dst.base().v4());
     }
 
     /** Writes the deletion of exactly this route. It matches no other route to the same destination. */
@@ -300,7 +300,7 @@ public record RouteMessage(
                 .bytes(Uapi.AF_INET, dst.length(), 0, tos)
                 .bytes(Uapi.RT_TABLE_MAIN, protocol, scope, type)
                 .u32(0)
-                .address(Uapi.RTA_DST, dst.base());
+                .address(Uapi.RTA_DST, dst.base().v4());
         if (metric != 0) {
             writer.u32(Uapi.RTA_PRIORITY, (int) metric);
         }

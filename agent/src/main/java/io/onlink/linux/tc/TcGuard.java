@@ -8,7 +8,7 @@ import io.onlink.guard.GuardCounts;
 import io.onlink.guard.GuardDiff;
 import io.onlink.guard.GuardTable;
 import io.onlink.guard.InstalledGuard;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.MessageReader;
@@ -70,7 +70,7 @@ public final class TcGuard implements Guard {
     private final Set<Integer> guardedDevices = new HashSet<>();
 
     /** The subnets of this node as last applied. Used while there is no tunnel from which they could be read. */
-    private Set<Ipv4Prefix> lastOwn = Set.of();
+    private Set<Prefix> lastOwn = Set.of();
 
     private TcGuard(String tunnel, NetlinkConnection connection, NetlinkConnection counters) {
         this.tunnel = tunnel;
@@ -206,7 +206,7 @@ public final class TcGuard implements Guard {
      */
     private GuardTable table(List<TcDevice> devices) {
         Set<AllowedSource> pairs = new TreeSet<>();
-        Set<Ipv4Prefix> destinations = new TreeSet<>();
+        Set<Prefix> destinations = new TreeSet<>();
         boolean hasTunnel = false;
         boolean first = true;
         for (TcDevice device : devices) {

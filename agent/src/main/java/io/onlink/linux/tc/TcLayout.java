@@ -4,7 +4,7 @@ import io.onlink.guard.AllowedSource;
 import io.onlink.guard.DropReason;
 import io.onlink.guard.GuardTable;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.tc.FilterMessage.Slot;
 import io.onlink.linux.tc.U32.Jump;
 import io.onlink.linux.tc.U32.Match;
@@ -178,7 +178,7 @@ final class TcLayout {
         List<Wanted> wanted = new ArrayList<>();
         wanted.add(last(root(FIRST_DROP_PREF, TcUapi.ETH_P_ALL), List.of(), DropReason.NOT_OURS));
         wanted.add(new Wanted(slot, 1, 1, drop(DropReason.NESTED, IPIP)));
-        for (Ipv4Prefix own : table.own()) {
+        for (Prefix own : table.own()) {
             wanted.add(new Wanted(slot, 2, FIRST_DROP_PLACE - 1, pass(addressIn(own, DESTINATION))));
         }
         return wanted;
@@ -289,9 +289,9 @@ final class TcLayout {
         return new Match(SOURCE, -1, source.bits());
     }
 
-    private static Match addressIn(Ipv4Prefix prefix, int offset) {
+    private static Match addressIn(Prefix prefix, int offset) {
         int mask = prefix.length() == 0 ? 0 : -1 << (32 - prefix.length());
-        return new Match(offset, mask, prefix.base().bits());
+        return new Match(offset, mask, prefix.base().v4().bits());
     }
 
     private static Slot root(int pref, int protocol) {
@@ -320,7 +320,7 @@ final class TcLayout {
     }
 
     /** The destinations that a node on the tunnel accepts. Empty if the node has another purpose. */
-    static Optional<Ipv4Prefix> own(FilterMessage filter) {
+    static Optional<Prefix> own(FilterMessage filter) {
         U32 node = filter.node();
         return node != null
                         && filter.table() == FilterMessage.ROOT
@@ -331,11 +331,11 @@ final class TcLayout {
     }
 
     /** Empty if the match is no prefix. The guard never writes such a node. */
-    private static Optional<Ipv4Prefix> prefix(Match match) {
+    private static Optional<Prefix> prefix(Match match) {
         int length = Integer.bitCount(match.mask());
         boolean whole = match.mask() == (length == 0 ? 0 : -1 << (32 - length));
         return whole && (match.value() & ~match.mask()) == 0
-                ? Optional.of(new Ipv4Prefix(new Ipv4(match.value()), length))
+                ? Optional.of(new Prefix(new Ipv4(match.value()), length))
                 : Optional.empty();
     }
 }

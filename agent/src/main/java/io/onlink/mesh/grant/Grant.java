@@ -1,7 +1,7 @@
 package io.onlink.mesh.grant;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.List;
 
 /**
@@ -11,7 +11,7 @@ import java.util.List;
  * @param nodeIps the node IPs it may use, ascending, 1 to {@value #MAX_NODE_IPS}
  * @param subnets prefixes in which its subnets must lie, ascending, 1 to {@value #MAX_SUBNETS}
  */
-public record Grant(String node, List<Ipv4> nodeIps, List<Ipv4Prefix> subnets) {
+public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
     /** The largest number of node IPs in a grant. */
     public static final int MAX_NODE_IPS = 8;
 
@@ -35,7 +35,7 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Ipv4Prefix> subnets) {
     }
 
     /** The first part of a claim that this grant does not cover, for people; empty if it covers everything. */
-    public String excess(String name, Ipv4 nodeIp, List<Ipv4Prefix> claimed) {
+    public String excess(String name, Ipv4 nodeIp, List<Prefix> claimed) {
         if (!name.equals(node)) {
             return "the grant is for node " + node;
         }

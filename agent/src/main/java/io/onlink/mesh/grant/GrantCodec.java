@@ -1,7 +1,7 @@
 package io.onlink.mesh.grant;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,8 @@ final class GrantCodec {
         bytes.put((byte) grant.nodeIps().size());
         grant.nodeIps().forEach(ip -> bytes.putInt(ip.bits()));
         bytes.put((byte) grant.subnets().size());
-        grant.subnets().forEach(subnet -> bytes.putInt(subnet.base().bits()).put((byte) subnet.length()));
+        grant.subnets()
+                .forEach(subnet -> bytes.putInt(subnet.base().v4().bits()).put((byte) subnet.length()));
         return bytes.array();
     }
 
@@ -53,9 +54,9 @@ final class GrantCodec {
             for (int count = octet(in); count > 0; count--) {
                 nodeIps.add(new Ipv4(in.getInt()));
             }
-            List<Ipv4Prefix> subnets = new ArrayList<>();
+            List<Prefix> subnets = new ArrayList<>();
             for (int count = octet(in); count > 0; count--) {
-                subnets.add(new Ipv4Prefix(new Ipv4(in.getInt()), octet(in)));
+                subnets.add(new Prefix(new Ipv4(in.getInt()), octet(in)));
             }
             grant = new Grant(new String(name, StandardCharsets.US_ASCII), nodeIps, subnets);
         } catch (BufferUnderflowException e) {

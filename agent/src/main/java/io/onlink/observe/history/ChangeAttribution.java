@@ -1,6 +1,6 @@
 package io.onlink.observe.history;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ public final class ChangeAttribution {
     private static final long NAME_CACHED = TimeUnit.SECONDS.toNanos(1);
 
     private final Path proc;
-    private final Map<Ipv4Prefix, ForeignChange> byDestination = new LinkedHashMap<>();
+    private final Map<Prefix, ForeignChange> byDestination = new LinkedHashMap<>();
 
     /** The last change of a link or nexthop object, which may have removed routes too. */
     private @Nullable ForeignChange other;
@@ -73,7 +73,7 @@ public final class ChangeAttribution {
      *
      * @param dst destination of the route; null for a link or nexthop object
      */
-    public synchronized void changed(@Nullable Ipv4Prefix dst, int port, long now) {
+    public synchronized void changed(@Nullable Prefix dst, int port, long now) {
         ForeignChange change = new ForeignChange(program(port, now), now);
         if (dst == null) {
             other = change;
@@ -114,7 +114,7 @@ public final class ChangeAttribution {
      *
      * <p>Empty for port 0. That is the kernel, also on behalf of {@code ip link set down} and {@code sysctl}.
      */
-    public synchronized Optional<Program> of(@Nullable Ipv4Prefix dst, long now) {
+    public synchronized Optional<Program> of(@Nullable Prefix dst, long now) {
         ForeignChange route = dst == null ? null : byDestination.get(dst);
         ForeignChange change = route == null || now - route.explainsUntil > 0 ? other : route;
         if (change == null || now - change.explainsUntil > 0) {

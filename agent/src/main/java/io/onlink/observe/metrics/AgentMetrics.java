@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.probe.Path;
 import io.onlink.probe.Prober;
 import io.onlink.route.Failure;
@@ -124,8 +124,8 @@ public final class AgentMetrics {
         roundTrips.observe(nanos / NANOS_PER_SECOND);
     }
 
-    public void node(String name, Ipv4 nodeIp, List<Ipv4Prefix> subnets) {
-        String all = subnets.stream().map(Ipv4Prefix::toString).collect(Collectors.joining(","));
+    public void node(String name, Ipv4 nodeIp, List<Prefix> subnets) {
+        String all = subnets.stream().map(Prefix::toString).collect(Collectors.joining(","));
         scrapeTime.node(Labels.of("node", name, "node_ip", nodeIp.toString(), "subnet", all));
     }
 

@@ -6,7 +6,7 @@ import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.crypto.Key;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.AuthorityKey;
 import io.onlink.mesh.grant.Grant;
 import java.io.IOException;
@@ -41,7 +41,7 @@ class ConfigFileCheckTest {
     }
 
     private void grantFor(String name) throws IOException {
-        Grant grant = new Grant(name, List.of(Ipv4.parse("172.16.165.244")), List.of(Ipv4Prefix.parse("10.42.2.0/24")));
+        Grant grant = new Grant(name, List.of(Ipv4.parse("172.16.165.244")), List.of(Prefix.parse("10.42.2.0/24")));
         write("grant", AuthorityKey.parse(authority.privatePem()).sign(grant).base64() + "\n", "rw-r--r--");
     }
 

@@ -8,7 +8,7 @@ import io.onlink.config.ConfigReader;
 import io.onlink.config.StartupException;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.PeerView;
@@ -90,7 +90,7 @@ class HostSetupTest {
         List<Link.Address> there =
                 Stream.of(addresses.split(" ", -1)).map(FakeKernel::address).toList();
         Link underlay = new Link("eth0", "", 1500, true, there);
-        List<Ipv4Prefix> subnets = List.of(Ipv4Prefix.parse("10.42.1.0/24"));
+        List<Prefix> subnets = List.of(Prefix.parse("10.42.1.0/24"));
         ThrowingCallable check =
                 () -> HostSetup.checkSubnets(subnets, there.get(0).local(), underlay);
         if (network.isEmpty()) {
@@ -196,7 +196,7 @@ class HostSetupTest {
         kernel.apply(List.of(new Change.CreateLink("onl0", "ipip", STALE.local()), new Change.SetUp("onl0")));
         kernel.written();
         HostSetup.deleteStale(kernel, NOW, tunnel(STALE, true, ""));
-        TunnelSettings links = new TunnelSettings("onl0", Ipv4Prefix.parse("10.42.1.0/24"), NOW, 0, "", false);
+        TunnelSettings links = new TunnelSettings("onl0", Prefix.parse("10.42.1.0/24"), NOW, 0, "", false);
         assertThat(new Reconciler(kernel, links, true)
                         .reconcile(dump -> PeerView.EMPTY, dst -> false)
                         .tunnelUp())
@@ -236,7 +236,7 @@ class HostSetupTest {
                     before.noteMade("onl0", linux.index("onl0").orElseThrow());
                 }
                 HostSetup host = new HostSetup(new ConfigReader().read(flags, Map.of()), kernel, linux, before);
-                TunnelSettings links = host.links(NOW, List.of(Ipv4Prefix.parse("10.42.1.0/24")));
+                TunnelSettings links = host.links(NOW, List.of(Prefix.parse("10.42.1.0/24")));
                 host.setUp(new Reconciler(kernel, links, true), links);
             }
         });
@@ -270,7 +270,7 @@ class HostSetupTest {
     void oldTunnelWithAForeignAddressIsKept() throws Exception {
         Link.Address foreign = new Link.Address(Ipv4.parse("10.42.77.0"), 32, Link.Maker.OTHER);
         Link duplicate = new Link("onl0", "ipip", 1480, true, List.of(foreign), NOW, Ipv4.ANY);
-        TunnelSettings links = new TunnelSettings("onl1", Ipv4Prefix.parse("10.42.1.0/24"), NOW, 0, "", false);
+        TunnelSettings links = new TunnelSettings("onl1", Prefix.parse("10.42.1.0/24"), NOW, 0, "", false);
         FakeKernel kernel = new FakeKernel("172.31.7.9/24", true, "onl1");
         assertThatThrownBy(() -> HostSetup.deleteDuplicate(kernel, links, tunnel(duplicate, true, ""), true))
                 .hasMessage(

@@ -3,7 +3,7 @@ package io.onlink.host.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.FakeKernel;
@@ -39,8 +39,7 @@ class CleanupTest {
 
     /** Without forwarding, because the sysctls would be those of the test machine. */
     private static TunnelSettings settings(String tunnel) {
-        return new TunnelSettings(
-                tunnel, Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.31.7.1"), 0, "mybr0", false);
+        return new TunnelSettings(tunnel, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.31.7.1"), 0, "mybr0", false);
     }
 
     /** Runs one pass of an agent that is then killed. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.Seeded;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.AddressMessage;
 import io.onlink.linux.rtnetlink.LinkMessage;
 import io.onlink.linux.rtnetlink.NexthopMessage;
@@ -32,7 +32,7 @@ class RoundTripTest {
     }
 
     private static Route plain(String dst, String gateway) {
-        return Route.plain(Ipv4Prefix.parse(dst), Ipv4.parse(gateway));
+        return Route.plain(Prefix.parse(dst), Ipv4.parse(gateway));
     }
 
     @Test
@@ -40,7 +40,7 @@ class RoundTripTest {
         Nexthop peer = new Nexthop(4_000_000_002L, Ipv4.parse("172.16.0.3"), true);
         RouteMessage.writePlain(writer, 0, plain("10.42.2.0/24", "172.16.0.2"), 3);
         NexthopMessage.write(writer, 0, peer, 3);
-        RouteMessage.writeThrough(writer, 0, Route.through(Ipv4Prefix.parse("10.42.3.7/32"), peer));
+        RouteMessage.writeThrough(writer, 0, Route.through(Prefix.parse("10.42.3.7/32"), peer));
         AddressMessage.write(writer, Uapi.RTM_NEWADDR, FakeKernel.address("10.42.1.0/32"), 3);
         assertThat(read())
                 .containsExactly(
@@ -88,7 +88,7 @@ class RoundTripTest {
             ByteBuffer bytes = ByteBuffer.allocate(256)
                     .order(order.equals("BIG_ENDIAN") ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
             MessageWriter to = new MessageWriter(bytes);
-            Ipv4Prefix dst = Ipv4Prefix.of(new Ipv4(random.nextInt()), random.nextInt(33));
+            Prefix dst = Prefix.of(new Ipv4(random.nextInt()), random.nextInt(33));
             long id = random.nextBoolean() ? 0 : Integer.toUnsignedLong(random.nextInt() | 1);
             Route route = new Route(dst, new Ipv4(random.nextInt()), id, true);
             int oif = 1 + random.nextInt(1000);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.guard.GuardChange;
 import io.onlink.guard.Tables;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.nft.MeshTraffic.Device;
 import io.onlink.linux.nft.MeshTraffic.Remote;
@@ -18,14 +18,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Judges recorded firewalls. When they were recorded, real packets passed or were dropped as expected here. */
 class FirewallTest {
     private static MeshTraffic traffic(boolean heard) {
-        Remote peer = new Remote(Ipv4Prefix.parse("172.31.7.2/32"), Ipv4Prefix.parse("10.42.2.0/24"), heard);
+        Remote peer = new Remote(Prefix.parse("172.31.7.2/32"), Prefix.parse("10.42.2.0/24"), heard);
         return new MeshTraffic(
                 new Device("eth0", 99),
                 new Device("tunl0", 1),
                 new Device("br0", 98),
                 Ipv4.parse("172.31.7.1"),
                 5114,
-                Ipv4Prefix.parse("10.42.1.0/24"),
+                Prefix.parse("10.42.1.0/24"),
                 List.of(peer));
     }
 

@@ -5,7 +5,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.netlink.Datagrams;
 import io.onlink.linux.netlink.LibC;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("netns")
 class ForeignRoutesTest {
     private static final int MANY = 100_000;
-    private static final Route OURS = Route.plain(Ipv4Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.0.2"));
+    private static final Route OURS = Route.plain(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.0.2"));
 
     private static void addForeign() throws Exception {
         Namespace.feed(

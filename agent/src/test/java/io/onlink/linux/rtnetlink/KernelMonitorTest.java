@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.NetlinkSocket;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("netns")
 class KernelMonitorTest {
-    private static final Route ROUTE = Route.plain(Ipv4Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.0.2"));
+    private static final Route ROUTE = Route.plain(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.0.2"));
     private static final Nexthop NEXTHOP = new Nexthop(2, Ipv4.parse("172.16.0.2"), true);
 
     /** Counts and records the calls. */
@@ -51,12 +51,12 @@ class KernelMonitorTest {
         }
 
         @Override
-        public void echoed(Ipv4Prefix dst, boolean there) {
+        public void echoed(Prefix dst, boolean there) {
             echoes.add((there ? "add " : "del ") + dst);
         }
 
         @Override
-        public void touched(@Nullable Ipv4Prefix dst, int port) {
+        public void touched(@Nullable Prefix dst, int port) {
             touches.add(dst + " " + port);
         }
 
@@ -90,7 +90,7 @@ class KernelMonitorTest {
         inside(() -> {
             Counter counter = new Counter();
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
-                Route through = Route.through(Ipv4Prefix.parse("10.42.3.0/24"), NEXTHOP);
+                Route through = Route.through(Prefix.parse("10.42.3.0/24"), NEXTHOP);
                 assertThat(kernel.apply(List.of(
                                 new Change.AddRoute(ROUTE),
                                 new Change.AddNexthop(NEXTHOP),
@@ -163,7 +163,7 @@ class KernelMonitorTest {
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL);
                     KernelMonitor monitor = KernelMonitor.start(kernel, counter)) {
                 Nexthop moved = new Nexthop(2, Ipv4.parse("172.16.0.9"), true);
-                Route through = Route.through(Ipv4Prefix.parse("10.42.3.0/24"), NEXTHOP);
+                Route through = Route.through(Prefix.parse("10.42.3.0/24"), NEXTHOP);
                 assertThat(kernel.apply(List.of(
                                 new Change.AddRoute(ROUTE),
                                 new Change.ReplaceRoute(ROUTE, Route.plain(ROUTE.dst(), Ipv4.parse("172.16.0.3"))),
@@ -196,7 +196,7 @@ class KernelMonitorTest {
             run("ip route add 10.42.3.0/24 dev far");
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL);
                     KernelMonitor monitor = KernelMonitor.start(kernel, counter)) {
-                monitor.watch(Set.of(Ipv4Prefix.parse("10.42.2.0/24")));
+                monitor.watch(Set.of(Prefix.parse("10.42.2.0/24")));
                 run("ip route del 10.42.3.0/24");
                 run("ip route add 10.42.2.0/24 dev far table 99");
                 run("ip route del 10.42.2.0/24 table 99");

@@ -5,7 +5,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkSocket;
@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 @Tag("netns")
 class LinuxKernelLinksTest {
     private static Route plain(String dst, String gateway) {
-        return Route.plain(Ipv4Prefix.parse(dst), Ipv4.parse(gateway));
+        return Route.plain(Prefix.parse(dst), Ipv4.parse(gateway));
     }
 
     private static Link.Address address(String text) {
-        Ipv4Prefix prefix = Ipv4Prefix.parse(text);
-        return new Link.Address(prefix.base(), prefix.length(), Link.Maker.US);
+        Prefix prefix = Prefix.parse(text);
+        return new Link.Address(prefix.base().v4(), prefix.length(), Link.Maker.US);
     }
 
     @Test
@@ -83,7 +83,7 @@ class LinuxKernelLinksTest {
     void leaveKeepsForeignTunnelAddress() throws Exception {
         inside(() -> {
             TunnelSettings links = new TunnelSettings(
-                    Namespace.TUNNEL, Ipv4Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.0.1"), 1480, "", false);
+                    Namespace.TUNNEL, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.0.1"), 1480, "", false);
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 assertThat(kernel.dump().link("tunl1").orElseThrow().addresses())
                         .extracting(Link.Address::maker)

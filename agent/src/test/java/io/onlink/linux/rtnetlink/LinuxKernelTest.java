@@ -5,7 +5,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.route.Change;
 import io.onlink.route.Dump;
@@ -24,7 +24,7 @@ class LinuxKernelTest {
     private static final String OURS = "ip route show proto 114";
 
     private static Route plain(String dst, String gateway) {
-        return Route.plain(Ipv4Prefix.parse(dst), Ipv4.parse(gateway));
+        return Route.plain(Prefix.parse(dst), Ipv4.parse(gateway));
     }
 
     private static Nexthop nexthop(long id, String gateway) {
@@ -32,8 +32,8 @@ class LinuxKernelTest {
     }
 
     private static Link.Address address(String text) {
-        Ipv4Prefix prefix = Ipv4Prefix.parse(text);
-        return new Link.Address(prefix.base(), prefix.length(), Link.Maker.US);
+        Prefix prefix = Prefix.parse(text);
+        return new Link.Address(prefix.base().v4(), prefix.length(), Link.Maker.US);
     }
 
     private static List<Change> add(Table table) {
@@ -82,7 +82,7 @@ class LinuxKernelTest {
         inside(() -> {
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 Nexthop peer = nexthop(2, "172.16.0.2");
-                Route wide = Route.through(Ipv4Prefix.parse("10.42.2.0/24"), peer);
+                Route wide = Route.through(Prefix.parse("10.42.2.0/24"), peer);
                 Route plain = plain("10.42.3.0/24", "172.16.0.3");
                 assertThat(kernel.apply(add(Table.of(List.of(wide, plain), List.of(peer)))))
                         .isEmpty();
@@ -117,8 +117,8 @@ class LinuxKernelTest {
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 assertThat(kernel.dump().nexthopObjects()).isTrue();
                 Nexthop peer = nexthop(4_000_000_002L, "172.16.0.2");
-                Route one = Route.through(Ipv4Prefix.parse("10.42.2.0/24"), peer);
-                Route two = Route.through(Ipv4Prefix.parse("10.42.2.7/32"), peer);
+                Route one = Route.through(Prefix.parse("10.42.2.0/24"), peer);
+                Route two = Route.through(Prefix.parse("10.42.2.7/32"), peer);
                 Table desired = Table.of(List.of(one, two), List.of(peer));
 
                 assertThat(kernel.apply(add(desired))).isEmpty();
@@ -147,7 +147,7 @@ class LinuxKernelTest {
             run("sysctl -qw net.ipv4.nexthop_compat_mode=0");
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 Nexthop peer = nexthop(2, "172.16.0.2");
-                Table desired = Table.of(List.of(Route.through(Ipv4Prefix.parse("10.42.2.0/24"), peer)), List.of(peer));
+                Table desired = Table.of(List.of(Route.through(Prefix.parse("10.42.2.0/24"), peer)), List.of(peer));
                 assertThat(kernel.apply(add(desired))).isEmpty();
                 assertThat(kernel.dump().table()).isEqualTo(desired);
             }
@@ -271,7 +271,7 @@ class LinuxKernelTest {
                 Nexthop elsewhere = nexthop(3, "172.16.0.3");
                 Nexthop free = nexthop(4, "172.16.0.4");
                 List<Nexthop> all = List.of(used, elsewhere, free);
-                Route ours = Route.through(Ipv4Prefix.parse("10.42.2.0/24"), used);
+                Route ours = Route.through(Prefix.parse("10.42.2.0/24"), used);
                 kernel.apply(add(Table.of(List.of(ours), all)));
                 run("ip route add 192.0.2.0/24 nhid 2 proto static");
                 run("ip route add 192.0.2.0/24 nhid 3 proto 114 table 99");

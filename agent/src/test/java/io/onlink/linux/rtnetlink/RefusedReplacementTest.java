@@ -5,7 +5,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.route.Change;
 import io.onlink.route.Failure;
@@ -26,8 +26,8 @@ class RefusedReplacementTest {
     private static final Nexthop NEW = new Nexthop(3, Ipv4.parse("172.16.0.3"), true);
     private static final Nexthop MISSING = new Nexthop(99, Ipv4.parse("172.16.0.2"), true);
 
-    private static Ipv4Prefix subnet(int i) {
-        return Ipv4Prefix.parse("10." + (i >> 8) + "." + (i & 255) + ".0/24");
+    private static Prefix subnet(int i) {
+        return Prefix.parse("10." + (i >> 8) + "." + (i & 255) + ".0/24");
     }
 
     private static Route plain(int i) {

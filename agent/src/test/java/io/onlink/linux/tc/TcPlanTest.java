@@ -8,7 +8,7 @@ import io.onlink.guard.AllowedSource;
 import io.onlink.guard.DropReason;
 import io.onlink.guard.GuardTable;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.tc.TcPlan.Step;
 import io.onlink.route.KernelException;
 import java.nio.ByteBuffer;
@@ -26,10 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TcPlanTest {
     private static final GuardTable TABLE = GuardTable.of(
             List.of(pair("10.99.0.2", "10.42.2.0/24"), pair("10.99.0.3", "10.42.3.0/24")),
-            List.of(Ipv4Prefix.parse("10.42.1.0/24")));
+            List.of(Prefix.parse("10.42.1.0/24")));
 
     private static AllowedSource pair(String outer, String inner) {
-        return new AllowedSource(Ipv4.parse(outer), Ipv4Prefix.parse(inner));
+        return new AllowedSource(Ipv4.parse(outer), Prefix.parse(inner));
     }
 
     private static FakeTc guarded(boolean tunnel, GuardTable table) throws Exception {
@@ -240,11 +240,11 @@ class TcPlanTest {
             Ipv4 inner = Ipv4.parse("10.42." + random.nextInt(3) + ".0");
             pairs.add(new AllowedSource(
                     Ipv4.parse("10.99." + random.nextInt(2) + "." + random.nextInt(3)),
-                    Ipv4Prefix.of(inner, 22 + random.nextInt(4))));
+                    Prefix.of(inner, 22 + random.nextInt(4))));
         }
-        List<Ipv4Prefix> own = new ArrayList<>();
+        List<Prefix> own = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {
-            own.add(Ipv4Prefix.of(Ipv4.parse("10.42." + random.nextInt(3) + ".0"), 24));
+            own.add(Prefix.of(Ipv4.parse("10.42." + random.nextInt(3) + ".0"), 24));
         }
         return GuardTable.of(pairs, own);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -72,20 +72,20 @@ class AuthorityTest {
     void grantCoversSubnetsOfItsPrefixes() {
         Grant grant = Grants.grant("b 172.16.165.244 10.42.2.0/24 10.42.8.0/22");
         Ipv4 ip = Ipv4.parse("172.16.165.244");
-        List<Ipv4Prefix> parts = List.of(Ipv4Prefix.parse("10.42.2.128/25"), Ipv4Prefix.parse("10.42.8.0/22"));
+        List<Prefix> parts = List.of(Prefix.parse("10.42.2.128/25"), Prefix.parse("10.42.8.0/22"));
         assertThat(grant.excess("b", ip, parts)).isEmpty();
         assertThat(grant.excess("c", ip, parts)).isEqualTo("the grant is for node b");
         assertThat(grant.excess("b", Ipv4.parse("172.16.165.9"), parts))
                 .isEqualTo("the grant is for node IP [172.16.165.244], not 172.16.165.9");
-        assertThat(grant.excess("b", ip, List.of(Ipv4Prefix.parse("10.42.2.0/23"))))
+        assertThat(grant.excess("b", ip, List.of(Prefix.parse("10.42.2.0/23"))))
                 .isEqualTo("the grant is for [10.42.2.0/24, 10.42.8.0/22], not 10.42.2.0/23");
     }
 
     @Test
     void grantsHaveALimitedSize() {
         List<Ipv4> ips = IntStream.range(0, 8).mapToObj(Ipv4::new).toList();
-        List<Ipv4Prefix> subnets = IntStream.range(0, 16)
-                .mapToObj(i -> Ipv4Prefix.parse("10." + i + ".0.0/16"))
+        List<Prefix> subnets = IntStream.range(0, 16)
+                .mapToObj(i -> Prefix.parse("10." + i + ".0.0/16"))
                 .toList();
         Grant largest = new Grant("n".repeat(63), ips, subnets);
         assertThat(GrantCodec.encode(largest)).hasSize(GrantToken.MAX_BYTES - GrantToken.SIGNATURE);

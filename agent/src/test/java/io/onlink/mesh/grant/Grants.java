@@ -1,7 +1,7 @@
 package io.onlink.mesh.grant;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +34,7 @@ public final class Grants {
     /** Parses {@code NAME NODE-IP SUBNET...}. */
     static Grant grant(String line) {
         String[] words = line.trim().split(" +", -1);
-        List<Ipv4Prefix> subnets =
-                Arrays.stream(words).skip(2).map(Ipv4Prefix::parse).toList();
+        List<Prefix> subnets = Arrays.stream(words).skip(2).map(Prefix::parse).toList();
         return new Grant(words[0], List.of(Ipv4.parse(words[1])), subnets);
     }
 

@@ -2,7 +2,7 @@ package io.onlink.observe.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ChangeAttributionTest {
-    private static final Ipv4Prefix DST = Ipv4Prefix.parse("10.42.2.0/24");
-    private static final Ipv4Prefix OTHER = Ipv4Prefix.parse("10.42.3.0/24");
+    private static final Prefix DST = Prefix.parse("10.42.2.0/24");
+    private static final Prefix OTHER = Prefix.parse("10.42.3.0/24");
     private static final long SECOND = 1_000_000_000;
 
     @TempDir
@@ -89,9 +89,9 @@ class ChangeAttributionTest {
         attribution.changed(DST, 4321, 0);
         Files.delete(proc.resolve("4321/comm"));
         for (int i = 0; i < ChangeAttribution.MAX_CHANGES; i++) {
-            attribution.changed(Ipv4Prefix.parse("10." + i / 256 + "." + i % 256 + ".0/24"), 4321, i);
+            attribution.changed(Prefix.parse("10." + i / 256 + "." + i % 256 + ".0/24"), 4321, i);
         }
-        assertThat(attribution.of(Ipv4Prefix.parse("10.0.5.0/24"), SECOND))
+        assertThat(attribution.of(Prefix.parse("10.0.5.0/24"), SECOND))
                 .map(Object::toString)
                 .hasValue("systemd-network (pid 4321)");
         assertThat(attribution.of(DST, SECOND)).isEmpty();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Rejection;
 import io.onlink.probe.PathVerdict;
 import io.onlink.probe.Prober;
@@ -38,7 +38,7 @@ class AgentMetricsTest {
         metrics.gossip(
                 () -> new GossipCounts(0, 0, 0, 0, 0, Map.of(), Map.of("10.0.0.3", 0L), GossipCounts.Suspicions.NONE));
         metrics.keys(() -> new KeyState(false, false, List.of("3eb1bd43")));
-        metrics.node("a", Ipv4.parse("172.16.165.33"), List.of(Ipv4Prefix.parse("10.42.1.0/24")));
+        metrics.node("a", Ipv4.parse("172.16.165.33"), List.of(Prefix.parse("10.42.1.0/24")));
         metrics.peers(List.of(new PeerRoutes("b", Ipv4.parse("172.16.165.244"), false)));
         metrics.guard(() -> new GuardState("", false, 0, Map.of()));
         metrics.perPeer(PeerFigures.of("b"));
@@ -224,9 +224,7 @@ class AgentMetricsTest {
     @Test
     void theNodeIsShownWithItsSubnets() {
         metrics.node(
-                "a",
-                Ipv4.parse("172.16.165.33"),
-                List.of(Ipv4Prefix.parse("10.42.1.0/24"), Ipv4Prefix.parse("10.42.9.0/24")));
+                "a", Ipv4.parse("172.16.165.33"), List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("10.42.9.0/24")));
         assertThat(ours())
                 .contains("onlink_node_info{node=\"a\",node_ip=\"172.16.165.33\","
                         + "subnet=\"10.42.1.0/24,10.42.9.0/24\"} 1\n");

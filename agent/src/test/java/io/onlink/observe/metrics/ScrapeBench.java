@@ -7,7 +7,7 @@ import io.onlink.guard.GuardCounts;
 import io.onlink.guard.GuardTable;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv4Prefix;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.NftGuard;
 import io.onlink.mesh.NodeName;
 import io.onlink.probe.Path;
@@ -75,9 +75,9 @@ public final class ScrapeBench {
     private void letIn(List<PeerRoutes> peers) throws KernelException {
         List<AllowedSource> pairs = IntStream.range(0, peers.size())
                 .mapToObj(i ->
-                        new AllowedSource(peers.get(i).nodeIp(), new Ipv4Prefix(new Ipv4(0x64000000 + (i << 8)), 24)))
+                        new AllowedSource(peers.get(i).nodeIp(), new Prefix(new Ipv4(0x64000000 + (i << 8)), 24)))
                 .toList();
-        guard.apply(new GuardChange.Rewrite(GuardTable.of(pairs, List.of(Ipv4Prefix.parse("10.42.1.0/24")))));
+        guard.apply(new GuardChange.Rewrite(GuardTable.of(pairs, List.of(Prefix.parse("10.42.1.0/24")))));
     }
 
     private static Path path(PeerRoutes peer) {

@@ -9,11 +9,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class Ipv4PrefixTest {
+class PrefixTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0/0", "10.42.1.0/24", "255.255.255.255/32", "172.16.165.33/32", "128.0.0.0/1"})
     void prefixIsPrintedAsItIsParsed(String text) {
-        assertThat(Ipv4Prefix.parse(text)).hasToString(text);
+        assertThat(Prefix.parse(text)).hasToString(text);
     }
 
     @ParameterizedTest
@@ -36,12 +36,12 @@ class Ipv4PrefixTest {
                 "10..1.0/24"
             })
     void invalidPrefixesAreRefused(String text) {
-        assertThatThrownBy(() -> Ipv4Prefix.parse(text)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Prefix.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void hostBitsAreRefusedWithASuggestion() {
-        assertThatThrownBy(() -> Ipv4Prefix.parse("10.42.1.7/24"))
+        assertThatThrownBy(() -> Prefix.parse("10.42.1.7/24"))
                 .hasMessage("10.42.1.7/24 has host bits set; did you mean 10.42.1.0/24?");
     }
 
@@ -54,14 +54,14 @@ class Ipv4PrefixTest {
         "10.42.1.0/25, 10.42.1.128/25, false",
     })
     void prefixesOverlapIfOneContainsTheOther(String a, String b, boolean overlap) {
-        assertThat(Ipv4Prefix.parse(a).overlaps(Ipv4Prefix.parse(b))).isEqualTo(overlap);
+        assertThat(Prefix.parse(a).overlaps(Prefix.parse(b))).isEqualTo(overlap);
     }
 
     @Test
     void firstHostFollowsTheNetworkAddress() {
-        assertThat(Ipv4Prefix.parse("10.42.1.0/24").firstHost()).hasToString("10.42.1.1");
-        assertThat(Ipv4Prefix.parse("10.42.1.9/32").firstHost()).hasToString("10.42.1.9");
-        assertThat(Ipv4Prefix.parse("10.42.1.0/24").last()).hasToString("10.42.1.255");
+        assertThat(Prefix.parse("10.42.1.0/24").firstHost()).hasToString("10.42.1.1");
+        assertThat(Prefix.parse("10.42.1.9/32").firstHost()).hasToString("10.42.1.9");
+        assertThat(Prefix.parse("10.42.1.0/24").last()).hasToString("10.42.1.255");
     }
 
     @Test

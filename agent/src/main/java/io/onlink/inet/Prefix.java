@@ -1,0 +1,100 @@
+package io.onlink.inet;
+
+/**
+ * An IPv4 or IPv6 prefix in CIDR form (RFC 4632): a network address whose host bits are all zero, and a length.
+ *
+ * @param base the network address
+ * @param length the number of network bits, 0 to 32 or 0 to 128
+ */
+public record Prefix(Ip base, int length) implements Comparable<Prefix> {
+    public Prefix {
+        if (length < 0 || length > base.family().bits()) {
+            throw new IllegalArgumentException("a prefix length of " + length + " is not between 0 and "
+                    + base.family().bits());
+        }
+        if (!base.lowest(length).equals(base)) {
+            throw new IllegalArgumentException(
+                    base + "/" + length + " has host bits set; did you mean " + of(base, length) + "?");
+        }
+    }
+
+    /** The prefix of the given length that contains the address. */
+    public static Prefix of(Ip address, int length) {
+        return new Prefix(address.lowest(length), length);
+    }
+
+    /**
+     * Parses {@code address/length}.
+     *
+     * @throws IllegalArgumentException with a message for people, also if host bits are set
+     */
+    public static Prefix parse(String text) {
+        int slash = text.indexOf('/');
+        String digits = slash < 0 ? "" : text.substring(slash + 1);
+        boolean ipv6 = text.indexOf(':') != text.lastIndexOf(':');
+        if (!digits.matches(ipv6 ? "0|[1-9][0-9]{0,2}" : "0|[1-9][0-9]?")) {
+            throw new IllegalArgumentException("'" + text + "' is not an "
+                    + (ipv6 ? "IPv6 prefix such as fd42:1::/64" : "IPv4 prefix such as 10.42.1.0/24"));
+        }
+        return new Prefix(Ip.parse(text.substring(0, slash)), Integer.parseInt(digits));
+    }
+
+    public Family family() {
+        return base.family();
+    }
+
+    /** Whether the address is in this prefix. */
+    public boolean contains(Ip address) {
+        return address.family() == family() && address.lowest(length).equals(base);
+    }
+
+    /** Whether all addresses of the other prefix are in this one. A prefix contains itself. */
+    public boolean contains(Prefix other) {
+        return other.length >= length && contains(other.base);
+    }
+
+    /** Whether the prefixes have an address in common. */
+    public boolean overlaps(Prefix other) {
+        return contains(other) || other.contains(this);
+    }
+
+    /** The address after the network address, usually the gateway of a subnet. For a /32 or /128, its only address. */
+    public Ip firstHost() {
+        return length == family().bits() ? base : base.next();
+    }
+
+    /**
+     * The address that a node with this subnet has on its tunnel: the network address for IPv4. For IPv6 it is the
+     * next one, because the network address is the routers' anycast address (RFC 4291 section 2.6.1).
+     */
+    public Ip tunnelAddress() {
+        return family() == Family.IPV4 ? base : firstHost();
+    }
+
+    /** The highest address. */
+    public Ip last() {
+        return base.highest(length);
+    }
+
+    /** Mixes the bits: hash tables use the lower ones, which are the same in all /24. */
+    @Override
+    public int hashCode() {
+        return base.hashCode() * 0x9e3779b9 + length;
+    }
+
+    @Override
+    public int compareTo(Prefix other) {
+        int bases = base.compareTo(other.base);
+        return bases != 0 ? bases : Integer.compare(length, other.length);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Prefix prefix && prefix.base.equals(base) && prefix.length == length;
+    }
+
+    @Override
+    public String toString() {
+        return base + "/" + length;
+    }
+}

@@ -1,0 +1,48 @@
+package io.onlink.mesh;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Something that a node advertises to its peers. Its bit in the advertisement never changes. */
+public enum Feature {
+    /** It accepts packets without a tunnel from peers on the same link. */
+    DIRECT(0),
+    /** It accepts IPIP in UDP. */
+    UDP(1),
+    /** It asks for IPIP in UDP, even where plain IPIP passes. */
+    UDP_ALWAYS(2),
+    /** It has a gre link for each peer that has one too. */
+    GRE(3),
+    /** The same with sit links. */
+    SIT(4),
+    /** The same with vti links. */
+    VTI(5),
+    /** It understands the messages of the key exchange. */
+    KEY_EXCHANGE(6),
+    /** It encrypts with peers that do so too. */
+    ENCRYPT(7),
+    /** It sends and accepts encrypted packets only. */
+    ENCRYPT_REQUIRED(8);
+
+    private final int mask;
+
+    Feature(int bit) {
+        this.mask = 1 << bit;
+    }
+
+    /** The features as the advertisement has them. */
+    public static int encode(Set<Feature> features) {
+        int bits = 0;
+        for (Feature feature : features) {
+            bits |= feature.mask;
+        }
+        return bits;
+    }
+
+    /** The features of an advertisement. Unknown bits are ignored. */
+    public static Set<Feature> decode(int bits) {
+        Set<Feature> features = EnumSet.allOf(Feature.class);
+        features.removeIf(feature -> (bits & feature.mask) == 0);
+        return features;
+    }
+}

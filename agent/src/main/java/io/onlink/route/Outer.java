@@ -1,0 +1,31 @@
+package io.onlink.route;
+
+import java.util.List;
+
+/**
+ * What a carrier's packets look like between two node IPs, before any encryption.
+ *
+ * @param protocol IP protocol number
+ * @param port UDP destination port; 0 for other protocols
+ */
+public record Outer(int protocol, int port) {
+    /** RFC 2003. */
+    public static final Outer IPIP = new Outer(4, 0);
+
+    /** RFC 4213 section 3. */
+    public static final Outer SIT = new Outer(41, 0);
+
+    /** RFC 2784. */
+    public static final Outer GRE = new Outer(47, 0);
+
+    /** IPIP in UDP, ip-fou(8). */
+    public static final Outer FOU = new Outer(17, 5117);
+
+    /** All that any carrier sends. */
+    public static final List<Outer> ALL = List.of(IPIP, SIT, GRE, FOU);
+
+    @Override
+    public String toString() {
+        return port == 0 ? "IP protocol " + protocol : "UDP port " + port;
+    }
+}
