@@ -10,6 +10,11 @@ import java.util.Map;
 
 /** Says how to let the mesh pass a firewall, with the command of the program that owns the rules. */
 final class FirewallAdvice {
+    /** What the names of the agent's links begin with, except for the tunnel and the bridge. */
+    private static final String OTHER_LINKS = "ol-";
+
+    private static final String DOCKER_NETWORK = "; 'onlink network docker' prints the whole command";
+
     private FirewallAdvice() {}
 
     /** One problem for each base chain and command that solves it. A drop has priority over a note. */
@@ -58,24 +63,39 @@ final class FirewallAdvice {
             case FROM_PEER -> "IPIP (protocol 4) from peers";
             case TO_PEER -> "IPIP (protocol 4) to peers";
             case TO_SUBNET ->
-                "packets from " + tunnel + " to "
+                "packets from " + link(rule, tunnel) + " to "
                         + rule.destination().map(Object::toString).orElse("this node's subnet");
-            case FROM_SUBNET, SUBNET_SOURCE -> "packets from this node's subnet to " + tunnel;
+            case FROM_SUBNET, SUBNET_SOURCE -> "packets from this node's subnet to " + link(rule, tunnel);
         };
         return new HostProblem(kind, where + " drops " + packets + "; to allow this: " + command);
     }
 
+    private static String link(BlockingRule rule, String tunnel) {
+        return rule.link().isEmpty() ? tunnel : rule.link();
+    }
+
     private static String command(BlockingRule rule, String tunnel) {
-        if (rule.way() == Way.TO_SUBNET && rule.base().equals("ip raw PREROUTING")) {
-            return "if Docker wrote the rule, set \"allow-direct-routing\": true in its daemon.json, or create the"
-                    + " network with -o com.docker.network.bridge.trusted_host_interfaces=" + tunnel;
+        String link = link(rule, tunnel);
+        if (rule.way().isForwarded() && !link.equals(tunnel) && !link.startsWith(OTHER_LINKS)) {
+            // A rule for the whole link would admit every host of the underlay.
+            return "accept packets between the mesh's subnets on " + link + ", or set direct to off";
         }
+        if (rule.way() == Way.TO_SUBNET && rule.base().endsWith(" raw PREROUTING")) {
+            return "if Docker wrote the rule, set \"allow-direct-routing\": true in its daemon.json, or create the"
+                    + " network with -o com.docker.network.bridge.trusted_host_interfaces=" + link + DOCKER_NETWORK;
+        }
+        String links = link.equals(tunnel) ? tunnel : wildcard(rule);
         return switch (rule.way()) {
             case GOSSIP_IN, GOSSIP_OUT -> gossip(rule);
             case FROM_PEER, TO_PEER -> peers(rule);
-            case TO_SUBNET, FROM_SUBNET -> forward(rule, tunnel);
-            case SUBNET_SOURCE -> keepSource(rule, tunnel);
+            case TO_SUBNET, FROM_SUBNET -> forward(rule, links);
+            case SUBNET_SOURCE -> keepSource(rule, links);
         };
+    }
+
+    /** Links come and go with the peers, so one rule has to match all of them. */
+    private static String wildcard(BlockingRule rule) {
+        return rule.owner() == BlockingRule.Owner.NFTABLES ? "'" + OTHER_LINKS + "*'" : OTHER_LINKS + "+";
     }
 
     private static String gossip(BlockingRule rule) {
@@ -97,7 +117,8 @@ final class FirewallAdvice {
             case FIREWALLD -> trust(tunnel);
             case UFW -> "ufw route allow in on " + tunnel + "; ufw route allow out on " + tunnel;
             case DOCKER ->
-                iptables("-I DOCKER-USER", "-i " + tunnel) + "; " + iptables("-I DOCKER-USER", "-o " + tunnel);
+                iptables(rule, "-I DOCKER-USER", "-i " + tunnel) + "; "
+                        + iptables(rule, "-I DOCKER-USER", "-o " + tunnel);
             case IPTABLES -> iptables(rule, "-i " + tunnel) + "; " + iptables(rule, "-o " + tunnel);
             case NFTABLES ->
                 "nft insert rule " + rule.base() + " iifname " + tunnel + " accept; and the same with oifname";
@@ -109,7 +130,7 @@ final class FirewallAdvice {
             case FIREWALLD -> trust(tunnel);
             case DOCKER ->
                 "if Docker wrote the rule, create the network with"
-                        + " -o com.docker.network.bridge.enable_ip_masquerade=false";
+                        + " -o com.docker.network.bridge.enable_ip_masquerade=false" + DOCKER_NETWORK;
             case UFW, IPTABLES -> iptables(rule, "-o " + tunnel);
             case NFTABLES -> "nft insert rule " + rule.base() + " oifname " + tunnel + " accept";
         };
@@ -132,10 +153,10 @@ final class FirewallAdvice {
     /** Inserts into the base chain, whose name is such as {@code ip filter INPUT}. */
     private static String iptables(BlockingRule rule, String packets) {
         String[] base = rule.base().split(" ", -1);
-        return iptables((base[1].equals("filter") ? "" : "-t " + base[1] + " ") + "-I " + base[2], packets);
+        return iptables(rule, (base[1].equals("filter") ? "" : "-t " + base[1] + " ") + "-I " + base[2], packets);
     }
 
-    private static String iptables(String chain, String packets) {
-        return "iptables " + chain + " " + packets + " -j ACCEPT";
+    private static String iptables(BlockingRule rule, String chain, String packets) {
+        return (rule.base().startsWith("ip6 ") ? "ip6tables " : "iptables ") + chain + " " + packets + " -j ACCEPT";
     }
 }

@@ -2,6 +2,7 @@ package io.onlink.host;
 
 import io.onlink.config.IoErrors;
 import io.onlink.host.restore.OriginalState;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.LegacyIptables;
@@ -27,11 +28,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -211,7 +214,11 @@ public final class HostWatch {
         List<Remote> peers = new ArrayList<>();
         Set<String> links = new HashSet<>();
         for (Peer peer : result.view().peers().stream().limit(MAX_LOOKUPS).toList()) {
-            peers.add(new Remote(Prefix.of(peer.nodeIp(), 32), peer.subnets().get(0), heard.contains(peer.name())));
+            for (Prefix subnet : firstOfEachFamily(peer.subnets())) {
+                Device link = device(
+                        routeLink(result, subnet).orElse(subnet.family() == Family.IPV4 ? settings.tunnel() : ""));
+                peers.add(new Remote(Prefix.of(peer.nodeIp(), 32), subnet, link, heard.contains(peer.name())));
+            }
             links.add(kernel.linkTo(peer.nodeIp()).orElse(""));
         }
         if (links.isEmpty()) {
@@ -220,13 +227,25 @@ public final class HostWatch {
         // The node IP may be on lo, and peers may be behind different links.
         Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;
         return new MeshTraffic(
-                outer,
-                device(settings.tunnel()),
-                device(workloads()),
-                settings.nodeIp(),
-                gossipPort,
-                settings.subnet(),
-                peers);
+                outer, device(settings.tunnel()), device(workloads()), settings.nodeIp(), gossipPort, subnets(), peers);
+    }
+
+    private List<Prefix> subnets() {
+        return List.of(settings.subnet());
+    }
+
+    private static List<Prefix> firstOfEachFamily(List<Prefix> subnets) {
+        return Stream.of(Family.values())
+                .flatMap(family -> family.among(subnets).stream().limit(1))
+                .toList();
+    }
+
+    /** The link of our route to a subnet; empty if there is no such route. */
+    private Optional<String> routeLink(ReconcileResult result, Prefix subnet) {
+        return Stream.concat(result.desired().routes().stream(), result.dump().table().routes().stream())
+                .filter(route -> route.dst().equals(subnet))
+                .findFirst()
+                .map(route -> settings.tunnel());
     }
 
     /** The link with this node's subnet: the configured bridge, or one that another program manages. */
@@ -234,8 +253,9 @@ public final class HostWatch {
         if (!settings.bridge().isEmpty()) {
             return settings.bridge();
         }
-        Ipv4 last = new Ipv4(settings.subnet().last().v4().bits() - 1);
-        return kernel.connectedLink(last).orElse("");
+        return subnets().get(0).last() instanceof Ipv4 last
+                ? kernel.connectedLink(new Ipv4(last.bits() - 1)).orElse("")
+                : "";
     }
 
     private Device device(String link) throws KernelException {
@@ -261,13 +281,14 @@ public final class HostWatch {
         }
         Set<Prefix> refused = refusedRoutes(result);
         List<Prefix> routed = result.view().peers().stream()
-                .map(peer -> peer.subnets().get(0))
+                .flatMap(peer -> Family.IPV4.among(peer.subnets()).stream().limit(1))
                 .filter(subnet -> !refused.contains(subnet))
                 .limit(MAX_LOOKUPS)
                 .toList();
         for (Prefix subnet : routed) {
+            Optional<String> ours = routeLink(result, subnet);
             kernel.linkTo(subnet.base().v4())
-                    .filter(link -> !link.equals(settings.tunnel()))
+                    .filter(link -> ours.isPresent() && !link.equals(ours.get()))
                     .ifPresent(link -> shadowed.put(subnet, link));
         }
         return shadowed;

@@ -76,7 +76,7 @@ class HostCheckTest {
     private static BlockingRule rule(
             Owner owner, String base, String chain, long handle, Way way, boolean passesReplies) {
         return new BlockingRule(
-                owner, base, chain, handle, way, way.isGossip() ? 5114 : 0, Optional.empty(), passesReplies);
+                owner, base, chain, handle, way, "tunl0", way.isGossip() ? 5114 : 0, Optional.empty(), passesReplies);
     }
 
     /** Each program has a command of its own, because it overwrites or rejects rules of others. */
@@ -129,6 +129,21 @@ class HostCheckTest {
                 .isEqualTo(text);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            DOCKER   | ip6 filter FORWARD | ol-gre6 | ip6tables -I DOCKER-USER -i ol-+ -j ACCEPT;
+            UFW      | ip filter FORWARD  | ol-u-b  | ufw route allow in on ol-+;
+            NFTABLES | inet fw forward    | ol-u-b  | nft insert rule inet fw forward iifname 'ol-*' accept;
+            UFW      | ip filter FORWARD  | eth0    | accept packets between the mesh's subnets on eth0, or set direct to off
+            """)
+    void adviceFitsTheLinkOfTheRoute(Owner owner, String base, String link, String advice) {
+        BlockingRule rule = new BlockingRule(owner, base, base, 0, Way.TO_SUBNET, link, 0, Optional.empty(), false);
+        assertThat(texts(ON, 0, rule))
+                .singleElement()
+                .asString()
+                .contains("drops packets from " + link, "to allow this: " + advice);
+    }
+
     @Test
     void dockerSettingIsNamedForDirectAccess() {
         BlockingRule rule = new BlockingRule(
@@ -137,6 +152,7 @@ class HostCheckTest {
                 "ip raw PREROUTING",
                 2,
                 Way.TO_SUBNET,
+                "tunl0",
                 0,
                 Optional.of(Ipv4.parse("10.42.1.2")),
                 false);

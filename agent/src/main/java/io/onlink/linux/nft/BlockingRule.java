@@ -1,6 +1,6 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import java.util.Optional;
 
 /**
@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param chain the chain with the rule: the base chain or one that it jumps to
  * @param handle the rule's number in {@code nft -a list}; 0 for the policy of the base chain
  * @param way the packets that it drops
+ * @param link the link that carries them from or to the peer; empty if it is not known
  * @param port the gossip port, if these packets have it, otherwise 0
  * @param destination the only address for which it drops them, if it is not the whole subnet
  * @param passesReplies whether it accepts these packets once connection tracking has seen both directions
@@ -21,8 +22,9 @@ public record BlockingRule(
         String chain,
         long handle,
         Way way,
+        String link,
         int port,
-        Optional<Ipv4> destination,
+        Optional<Ip> destination,
         boolean passesReplies) {
     /** How the packets pass this host. */
     public enum Way {

@@ -1,6 +1,6 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.Datagrams;
 import io.onlink.linux.netlink.MessageWriter;
@@ -27,6 +27,9 @@ public final class Firewall {
     private static final int MAX_DESTINATIONS = 16;
 
     private static final int READ_ATTEMPTS = 3;
+
+    /** The table of the setting {@code masquerade}. It keeps the sources of the mesh's packets, whatever later rules say. */
+    private static final String OWN_NAT = "onlink-nat";
 
     private final FirewallRules rules;
 
@@ -90,10 +93,16 @@ public final class Firewall {
     /** The rules that drop the mesh's packets. */
     public List<BlockingRule> blocking(MeshTraffic traffic) throws KernelException {
         Set<BlockingRule> blocking = new LinkedHashSet<>();
+        boolean keepsSources = rules.baseChains().stream()
+                .anyMatch(base -> base.name().table().name().equals(OWN_NAT));
+        List<MeshPacket> packets = traffic.packets().stream()
+                .filter(packet -> !keepsSources || packet.way() != BlockingRule.Way.SUBNET_SOURCE)
+                .distinct()
+                .toList();
         try {
             for (BaseChain base : rules.baseChains()) {
-                for (MeshPacket packet : traffic.packets()) {
-                    if (packet.way().passes(base.hook())) {
+                for (MeshPacket packet : packets) {
+                    if (packet.way().passes(base.hook()) && base.name().table().filters(packet.family())) {
                         find(base, packet).ifPresent(blocking::add);
                     }
                 }
@@ -115,8 +124,10 @@ public final class Firewall {
                     ? Optional.empty()
                     : Optional.of(rule(base, drop.get(), packet, Optional.empty(), passesReplies));
         }
-        for (Ipv4 address : walk.destinations().stream().limit(MAX_DESTINATIONS).toList()) {
-            Optional<Rule> single = new FirewallWalk(rules, packet.to(Prefix.of(address, 32))).drop(base);
+        for (Ip address : walk.destinations().stream().limit(MAX_DESTINATIONS).toList()) {
+            Optional<Rule> single = new FirewallWalk(
+                            rules, packet.to(Prefix.of(address, address.family().bits())))
+                    .drop(base);
             if (single.isPresent()) {
                 return Optional.of(rule(base, single.get(), packet, Optional.of(address), false));
             }
@@ -125,13 +136,14 @@ public final class Firewall {
     }
 
     private BlockingRule rule(
-            BaseChain base, Rule rule, MeshPacket packet, Optional<Ipv4> destination, boolean passesReplies) {
+            BaseChain base, Rule rule, MeshPacket packet, Optional<Ip> destination, boolean passesReplies) {
         return new BlockingRule(
                 owner(base),
                 base.name().table() + " " + base.name().name(),
                 rule.chain.table() + " " + rule.chain.name(),
                 rule.handle,
                 packet.way(),
+                packet.peerLink().name(),
                 packet.port(),
                 destination,
                 passesReplies);
@@ -142,7 +154,7 @@ public final class Firewall {
         if (table.name().equals("firewalld")) {
             return Owner.FIREWALLD;
         }
-        if (rules.hasChain(table, "ufw-")) {
+        if (rules.hasChain(table, "ufw-") || rules.hasChain(table, "ufw6-")) {
             return Owner.UFW;
         }
         if (rules.hasChain(table, "DOCKER")) {
@@ -150,7 +162,7 @@ public final class Firewall {
         }
         boolean hasIptablesName =
                 Set.of("filter", "nat", "raw", "mangle", "security").contains(table.name())
-                        && table.family() == NftUapi.NFPROTO_IPV4
+                        && table.family() != NftUapi.NFPROTO_INET
                         && Set.of("PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING")
                                 .contains(base.name().name());
         return hasIptablesName ? Owner.IPTABLES : Owner.NFTABLES;

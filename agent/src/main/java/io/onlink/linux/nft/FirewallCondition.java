@@ -1,6 +1,6 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
@@ -27,12 +27,6 @@ final class FirewallCondition {
     private static final int WIDE_REGISTER_BYTES = 16;
 
     private static final int REGISTERS_BYTES = 5 * WIDE_REGISTER_BYTES;
-
-    // Offsets in the IPv4 header.
-    private static final int PROTOCOL = 9;
-    private static final int SOURCE = 12;
-    private static final int DESTINATION = 16;
-    private static final int HEADER_BYTES = 20;
 
     /** Offset in the headers of TCP and UDP. */
     private static final int DESTINATION_PORT = 2;
@@ -71,7 +65,7 @@ final class FirewallCondition {
     private final FirewallRules rules;
     private final Table table;
     private final MeshPacket packet;
-    private final Set<Ipv4> destinations;
+    private final Set<Ip> destinations;
     private PartialBytes registers = PartialBytes.unknown(REGISTERS_BYTES);
 
     /** Register with the complete destination address, or -1. */
@@ -86,7 +80,7 @@ final class FirewallCondition {
      * @param destinations gets the addresses with which the rule compares a destination that is not completely known
      */
     FirewallCondition(
-            FirewallRules rules, Table table, MeshPacket packet, AttributeReader expressions, Set<Ipv4> destinations)
+            FirewallRules rules, Table table, MeshPacket packet, AttributeReader expressions, Set<Ip> destinations)
             throws NetlinkException {
         this.rules = rules;
         this.table = table;
@@ -179,10 +173,10 @@ final class FirewallCondition {
         return Match.YES;
     }
 
-    private static boolean isDestination(FirewallExpression e) {
+    private boolean isDestination(FirewallExpression e) {
         return e.number(NftUapi.NFTA_PAYLOAD_BASE) == NftUapi.NFT_PAYLOAD_NETWORK_HEADER
-                && e.number(NftUapi.NFTA_PAYLOAD_OFFSET) == DESTINATION
-                && e.number(NftUapi.NFTA_PAYLOAD_LEN) == Integer.BYTES;
+                && e.number(NftUapi.NFTA_PAYLOAD_OFFSET) == packet.destinationOffset()
+                && e.number(NftUapi.NFTA_PAYLOAD_LEN) == packet.addressBytes();
     }
 
     private PartialBytes meta(int key) {
@@ -192,7 +186,7 @@ final class FirewallCondition {
             case NftUapi.NFT_META_IIF -> index(packet.input());
             case NftUapi.NFT_META_OIF -> index(packet.output());
             case NftUapi.NFT_META_L4PROTO -> PartialBytes.of((byte) packet.protocol());
-            case NftUapi.NFT_META_NFPROTO -> PartialBytes.of((byte) NftUapi.NFPROTO_IPV4);
+            case NftUapi.NFT_META_NFPROTO -> PartialBytes.of((byte) FirewallRules.protocol(packet.family()));
             default -> PartialBytes.unknown(WIDE_REGISTER_BYTES);
         };
     }
@@ -233,14 +227,11 @@ final class FirewallCondition {
         if (isPort) {
             return PartialBytes.of((byte) (packet.port() >> Byte.SIZE), (byte) packet.port());
         }
-        if (base != NftUapi.NFT_PAYLOAD_NETWORK_HEADER || offset + length > HEADER_BYTES) {
+        if (base != NftUapi.NFT_PAYLOAD_NETWORK_HEADER
+                || offset + length > packet.family().headerBytes()) {
             return PartialBytes.unknown(WIDE_REGISTER_BYTES);
         }
-        return PartialBytes.unknown(HEADER_BYTES)
-                .with(PROTOCOL, PartialBytes.of((byte) packet.protocol()))
-                .with(SOURCE, PartialBytes.address(packet.source()))
-                .with(DESTINATION, PartialBytes.address(packet.destination()))
-                .slice(offset, length);
+        return packet.header().slice(offset, length);
     }
 
     private PartialBytes bitwise(FirewallExpression e) throws NetlinkException {
@@ -259,10 +250,10 @@ final class FirewallCondition {
         Arrays.fill(highest, (byte) 0xff);
         int operator = e.number(NftUapi.NFTA_CMP_OP);
         if (operator == 0
-                && value.length == Integer.BYTES
+                && value.length == packet.addressBytes()
                 && offset(e.number(NftUapi.NFTA_CMP_SREG)) == destinationAt
                 && is.equal(value) == Match.MAYBE) {
-            destinations.add(new Ipv4(ByteBuffer.wrap(value).getInt()));
+            destinations.add(Ip.of(value));
         }
         return switch (operator) {
             case 0 -> is.equal(value);
@@ -280,8 +271,7 @@ final class FirewallCondition {
         if (set == null) {
             return e.has(NftUapi.NFTA_LOOKUP_DREG) ? unknownVerdict() : Match.MAYBE;
         }
-        List<Hit> found =
-                set.find(registers.slice(offset(e.number(NftUapi.NFTA_LOOKUP_SREG)), WIDE_REGISTER_BYTES * 2));
+        List<Hit> found = set.find(registers.slice(offset(e.number(NftUapi.NFTA_LOOKUP_SREG)), REGISTERS_BYTES));
         Match any = found.isEmpty() ? Match.NO : Match.MAYBE;
         for (Hit hit : found) {
             any = hit.match() == Match.YES ? Match.YES : any;

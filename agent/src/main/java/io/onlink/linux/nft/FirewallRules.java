@@ -1,5 +1,6 @@
 package io.onlink.linux.nft;
 
+import io.onlink.inet.Family;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkException;
@@ -23,6 +24,8 @@ final class FirewallRules {
     /** Most elements of a set that are kept. The content of a larger set counts as unknown. */
     private static final int MAX_ELEMENTS = 4096;
 
+    private static final int NFPROTO_IPV6 = 10;
+
     private final List<BaseChain> baseChains = new ArrayList<>();
     private final Set<Name> chains = new HashSet<>();
     private final Map<Table, Integer> sizes = new HashMap<>();
@@ -31,14 +34,15 @@ final class FirewallRules {
 
     /** The name of a table. */
     record Table(int family, String name) {
-        boolean isIpv4() {
-            return family == NftUapi.NFPROTO_INET || family == NftUapi.NFPROTO_IPV4;
+        /** Whether its rules apply to packets of this IP version. */
+        boolean filters(Family version) {
+            return family == NftUapi.NFPROTO_INET || family == protocol(version);
         }
 
         /** As nft prints it. */
         @Override
         public String toString() {
-            return (family == NftUapi.NFPROTO_INET ? "inet " : "ip ") + name;
+            return (family == NftUapi.NFPROTO_INET ? "inet " : filters(Family.IPV4) ? "ip " : "ip6 ") + name;
         }
     }
 
@@ -69,6 +73,11 @@ final class FirewallRules {
             ByteBuffer buffer = ByteBuffer.wrap(expressions).order(ByteOrder.nativeOrder());
             return new AttributeReader(buffer, 0, expressions.length);
         }
+    }
+
+    /** The {@code NFPROTO_*} of an IP version. */
+    static int protocol(Family version) {
+        return version == Family.IPV4 ? NftUapi.NFPROTO_IPV4 : NFPROTO_IPV6;
     }
 
     List<BaseChain> baseChains() {
@@ -143,7 +152,7 @@ final class FirewallRules {
         // Chains of type nat translate addresses. Only a changed source matters to the mesh.
         boolean relevant = type.equals("nat") == (hook == NftUapi.NF_INET_POST_ROUTING);
         boolean isGuard = table.equals(NftGuard.TABLE);
-        if (hook >= 0 && of.isIpv4() && relevant && !isGuard) {
+        if (hook >= 0 && (of.filters(Family.IPV4) || of.filters(Family.IPV6)) && relevant && !isGuard) {
             baseChains.add(new BaseChain(new Name(of, name), hook, drops));
         }
     }

@@ -1,6 +1,6 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.nft.FirewallRules.BaseChain;
 import io.onlink.linux.nft.FirewallRules.Name;
@@ -28,7 +28,7 @@ final class FirewallWalk {
     private final MeshPacket packet;
 
     /** Addresses with which rules compared the destination, although only its subnet is known. */
-    private final Set<Ipv4> destinations = new TreeSet<>();
+    private final Set<Ip> destinations = new TreeSet<>();
 
     private int evaluated;
 
@@ -37,7 +37,7 @@ final class FirewallWalk {
         this.packet = packet;
     }
 
-    Set<Ipv4> destinations() {
+    Set<Ip> destinations() {
         return destinations;
     }
 

@@ -1,5 +1,6 @@
 package io.onlink.linux.nft;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.BlockingRule.Way;
 import io.onlink.linux.nft.MeshTraffic.Device;
@@ -30,6 +31,35 @@ record MeshPacket(
     static final int IPIP = 4;
     static final int TCP = 6;
     static final int UDP = 17;
+
+    private static final int PROTOCOL_OFFSET = 9;
+    private static final int NEXT_HEADER_OFFSET = 6;
+
+    Family family() {
+        return destination.family();
+    }
+
+    /** The link on the side of the peer. */
+    Device peerLink() {
+        return way == Way.TO_SUBNET || output.equals(Device.NONE) ? input : output;
+    }
+
+    /** Offset of the destination in the IP header, whose last field it is (RFC 791 section 3.1, RFC 8200 section 3). */
+    int destinationOffset() {
+        return family().headerBytes() - addressBytes();
+    }
+
+    int addressBytes() {
+        return family().bits() / Byte.SIZE;
+    }
+
+    /** What is known of the IP header. */
+    PartialBytes header() {
+        return PartialBytes.unknown(family().headerBytes())
+                .with(family() == Family.IPV4 ? PROTOCOL_OFFSET : NEXT_HEADER_OFFSET, PartialBytes.of((byte) protocol))
+                .with(destinationOffset() - addressBytes(), PartialBytes.address(source))
+                .with(destinationOffset(), PartialBytes.address(destination));
+    }
 
     /** The same packet with another destination. */
     MeshPacket to(Prefix other) {

@@ -5,6 +5,7 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.BlockingRule.Way;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What the mesh sends and receives on this host. The firewall must let it pass.
@@ -14,7 +15,7 @@ import java.util.List;
  * @param workloads the link with the workloads of the node's subnet
  * @param nodeIp this node's IP
  * @param gossipPort this node's gossip port; the peers usually have the same
- * @param subnet this node's subnet
+ * @param subnets this node's subnets; the first of each family is checked
  * @param peers some peers; may be empty
  */
 public record MeshTraffic(
@@ -23,7 +24,7 @@ public record MeshTraffic(
         Device workloads,
         Ipv4 nodeIp,
         int gossipPort,
-        Prefix subnet,
+        List<Prefix> subnets,
         List<Remote> peers) {
     private static final Prefix ANY = Prefix.of(Ipv4.ANY, 0);
 
@@ -40,12 +41,14 @@ public record MeshTraffic(
      * A peer.
      *
      * @param node its node IP, as a /32
-     * @param subnet its subnet
+     * @param subnet one of its subnets
+     * @param link the link of the route to that subnet
      * @param heard whether its packets arrive through the tunnel
      */
-    public record Remote(Prefix node, Prefix subnet, boolean heard) {}
+    public record Remote(Prefix node, Prefix subnet, Device link, boolean heard) {}
 
     public MeshTraffic {
+        subnets = List.copyOf(subnets);
         peers = List.copyOf(peers);
     }
 
@@ -53,16 +56,24 @@ public record MeshTraffic(
     List<MeshPacket> packets() {
         Prefix own = Prefix.of(nodeIp, 32);
         List<MeshPacket> packets = new ArrayList<>();
-        for (Remote peer : peers.isEmpty() ? List.of(new Remote(ANY, ANY, false)) : peers) {
+        for (Remote peer : peers.isEmpty() ? List.of(new Remote(ANY, ANY, tunnel, false)) : peers) {
             for (int protocol : List.of(MeshPacket.UDP, MeshPacket.TCP)) {
                 packets.add(in(Way.GOSSIP_IN, protocol, gossipPort, peer.node, own, false));
                 packets.add(out(Way.GOSSIP_OUT, protocol, gossipPort, own, peer.node));
             }
-            packets.add(in(Way.FROM_PEER, MeshPacket.IPIP, 0, peer.node, own, peer.heard));
-            packets.add(out(Way.TO_PEER, MeshPacket.IPIP, 0, own, peer.node));
-            packets.add(forwarded(Way.TO_SUBNET, tunnel, workloads, peer.subnet, subnet));
-            packets.add(forwarded(Way.FROM_SUBNET, workloads, tunnel, subnet, peer.subnet));
-            packets.add(forwarded(Way.SUBNET_SOURCE, Device.NONE, tunnel, subnet, peer.subnet));
+            Optional<Prefix> local =
+                    peer.subnet.family().among(subnets).stream().findFirst();
+            if (local.isEmpty()) {
+                continue;
+            }
+            // The outer packets of other links are left to the probes.
+            if (peer.link.equals(tunnel)) {
+                packets.add(in(Way.FROM_PEER, MeshPacket.IPIP, 0, peer.node, own, peer.heard));
+                packets.add(out(Way.TO_PEER, MeshPacket.IPIP, 0, own, peer.node));
+            }
+            packets.add(forwarded(Way.TO_SUBNET, peer.link, workloads, peer.subnet, local.get()));
+            packets.add(forwarded(Way.FROM_SUBNET, workloads, peer.link, local.get(), peer.subnet));
+            packets.add(forwarded(Way.SUBNET_SOURCE, Device.NONE, peer.link, local.get(), peer.subnet));
         }
         return packets;
     }

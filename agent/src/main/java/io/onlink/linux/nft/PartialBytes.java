@@ -1,5 +1,6 @@
 package io.onlink.linux.nft;
 
+import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -43,12 +44,9 @@ final class PartialBytes {
 
     /** An address in the prefix. */
     static PartialBytes address(Prefix prefix) {
-        int mask = prefix.length() == 0 ? 0 : -1 << (Integer.SIZE - prefix.length());
+        Ip ones = prefix.base().highest(0);
         return new PartialBytes(
-                ByteBuffer.allocate(Integer.BYTES)
-                        .putInt(prefix.base().v4().bits())
-                        .array(),
-                ByteBuffer.allocate(Integer.BYTES).putInt(mask).array());
+                prefix.base().bytes(), ones.lowest(prefix.length()).bytes());
     }
 
     int length() {

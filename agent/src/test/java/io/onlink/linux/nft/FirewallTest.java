@@ -17,20 +17,28 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Judges recorded firewalls. When they were recorded, real packets passed or were dropped as expected here. */
 class FirewallTest {
-    private static MeshTraffic traffic(boolean heard) {
-        Remote peer = new Remote(Prefix.parse("172.31.7.2/32"), Prefix.parse("10.42.2.0/24"), heard);
+    private static final Device TUNNEL = new Device("tunl0", 1);
+    private static final Prefix PEER = Prefix.parse("172.31.7.2/32");
+    private static final Remote IPV6_PEER =
+            new Remote(PEER, Prefix.parse("fd42:2::/64"), new Device("ol-gre6", 2), false);
+
+    private static MeshTraffic traffic(Remote peer) {
         return new MeshTraffic(
                 new Device("eth0", 99),
-                new Device("tunl0", 1),
+                TUNNEL,
                 new Device("br0", 98),
                 Ipv4.parse("172.31.7.1"),
                 5114,
-                Prefix.parse("10.42.1.0/24"),
+                List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("fd42:1::/64")),
                 List.of(peer));
     }
 
     private static List<String> blocking(Firewall firewall, boolean heard) throws Exception {
-        return firewall.blocking(traffic(heard)).stream()
+        return blocking(firewall, new Remote(PEER, Prefix.parse("10.42.2.0/24"), TUNNEL, heard));
+    }
+
+    private static List<String> blocking(Firewall firewall, Remote peer) throws Exception {
+        return firewall.blocking(traffic(peer)).stream()
                 .map(rule ->
                         rule.way() + (rule.passesReplies() ? " except replies" : "") + " by " + rule.owner() + " in "
                                 + rule.chain()
@@ -119,6 +127,53 @@ class FirewallTest {
         });
     }
 
+    @Test
+    void rulesForTheTunnelDoNotCoverOtherLinks() throws Exception {
+        Remote overUdp = new Remote(PEER, Prefix.parse("10.42.2.0/24"), new Device("ol-u-b", 2), false);
+        assertThat(blocking(FirewallRecording.load("docker27-allowed.gz"), overUdp))
+                .containsExactly("TO_SUBNET except replies by DOCKER in ip filter FORWARD");
+        assertThat(blocking(FirewallRecording.load("iptables-blocked.gz"), overUdp))
+                .noneMatch(rule -> rule.startsWith("FROM_PEER"));
+    }
+
+    @Test
+    @Tag("netns")
+    void eachFamilyIsJudgedByItsOwnRules() throws Exception {
+        Namespace.inside(() -> {
+            Namespace.feed("nft -f -", """
+                    add table ip four
+                    add chain ip four out { type filter hook forward priority 0; policy drop; }
+                    add table ip6 six
+                    add chain ip6 six out { type filter hook forward priority 0; }
+                    add rule ip6 six out ip6 saddr . ip6 daddr . tcp dport { fd00::1 . fd00::2 . 80 } accept
+                    add rule ip6 six out ip6 daddr fd42:1::2 drop
+                    add table inet both
+                    add chain inet both out { type filter hook forward priority 0; }
+                    add rule inet both out ip6 nexthdr tcp ip6 saddr fd42:1::/48 oifname "ol-*" drop
+                    """);
+            assertThat(blocking(Firewall.read(), IPV6_PEER))
+                    .containsExactly(
+                            "TO_SUBNET by NFTABLES in ip6 six out to fd42:1::2",
+                            "FROM_SUBNET by NFTABLES in inet both out");
+            assertThat(blocking(Firewall.read(), false))
+                    .containsExactly("TO_SUBNET by NFTABLES in ip four out", "FROM_SUBNET by NFTABLES in ip four out");
+        });
+    }
+
+    @Test
+    @Tag("netns")
+    void ownAddressTranslationOverridesOthers() throws Exception {
+        Namespace.inside(() -> {
+            Namespace.feed(
+                    "nft -f -", "table ip fw { chain out { type nat hook postrouting priority 100; masquerade; }; }\n");
+            assertThat(blocking(Firewall.read(), false)).containsExactly("SUBNET_SOURCE by NFTABLES in ip fw out");
+            Namespace.feed(
+                    "nft -f -",
+                    "table inet onlink-nat { chain out { type nat hook postrouting priority 90; snat ip to ip saddr; }; }\n");
+            assertThat(blocking(Firewall.read(), false)).isEmpty();
+        });
+    }
+
     /** The agent has little memory. */
     @Test
     @Tag("netns")
@@ -129,7 +184,7 @@ class FirewallTest {
             Namespace.feed("nft -f -", chain + "add rule ip fw out tcp dport 80 accept\n".repeat(9_999));
             assertThat(blocking(Firewall.read(), false)).isNotEmpty();
             Namespace.feed("nft -f -", "add rule ip fw out tcp dport 80 accept\n".repeat(2));
-            assertThat(Firewall.read().blocking(traffic(false))).isEmpty();
+            assertThat(blocking(Firewall.read(), false)).isEmpty();
         });
     }
 }
