@@ -9,12 +9,16 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.route.KernelException;
+import java.io.Console;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** {@code onlink init}: makes this host the first one of a new mesh. */
 final class InitCommand {
@@ -26,8 +30,15 @@ final class InitCommand {
 
     private final PrintStream out;
     private final AgentStarter starter;
+    private final UnaryOperator<String> ask;
 
     InitCommand(PrintStream out, AgentStarter starter) {
+        this(out, starter, InitCommand::askAtTerminal);
+    }
+
+    /** {@code ask} returns the user's answer to a question, or an empty text. */
+    InitCommand(PrintStream out, AgentStarter starter, UnaryOperator<String> ask) {
+        this.ask = ask;
         this.out = out;
         this.starter = starter;
     }
@@ -53,6 +64,10 @@ final class InitCommand {
         Config config = settings.check();
         checkOverlay(config, used);
         starter.checkNoneRuns(config);
+        if (!settings.has(Setting.ENCRYPT) && !config.insecure() && wantsEncryption()) {
+            settings.add(Setting.ENCRYPT, "require");
+            config = settings.check();
+        }
         if (HostFiles.keys(config.keyFile()).isEmpty()) {
             HostFiles.writeSecret(config.keyFile(), Key.newText(new SecureRandom()) + "\n");
             out.println("created " + config.keyFile() + ", the secret key of the mesh");
@@ -61,10 +76,32 @@ final class InitCommand {
         }
         settings.write(config);
         out.println("created " + settings.file() + " for the mesh "
-                + config.overlay().get(0));
+                + config.overlay().stream().map(Prefix::toString).collect(Collectors.joining(", ")));
+        if (!settings.has(Setting.ENCRYPT)) {
+            out.println(
+                    "traffic between hosts is not encrypted; to change that, set 'encrypt: require' there and restart the agent");
+        }
         starter.start(settings);
         out.println("To add a host, run this where you can log in to both:");
         out.println("    ssh root@" + config.nodeIp().orElseThrow() + " onlink invite | ssh root@NEW-HOST onlink join");
+    }
+
+    private boolean wantsEncryption() {
+        String answer = ask.apply("Encrypt traffic between hosts? Firewalls must allow IP protocol 50 (ESP). [y/N] ")
+                .strip();
+        while (!answer.matches("(?i)y|yes|n|no|")) {
+            answer = ask.apply("Answer y or n: ").strip();
+        }
+        return answer.matches("(?i)y|yes");
+    }
+
+    /** Scripts are not asked. */
+    @SuppressWarnings("SystemConsoleNull") // Console.isTerminal needs Java 22
+    private static String askAtTerminal(String question) {
+        Console console = System.console();
+        return console == null || !JoinCommand.isTerminal()
+                ? ""
+                : Objects.toString(console.readLine("%s", question), "");
     }
 
     private static Prefix freePrefix(UsedNetworks used) throws StartupException {

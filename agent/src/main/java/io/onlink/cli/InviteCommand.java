@@ -19,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 
 /** {@code onlink invite}: prints an {@link Invitation} to the mesh of this host. */
 final class InviteCommand {
@@ -39,7 +40,9 @@ final class InviteCommand {
         String authority = OnlinkCommand.take(flags, AUTHORITY, "");
         Map<Setting, String> host = new EnumMap<>(Setting.class);
         for (Setting setting : OF_NEW_HOST) {
-            String value = OnlinkCommand.take(flags, setting.flag(), "");
+            String value = setting == Setting.SUBNET
+                    ? takeList(flags, setting.flag())
+                    : OnlinkCommand.take(flags, setting.flag(), "");
             if (!value.isEmpty()) {
                 host.put(setting, value);
             }
@@ -69,11 +72,28 @@ final class InviteCommand {
         }
         host.forEach((setting, value) -> {
             settings.removeIf(shared -> shared.startsWith(setting.key() + "="));
-            settings.add(setting.key() + "=" + value);
+            for (String one : value.split(",", -1)) {
+                settings.add(setting.key() + "=" + one);
+            }
         });
         out.println("# This is as secret as the mesh key: whoever has it can join the mesh.");
         out.println("# On the new host, run 'onlink join' and paste it.");
         out.println(new Invitation(settings, files).text());
+    }
+
+    /** Removes a flag that may be repeated. Returns its values, separated by commas. */
+    private static String takeList(List<String> words, String flag) {
+        StringJoiner values = new StringJoiner(" ");
+        for (int i = 0; i < words.size(); ) {
+            String word = words.get(i);
+            if (word.equals(flag) || word.startsWith(flag + "=")) {
+                int end = Math.min(words.size(), i + (word.equals(flag) ? 2 : 1));
+                values.add(OnlinkCommand.take(words.subList(i, end), flag, ""));
+            } else {
+                i++;
+            }
+        }
+        return values.toString().strip().replaceAll("[\\s,]+", ",");
     }
 
     /** Asks the agent for {@code KEY=VALUE} lines with the settings that all hosts share, and the paths of its files. */

@@ -72,7 +72,8 @@ final class JoinCommand {
         }
     }
 
-    private static boolean isTerminal() {
+    /** Whether standard input is a terminal. */
+    static boolean isTerminal() {
         try {
             return Files.readSymbolicLink(STANDARD_INPUT).toString().matches("/dev/(pts/|tty|console).*");
         } catch (IOException e) {

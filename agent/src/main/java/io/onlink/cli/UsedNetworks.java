@@ -1,5 +1,6 @@
 package io.onlink.cli;
 
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -43,6 +45,7 @@ record UsedNetworks(List<Prefix> networks) {
     static UsedNetworks of(Path root) {
         List<Prefix> found = new ArrayList<>();
         addRoutes(lines(root.resolve("proc/net/fib_trie")), found);
+        lines(root.resolve("proc/net/ipv6_route")).forEach(line -> found.add(ipv6Destination(line)));
         for (String file : List.of("etc/resolv.conf", "run/systemd/resolve/resolv.conf")) {
             lines(root.resolve(file)).stream()
                     .filter(line -> line.matches("nameserver\\s+[0-9.]+\\s*"))
@@ -78,6 +81,12 @@ record UsedNetworks(List<Prefix> networks) {
                 found.add(Prefix.of(address, Integer.parseInt(words[0].substring(1))));
             }
         }
+    }
+
+    /** The first two columns of {@code /proc/net/ipv6_route}: address and length, in hexadecimal (net/ipv6/route.c). */
+    private static Prefix ipv6Destination(String line) {
+        String[] columns = line.split(" ", 3);
+        return Prefix.of(Ip.of(HexFormat.of().parseHex(columns[0])), Integer.parseInt(columns[1], 16));
     }
 
     /** The third column of {@code /proc/net/tcp}, such as {@code 0100007F:0016} for 127.0.0.1 (proc(5)). */

@@ -11,10 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code onlink init}, {@code invite} and {@code join}, with real files and without agents. */
 class NewHostTest {
@@ -83,6 +86,35 @@ class NewHostTest {
                 .startsWith("onlink: this host already has settings: " + file("a/onlink.yaml")
                         + ". To add other hosts, run 'onlink invite'.");
         assertThat(file("a/onlink.yaml")).hasContent(settings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"y, true", "sure/ YES, true", "n, false", "'', false"})
+    void initOffersEncryption(String typed, boolean encrypts) throws Exception {
+        Iterator<String> answers = List.of(typed.split("/", -1)).iterator();
+        PrintStream output = new PrintStream(out, true, StandardCharsets.UTF_8);
+        new InitCommand(output, new AgentStarter(output), question -> answers.next())
+                .run(
+                        List.of("--node-ip=172.16.0.1", "--key-file=" + file("key"), "--run-dir=" + work),
+                        Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()));
+        assertThat(Files.readString(file("onlink.yaml")).contains("\nencrypt: require\n"))
+                .isEqualTo(encrypts);
+        assertThat(printed(out).contains("is not encrypted")).isNotEqualTo(encrypts);
+    }
+
+    @Test
+    void joinTakesCarriersEncryptionAndSeveralSubnets() throws Exception {
+        String mesh = MESH + "encrypt=require\nlinks=per-peer\nmode=gre\nkey=7\ntos=0xb8\n";
+        String invitation = invite(mesh, "--subnet", "10.50.2.0/24, 10.50.3.0/24", "--subnet=10.50.4.0/24");
+        assertThat(run(invitation, "join", "b")).as(printed(err)).isZero();
+        assertThat(Files.readAllLines(file("b/onlink.yaml")))
+                .contains(
+                        "encrypt: require",
+                        "mode: gre",
+                        "key: 7",
+                        "tos: 0xb8",
+                        "subnet: [10.50.2.0/24, 10.50.3.0/24, 10.50.4.0/24]");
+        assertThat(run("", "config", "b")).as(printed(err)).isZero();
     }
 
     @Test

@@ -56,6 +56,14 @@ class UsedNetworksTest {
         assertThat(used.freePrefix()).contains(Prefix.parse("10.51.0.0/16"));
     }
 
+    @Test
+    void ipv6RoutesAreFound() throws Exception {
+        String none = "0".repeat(32);
+        String rest = " " + none + " 00 " + none + " 00000100 00000001 00000000 00000001     eth0\n";
+        write("proc/net/ipv6_route", "fd420000000000070000000000000000 40" + rest + none + " 00" + rest);
+        assertThat(UsedNetworks.of(root).networks()).containsExactly(Prefix.parse("fd42:0:0:7::/64"));
+    }
+
     private void write(String file, String text) throws Exception {
         Files.createDirectories(root.resolve(file).getParent());
         Files.writeString(root.resolve(file), text);
