@@ -2,6 +2,7 @@
 #
 #   podman load -i onlink-0.1.0-image-amd64.tar       (or: docker load)
 #   sysctl -w net.ipv4.ip_forward=1                   (a container cannot change it)
+#   modprobe fou                                      (optional, for IPIP in UDP)
 #
 # The settings are those of /etc/onlink on this host. For commands: podman exec onlink onlink status
 services:
