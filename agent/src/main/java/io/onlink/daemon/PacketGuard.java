@@ -126,6 +126,11 @@ public final class PacketGuard implements AutoCloseable {
         }
     }
 
+    /** Whether carriers other than plain IPIP may be used: the back end checks them, or the guard is off. */
+    public boolean coversCarriers() {
+        return guard == null || guard.coversCarriers();
+    }
+
     /** Updates the filter in step with the routes. */
     TunnelFilter gate() {
         return reconciler == null ? TunnelFilter.OPEN : reconciler;

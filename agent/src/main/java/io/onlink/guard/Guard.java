@@ -33,6 +33,30 @@ public interface Guard extends AutoCloseable {
      */
     void apply(GuardChange change) throws KernelException;
 
+    /** Whether the back end can enforce the rules of carriers. */
+    default boolean coversCarriers() {
+        return false;
+    }
+
+    /**
+     * Whether the kernel has exactly these rules for carriers.
+     *
+     * @throws KernelException if the kernel cannot be read
+     */
+    default boolean hasCarriers(CarrierTable table) throws KernelException {
+        return table.rules().isEmpty();
+    }
+
+    /**
+     * Replaces the rules for carriers atomically. The counters keep their values.
+     *
+     * @throws KernelException if the kernel refuses it, or unless {@link #coversCarriers}; nothing has changed then
+     */
+    default void replaceCarriers(CarrierTable table) throws KernelException {
+        throw new KernelException(
+                "the packet guard checks only plain IPIP with " + backend() + "; set guard to nftables", "EOPNOTSUPP");
+    }
+
     /**
      * Removes the guard, if there is one, and nothing of other programs.
      *

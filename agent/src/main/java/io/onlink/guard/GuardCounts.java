@@ -1,6 +1,7 @@
 package io.onlink.guard;
 
 import io.onlink.inet.Ipv4;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -15,6 +16,15 @@ public record GuardCounts(Map<DropReason, Long> dropped, Map<Ipv4, Traffic> peer
     public GuardCounts {
         dropped = Map.copyOf(dropped);
         peers = Map.copyOf(peers);
+    }
+
+    /** The sums by reason and by peer. */
+    public GuardCounts plus(GuardCounts other) {
+        Map<DropReason, Long> allDropped = new HashMap<>(dropped);
+        other.dropped.forEach((reason, packets) -> allDropped.merge(reason, packets, Long::sum));
+        Map<Ipv4, Traffic> allPeers = new HashMap<>(peers);
+        other.peers.forEach((peer, traffic) -> allPeers.merge(peer, traffic, Traffic::plus));
+        return new GuardCounts(allDropped, allPeers);
     }
 
     /** Tunnel packets that the guard accepted from a peer, and those sent to it. Bytes include the outer header. */

@@ -1,13 +1,16 @@
 package io.onlink.guard;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
+import io.onlink.route.GuardRule;
 import io.onlink.route.KernelException;
 import io.onlink.route.Route;
 import io.onlink.route.TunnelFilter;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,9 @@ public final class GuardReconciler implements TunnelFilter {
 
     /** The guard at the end of the last pass; null if that is not known. */
     private @Nullable GuardTable lastWritten;
+
+    /** The carriers' rules after the last call; null if they are not known. */
+    private @Nullable CarrierTable lastCarriers;
 
     private boolean repaired;
     private volatile State state = new State(false, 0);
@@ -82,6 +88,28 @@ public final class GuardReconciler implements TunnelFilter {
     }
 
     @Override
+    public void carriers(Set<GuardRule> rules, PeerView view, Collection<Route> routes) throws KernelException {
+        CarrierTable desired = rules.isEmpty()
+                ? CarrierTable.NONE
+                : new CarrierTable(rules, GuardTable.of(sources(view, routes), own));
+        CarrierTable expected = lastCarriers;
+        lastCarriers = null;
+        try {
+            boolean intact = guard.hasCarriers(expected == null ? desired : expected);
+            if (expected != null && !intact && !repaired) {
+                countRepair();
+            }
+            if (!intact || (expected != null && !expected.equals(desired))) {
+                guard.replaceCarriers(desired);
+            }
+        } catch (KernelException e) {
+            state = new State(false, state.repairs());
+            throw e;
+        }
+        lastCarriers = desired;
+    }
+
+    @Override
     public void widen(PeerView view, Collection<Route> routes) throws KernelException {
         GuardTable desired = table(view, routes);
         if (!installed.equals(InstalledGuard.intact(desired))) {
@@ -128,13 +156,24 @@ public final class GuardReconciler implements TunnelFilter {
             e.addSuppressed(refused);
             throw e;
         }
+        countRepair();
+    }
+
+    private void countRepair() {
         repaired = true;
         state = new State(state.installed(), state.repairs() + 1);
         listener.repaired(InstalledGuard.Standing.ALTERED);
     }
 
-    /** Allows the subnets of all peers, and the destinations of routes even if no peer claims them. */
+    /** The table for plain IPIP, which carries only IPv4. */
     private GuardTable table(PeerView view, Collection<Route> routes) {
+        SortedSet<AllowedSource> pairs = sources(view, routes);
+        pairs.removeIf(pair -> pair.inner().family() != Family.IPV4);
+        return new GuardTable(pairs, new TreeSet<>(Family.IPV4.among(own)));
+    }
+
+    /** The subnets of all peers, and the destinations of routes even if no peer claims them. */
+    private static SortedSet<AllowedSource> sources(PeerView view, Collection<Route> routes) {
         SortedSet<AllowedSource> pairs = new TreeSet<>();
         for (Peer peer : view.peers()) {
             peer.subnets().forEach(subnet -> pairs.add(new AllowedSource(peer.nodeIp(), subnet)));
@@ -142,6 +181,6 @@ public final class GuardReconciler implements TunnelFilter {
         routes.stream()
                 .filter(Route::intact)
                 .forEach(route -> pairs.add(new AllowedSource(route.gateway(), route.dst())));
-        return new GuardTable(pairs, new TreeSet<>(own));
+        return pairs;
     }
 }

@@ -65,7 +65,7 @@ public record GuardTable(SortedSet<AllowedSource> pairs, SortedSet<Prefix> own) 
         return minimal;
     }
 
-    private static SortedSet<Prefix> minimal(SortedSet<Prefix> all) {
+    static SortedSet<Prefix> minimal(SortedSet<Prefix> all) {
         TreeSet<Prefix> minimal = new TreeSet<>();
         for (Prefix prefix : all) {
             if (minimal.isEmpty() || !minimal.last().contains(prefix)) {

@@ -1,5 +1,6 @@
 package io.onlink.linux;
 
+import io.onlink.guard.CarrierTable;
 import io.onlink.guard.Guard;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.linux.nft.NftGuard;
@@ -79,7 +80,7 @@ public record GuardBackend(String name, Source source) {
 
     private boolean installed(String tunnel) throws KernelException {
         try (Guard guard = source.open(tunnel)) {
-            return guard.read().standing() != InstalledGuard.Standing.ABSENT;
+            return guard.read().standing() != InstalledGuard.Standing.ABSENT || !guard.hasCarriers(CarrierTable.NONE);
         } catch (KernelException e) {
             if (UNSUPPORTED.contains(e.errno())) {
                 return false;

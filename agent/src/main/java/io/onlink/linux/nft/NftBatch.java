@@ -3,6 +3,7 @@ package io.onlink.linux.nft;
 import io.onlink.guard.AllowedSource;
 import io.onlink.guard.DropReason;
 import io.onlink.guard.GuardChange;
+import io.onlink.guard.GuardCounts;
 import io.onlink.guard.GuardTable;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -22,7 +23,7 @@ import java.util.function.BiConsumer;
 /** Writes one nf_tables transaction. The kernel applies all of it or nothing. */
 final class NftBatch {
     /** Elements per message. An attribute, such as the list of elements, can have at most 64 KiB. */
-    private static final int ELEMENTS_PER_MESSAGE = 1000;
+    private static final int ELEMENTS_PER_MESSAGE = 800;
 
     /** Bytes for everything except peers and prefixes. */
     static final int FIXED_BYTES = 16 * 1024;
@@ -30,13 +31,22 @@ final class NftBatch {
     /** Bytes for a peer's chain, rule and set elements, without its prefixes. */
     private static final int PEER_BYTES = 900;
 
+    /** Bytes for a chain, a set element, or a rule without its expressions. */
+    private static final int OBJECT_BYTES = 80;
+
+    /** Bytes for an expression, on average over any rule. */
+    private static final int EXPRESSION_BYTES = 56;
+
     private final MessageWriter writer;
+    private final int family;
     private final String table;
 
     /** ID of the last set that was written, unique in the transaction. */
     private int setId;
 
-    NftBatch(MessageWriter writer, String table) {
+    /** Starts a transaction for one table. {@code family} is its {@code NFPROTO_*}. */
+    NftBatch(MessageWriter writer, int family, String table) {
+        this.family = family;
         this.writer = writer;
         this.table = table;
         header(NftUapi.NFNL_MSG_BATCH_BEGIN, 0, 0, NftUapi.NFNL_SUBSYS_NFTABLES);
@@ -54,6 +64,16 @@ final class NftBatch {
                 .filter(pair -> changed.contains(pair.outer()))
                 .count();
         return estimateBytes(pairs, changed.size(), change.addOwn()) + estimateBytes(0, 0, change.removeOwn());
+    }
+
+    /** Upper limit for the length of a table's content, in bytes. */
+    static long estimateBytes(NftTable content) {
+        long elements = content.sets().values().stream().mapToLong(List::size).sum();
+        long expressions =
+                content.rules().stream().mapToLong(rule -> rule.steps().size()).sum();
+        return FIXED_BYTES
+                + (elements + content.chains().size() + content.rules().size()) * OBJECT_BYTES
+                + expressions * EXPRESSION_BYTES;
     }
 
     private static long estimateBytes(long pairs, long peers, Collection<Prefix> own) {
@@ -76,9 +96,9 @@ final class NftBatch {
         return fence;
     }
 
-    /** Starts a message about the table. Its family is ip. */
+    /** Starts a message about the table. */
     MessageWriter start(int type, int flags) {
-        header(type, flags, Uapi.AF_INET, 0);
+        header(type, flags, family, 0);
         return writer.text(NftUapi.NFTA_TABLE, table);
     }
 
@@ -95,18 +115,7 @@ final class NftBatch {
 
     /** Writes the complete table. Replaces an existing one. */
     void rewrite(NftLayout layout, GuardTable content) {
-        delete();
-        start(NftUapi.NFT_MSG_NEWTABLE, Uapi.NLM_F_CREATE);
-        for (DropReason reason : DropReason.values()) {
-            start(NftUapi.NFT_MSG_NEWOBJ, Uapi.NLM_F_CREATE)
-                    .text(NftUapi.NFTA_OBJ_NAME, reason.label())
-                    .be32(NftUapi.NFTA_OBJ_TYPE, NftUapi.NFT_OBJECT_COUNTER)
-                    .nest(NftUapi.NFTA_OBJ_DATA, data -> {});
-        }
-        for (NftSet set : NftLayout.SETS) {
-            setId++;
-            set.write(start(NftUapi.NFT_MSG_NEWSET, Uapi.NLM_F_CREATE), setId);
-        }
+        recreate(NftLayout.SETS, Map.of());
         layout.chains().forEach(chain -> chain.write(start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE)));
         layout.rules().forEach(this::rule);
         SortedSet<Ipv4> peers = nodeIps(content.pairs());
@@ -117,6 +126,50 @@ final class NftBatch {
             elements(NftUapi.NFT_MSG_NEWSETELEM, set, peers, NftElement::writeAddress);
         }
         elements(NftUapi.NFT_MSG_NEWSETELEM, NftLayout.OWN, content.own(), NftElement::writePrefix);
+    }
+
+    /** Writes the complete table, with these initial values of its counters. Replaces an existing one. */
+    void rewrite(NftTable content, GuardCounts counts) {
+        recreate(content.sets().keySet(), counts.dropped());
+        content.baseChains().forEach(chain -> chain.write(start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE)));
+        for (String chain : content.chains()) {
+            start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE).text(NftUapi.NFTA_CHAIN_NAME, chain);
+        }
+        content.rules().forEach(this::rule);
+        content.sets()
+                .forEach((set, all) -> elements(
+                        NftUapi.NFT_MSG_NEWSETELEM,
+                        set,
+                        all,
+                        (list, one) -> NftElement.write(list, counted(set, one, counts))));
+    }
+
+    private static NftElement counted(NftSet set, NftElement element, GuardCounts counts) {
+        if (set.kind() != NftSet.Kind.COUNTERS) {
+            return element;
+        }
+        GuardCounts.Traffic traffic = counts.peers().getOrDefault(element.address(), GuardCounts.Traffic.NONE);
+        return set.equals(NftLayout.SENT)
+                ? element.withCounter(traffic.transmitPackets(), traffic.transmitBytes())
+                : element.withCounter(traffic.receivePackets(), traffic.receiveBytes());
+    }
+
+    /** Replaces the table with one that has only counters and empty sets. */
+    private void recreate(Collection<NftSet> sets, Map<DropReason, Long> dropped) {
+        delete();
+        start(NftUapi.NFT_MSG_NEWTABLE, Uapi.NLM_F_CREATE);
+        for (DropReason reason : DropReason.values()) {
+            start(NftUapi.NFT_MSG_NEWOBJ, Uapi.NLM_F_CREATE)
+                    .text(NftUapi.NFTA_OBJ_NAME, reason.label())
+                    .be32(NftUapi.NFTA_OBJ_TYPE, NftUapi.NFT_OBJECT_COUNTER)
+                    .nest(
+                            NftUapi.NFTA_OBJ_DATA,
+                            data -> NftElement.writeCounter(data, dropped.getOrDefault(reason, 0L), 0));
+        }
+        for (NftSet set : sets) {
+            setId++;
+            set.write(start(NftUapi.NFT_MSG_NEWSET, Uapi.NLM_F_CREATE), setId);
+        }
     }
 
     /** Changes the peers' chains and the sets. Deletions come first, because a new element may overlap an old one. */
@@ -149,7 +202,8 @@ final class NftBatch {
         }
     }
 
-    private static Map<Ipv4, List<Prefix>> prefixes(Collection<AllowedSource> pairs) {
+    /** The inner sources by node IP, sorted. */
+    static Map<Ipv4, List<Prefix>> prefixes(Collection<AllowedSource> pairs) {
         Map<Ipv4, List<Prefix>> prefixes = new TreeMap<>();
         pairs.forEach(pair -> prefixes.computeIfAbsent(pair.outer(), peer -> new ArrayList<>())
                 .add(pair.inner()));

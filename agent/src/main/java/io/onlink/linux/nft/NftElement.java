@@ -1,40 +1,68 @@
 package io.onlink.linux.nft;
 
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
+import io.onlink.linux.netlink.Uapi;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An element of a set in the guard's table.
  *
- * @param key an address, or two: the outer source in the upper 32 bits, the inner source in the lower
+ * @param key in hexadecimal: an address, the name of a link, or an outer and an inner source
  * @param jump the chain that a map has for the key, otherwise empty
  * @param end NFT_SET_ELEM_INTERVAL_END: the first address after an interval, not a member of the set
  * @param packets packets counted by the element, 0 if the set does not count
  * @param bytes bytes counted by the element, 0 if the set does not count
  */
-record NftElement(long key, String jump, boolean end, long packets, long bytes) {
+record NftElement(String key, String jump, boolean end, long packets, long bytes) {
     /** Longest encoding of a prefix, in bytes. */
     static final int PREFIX_BYTES = 40;
 
+    private static final int IPV4_DIGITS = 8;
+
+    static NftElement of(byte[] key, String jump) {
+        return new NftElement(HexFormat.of().formatHex(key), jump, false, 0, 0);
+    }
+
+    static NftElement ofLink(String name, String jump) {
+        return of(Arrays.copyOf(name.getBytes(StandardCharsets.UTF_8), Uapi.IFNAMSIZ), jump);
+    }
+
+    /** The first address of a prefix and the first address after it, unless the prefix ends at the highest address. */
+    static List<NftElement> interval(Prefix prefix) {
+        NftElement first = of(prefix.base().bytes(), "");
+        Ip after = prefix.last().next();
+        return after.compareTo(prefix.last()) < 0
+                ? List.of(first)
+                : List.of(first, new NftElement(HexFormat.of().formatHex(after.bytes()), "", true, 0, 0));
+    }
+
+    NftElement withCounter(long newPackets, long newBytes) {
+        return new NftElement(key, jump, end, newPackets, newBytes);
+    }
+
     /** The outer source of a pair. */
     Ipv4 outer() {
-        return new Ipv4((int) (key >>> 32));
+        return new Ipv4(HexFormat.fromHexDigits(key, 0, IPV4_DIGITS));
     }
 
     /** The inner source of a pair. */
     Ipv4 inner() {
-        return new Ipv4((int) key);
+        return new Ipv4(HexFormat.fromHexDigits(key, key.length() - IPV4_DIGITS, key.length()));
     }
 
     /** The address, in a set of single addresses. */
     Ipv4 address() {
-        return new Ipv4((int) key);
+        return new Ipv4(HexFormat.fromHexDigits(key, key.length() - IPV4_DIGITS, key.length()));
     }
 
     /**
@@ -48,51 +76,53 @@ record NftElement(long key, String jump, boolean end, long packets, long bytes) 
     }
 
     static void writeAddress(MessageWriter list, Ipv4 address) {
-        element(list, e -> key(e, NftUapi.NFTA_SET_ELEM_KEY, address.bits()));
+        write(list, of(address.bytes(), ""));
     }
 
     /** Writes a map's element: a jump to the chain of that peer. */
     static void writeJump(MessageWriter list, Ipv4 peer) {
-        element(list, e -> {
-            key(e, NftUapi.NFTA_SET_ELEM_KEY, peer.bits());
-            e.nest(
-                    NftUapi.NFTA_SET_ELEM_DATA,
-                    data -> data.nest(
-                            NftUapi.NFTA_DATA_VERDICT,
-                            v -> v.be32(NftUapi.NFTA_VERDICT_CODE, NftUapi.NFT_JUMP)
-                                    .text(NftUapi.NFTA_VERDICT_CHAIN, NftLayout.chainOf(peer))));
-        });
+        write(list, of(peer.bytes(), NftLayout.chainOf(peer)));
     }
 
-    /**
-     * Writes an interval as two elements: its first address and the first address after it. The second one is omitted
-     * if the interval ends at 255.255.255.255.
-     */
     static void writePrefix(MessageWriter list, Prefix prefix) {
-        writeAddress(list, prefix.base().v4());
-        int after = prefix.last().v4().bits() + 1;
-        if (after != 0) {
-            element(list, e -> {
-                e.be32(NftUapi.NFTA_SET_ELEM_FLAGS, NftUapi.NFT_SET_ELEM_INTERVAL_END);
-                key(e, NftUapi.NFTA_SET_ELEM_KEY, after);
-            });
+        interval(prefix).forEach(element -> write(list, element));
+    }
+
+    static void write(MessageWriter list, NftElement element) {
+        list.nest(NftUapi.NFTA_LIST_ELEM, element::writeAttributes);
+    }
+
+    private void writeAttributes(MessageWriter element) {
+        if (end) {
+            element.be32(NftUapi.NFTA_SET_ELEM_FLAGS, NftUapi.NFT_SET_ELEM_INTERVAL_END);
+        }
+        element.nest(
+                NftUapi.NFTA_SET_ELEM_KEY,
+                data -> data.bytes(NftUapi.NFTA_DATA_VALUE, HexFormat.of().parseHex(key)));
+        if (!jump.isEmpty()) {
+            element.nest(NftUapi.NFTA_SET_ELEM_DATA, new NftExpression.Jump(jump)::writeVerdict);
+        }
+        if (packets != 0) {
+            element.nest(
+                    NftUapi.NFTA_SET_ELEM_EXPR,
+                    counter -> counter.text(NftUapi.NFTA_EXPR_NAME, "counter")
+                            .nest(NftUapi.NFTA_EXPR_DATA, data -> writeCounter(data, packets, bytes)));
         }
     }
 
-    private static void element(MessageWriter list, Consumer<MessageWriter> content) {
-        list.nest(NftUapi.NFTA_LIST_ELEM, content);
-    }
-
-    private static void key(MessageWriter element, int type, int... addresses) {
-        ByteBuffer bytes = ByteBuffer.allocate(addresses.length * Integer.BYTES);
-        for (int address : addresses) {
-            bytes.putInt(address);
-        }
-        element.nest(type, data -> data.bytes(NftUapi.NFTA_DATA_VALUE, bytes.array()));
+    /** Writes the initial values of a counter. */
+    static void writeCounter(MessageWriter data, long packets, long bytes) {
+        data.bytes(
+                        NftUapi.NFTA_COUNTER_PACKETS,
+                        ByteBuffer.allocate(Long.BYTES).putLong(packets).array())
+                .bytes(
+                        NftUapi.NFTA_COUNTER_BYTES,
+                        ByteBuffer.allocate(Long.BYTES).putLong(bytes).array());
     }
 
     static NftElement decode(AttributeReader attributes) throws NetlinkException {
-        long key = 0;
+        // A catch-all element has no key.
+        String key = "0".repeat(IPV4_DIGITS);
         String jump = "";
         boolean end = false;
         long[] counted = new long[2];
@@ -127,18 +157,10 @@ record NftElement(long key, String jump, boolean end, long packets, long bytes) 
         return code == NftUapi.NFT_JUMP ? chain : "";
     }
 
-    private static long key(AttributeReader data) throws NetlinkException {
-        long key = 0;
-        while (data.next()) {
-            byte[] bytes = data.bytes();
-            if (data.type() != NftUapi.NFTA_DATA_VALUE || bytes.length > Long.BYTES) {
-                throw new NetlinkException("a set's key of " + bytes.length + " bytes");
-            }
-            for (byte value : bytes) {
-                key = (key << 8) | (value & 0xff);
-            }
-        }
-        return key;
+    /** Pads short keys with zeros: another program may have replaced the set with one of another type. */
+    private static String key(AttributeReader data) throws NetlinkException {
+        byte[] bytes = data.next() ? data.bytes() : new byte[0];
+        return HexFormat.of().formatHex(Arrays.copyOf(bytes, Math.max(bytes.length, Integer.BYTES)));
     }
 
     private static long[] counter(AttributeReader expression) throws NetlinkException {

@@ -1,6 +1,6 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.Uapi;
 import java.nio.ByteBuffer;
@@ -19,6 +19,13 @@ sealed interface NftExpression {
 
     /** Writes the expression's attributes (NFTA_EXPR_DATA). */
     void write(MessageWriter message);
+
+    private static byte[] inHostOrder(int value) {
+        return ByteBuffer.allocate(Integer.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .putInt(value)
+                .array();
+    }
 
     /** Properties of a link that a rule can compare. */
     enum LinkProperty {
@@ -57,7 +64,7 @@ sealed interface NftExpression {
         }
     }
 
-    /** Loads bytes into a register. The offset counts from the start of the IPv4 header and can point behind it. */
+    /** Loads bytes into a register. The offset counts from the start of the IP header and can point behind it. */
     record Load(int offset, int length, int register) implements NftExpression {
         @Override
         public String name() {
@@ -75,6 +82,36 @@ sealed interface NftExpression {
         @Override
         public String toString() {
             return "payload load " + length + "b @ network header + " + offset + " => reg " + register;
+        }
+    }
+
+    /** Loads the destination port into the first register. */
+    record LoadPort() implements NftExpression {
+        @Override
+        public String name() {
+            return "payload";
+        }
+
+        @Override
+        public void write(MessageWriter message) {
+            message.be32(NftUapi.NFTA_PAYLOAD_DREG, NftUapi.NFT_REG_1)
+                    .be32(NftUapi.NFTA_PAYLOAD_BASE, NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER)
+                    .be32(NftUapi.NFTA_PAYLOAD_OFFSET, Short.BYTES)
+                    .be32(NftUapi.NFTA_PAYLOAD_LEN, Short.BYTES);
+        }
+    }
+
+    /** Loads a number into the first register, in host byte order. */
+    record Constant(int value) implements NftExpression {
+        @Override
+        public String name() {
+            return "immediate";
+        }
+
+        @Override
+        public void write(MessageWriter message) {
+            message.be32(NftUapi.NFTA_IMMEDIATE_DREG, NftUapi.NFT_REG_1)
+                    .nest(NftUapi.NFTA_IMMEDIATE_DATA, data -> data.bytes(NftUapi.NFTA_DATA_VALUE, inHostOrder(value)));
         }
     }
 
@@ -122,8 +159,13 @@ sealed interface NftExpression {
             return new Compare(how, HexFormat.of().toHexDigits((byte) value));
         }
 
-        static Compare address(Comparison how, Ipv4 address) {
-            return new Compare(how, HexFormat.of().toHexDigits(address.bits()));
+        /** Compares a number in host byte order. */
+        static Compare u32(Comparison how, int value) {
+            return new Compare(how, HexFormat.of().formatHex(inHostOrder(value)));
+        }
+
+        static Compare address(Comparison how, Ip address) {
+            return new Compare(how, HexFormat.of().formatHex(address.bytes()));
         }
 
         /** Compares the hardware type of a link. */
@@ -193,6 +235,26 @@ sealed interface NftExpression {
         }
     }
 
+    /** Jumps to a chain. */
+    record Jump(String chain) implements NftExpression {
+        @Override
+        public String name() {
+            return "immediate";
+        }
+
+        @Override
+        public void write(MessageWriter message) {
+            message.be32(NftUapi.NFTA_IMMEDIATE_DREG, NftUapi.NFT_REG_VERDICT)
+                    .nest(NftUapi.NFTA_IMMEDIATE_DATA, this::writeVerdict);
+        }
+
+        void writeVerdict(MessageWriter data) {
+            data.nest(
+                    NftUapi.NFTA_DATA_VERDICT,
+                    v -> v.be32(NftUapi.NFTA_VERDICT_CODE, NftUapi.NFT_JUMP).text(NftUapi.NFTA_VERDICT_CHAIN, chain));
+        }
+    }
+
     /** Jumps to the chain that the map has for the key in the first register, if any. */
     record JumpByMap(String map) implements NftExpression {
         @Override
@@ -208,8 +270,8 @@ sealed interface NftExpression {
         }
     }
 
-    /** Sets the packet's mark to the first register. */
-    record SetMark() implements NftExpression {
+    /** Sets a property of the packet ({@code NFT_META_*}) to the first register. */
+    record SetMeta(int key) implements NftExpression {
         @Override
         public String name() {
             return "meta";
@@ -217,12 +279,16 @@ sealed interface NftExpression {
 
         @Override
         public void write(MessageWriter message) {
-            message.be32(NftUapi.NFTA_META_KEY, NftUapi.NFT_META_MARK).be32(NftUapi.NFTA_META_SREG, NftUapi.NFT_REG_1);
+            message.be32(NftUapi.NFTA_META_KEY, key).be32(NftUapi.NFTA_META_SREG, NftUapi.NFT_REG_1);
         }
     }
 
-    /** Loads the packet's mark into a register. */
-    record LoadMark(int register) implements NftExpression {
+    /** Loads a property of the packet ({@code NFT_META_*}) into a register. */
+    record LoadMeta(int key, int register) implements NftExpression {
+        LoadMeta(int key) {
+            this(key, NftUapi.NFT_REG_1);
+        }
+
         @Override
         public String name() {
             return "meta";
@@ -230,7 +296,7 @@ sealed interface NftExpression {
 
         @Override
         public void write(MessageWriter message) {
-            message.be32(NftUapi.NFTA_META_KEY, NftUapi.NFT_META_MARK).be32(NftUapi.NFTA_META_DREG, register);
+            message.be32(NftUapi.NFTA_META_KEY, key).be32(NftUapi.NFTA_META_DREG, register);
         }
     }
 

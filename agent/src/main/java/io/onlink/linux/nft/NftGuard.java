@@ -1,5 +1,6 @@
 package io.onlink.linux.nft;
 
+import io.onlink.guard.CarrierTable;
 import io.onlink.guard.DroppedSource;
 import io.onlink.guard.Guard;
 import io.onlink.guard.GuardChange;
@@ -21,7 +22,6 @@ import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.rtnetlink.KernelMonitor;
 import io.onlink.route.KernelException;
 import java.nio.ByteOrder;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +29,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packet guard as one nftables table, {@code ip onlink}. Written over netlink, so the nft command is not needed.
+ * The packet guard in nftables: the table {@code ip onlink} for plain IPIP, and {@code inet onlink} while other carriers
+ * are in use. Written over netlink, so the nft command is not needed.
  *
  * <p>Requires Linux 5.7 with nf_tables for IPv4, for counters in elements. The table has no
  * owner process, so it stays when the agent ends.
@@ -38,7 +39,7 @@ public final class NftGuard implements Guard {
     /** Name of this back end in the setting {@code guard} and in metrics. */
     public static final String BACKEND = "nftables";
 
-    /** Name of the table, in the family ip. */
+    /** Name of both tables. */
     static final String TABLE = "onlink";
 
     /** Table that {@link #probe} creates and deletes in one transaction. No packet ever passes it. */
@@ -58,6 +59,7 @@ public final class NftGuard implements Guard {
     /** Room for notifications, in bytes. The kernel doubles it. */
     private static final int NOTIFICATION_BUFFER_BYTES = 1024 * 1024;
 
+    private final String tunnel;
     private final NftLayout layout;
     private final NetlinkConnection connection;
     private final NftReader reader;
@@ -66,16 +68,24 @@ public final class NftGuard implements Guard {
     private final NetlinkConnection countsConnection;
 
     private @Nullable Cached cached;
+    private @Nullable CachedCarriers cachedCarriers;
+
+    /** The last counters of the carriers' table after its removal, so that the sums do not fall. Guarded by this. */
+    private GuardCounts removedCounts = GuardCounts.NONE;
 
     /**
      * The table as read at an nf_tables generation. It is unchanged as long as the kernel reports the same generation.
      */
     private record Cached(int generation, InstalledGuard reading) {}
 
+    /** The same for the table of the carriers. */
+    private record CachedCarriers(int generation, CarrierTable table) {}
+
     NftGuard(String tunnel, NetlinkConnection connection, NetlinkConnection countsConnection) {
+        this.tunnel = tunnel;
         this.layout = NftLayout.of(tunnel);
         this.connection = connection;
-        this.reader = new NftReader(connection, TABLE, false);
+        this.reader = new NftReader(connection, NftUapi.NFPROTO_IPV4, TABLE, false);
         this.countsConnection = countsConnection;
     }
 
@@ -104,7 +114,7 @@ public final class NftGuard implements Guard {
     /** Creates the complete table under another name and deletes it, in one transaction. */
     @Override
     public void probe() throws KernelException {
-        transact("test the packet guard", NftBatch.FIXED_BYTES, PROBE_TABLE, batch -> {
+        transact("test the packet guard", NftBatch.FIXED_BYTES, NftUapi.NFPROTO_IPV4, PROBE_TABLE, batch -> {
             batch.rewrite(layout, GuardTable.EMPTY);
             batch.delete();
         });
@@ -148,6 +158,7 @@ public final class NftGuard implements Guard {
             transact(
                     "write the packet guard",
                     NftBatch.estimateBytes(table),
+                    NftUapi.NFPROTO_IPV4,
                     TABLE,
                     batch -> batch.rewrite(layout, table));
         } else if (change instanceof GuardChange.Update update && !update.isNothing()) {
@@ -156,6 +167,7 @@ public final class NftGuard implements Guard {
             transact(
                     "update the packet guard",
                     NftBatch.estimateBytes(target, update),
+                    NftUapi.NFPROTO_IPV4,
                     TABLE,
                     batch -> batch.update(current, target, update));
         } else {
@@ -166,18 +178,81 @@ public final class NftGuard implements Guard {
         int generation = reader.generation();
         // The generation grew by one, which was our transaction. So no other program changed anything in between.
         cached = before != null && generation == before.generation() + 1 ? new Cached(generation, written) : null;
+        if (cachedCarriers != null && generation == cachedCarriers.generation() + 1) {
+            cachedCarriers = new CachedCarriers(generation, cachedCarriers.table());
+        }
     }
 
     @Override
-    public void remove() throws KernelException {
+    public boolean coversCarriers() {
+        return true;
+    }
+
+    @Override
+    public boolean hasCarriers(CarrierTable table) throws KernelException {
+        CachedCarriers asked = new CachedCarriers(reader.generation(), table);
+        if (asked.equals(cachedCarriers)) {
+            return true;
+        }
+        boolean same = readsAs(table);
+        if (!same) {
+            // A dump can skip elements while the kernel resizes their set, so a difference must show twice.
+            same = readsAs(table);
+        }
+        cachedCarriers = same ? asked : null;
+        return same;
+    }
+
+    private boolean readsAs(CarrierTable table) throws KernelException {
+        NftReader carriers = new NftReader(connection, NftUapi.NFPROTO_INET, TABLE, false);
+        return table.rules().isEmpty() ? !carriers.exists() : carriers.has(NftCarrierLayout.of(tunnel, table));
+    }
+
+    /** Synchronized, so that {@link #counts} never reports more than the new table starts with. */
+    @Override
+    public synchronized void replaceCarriers(CarrierTable table) throws KernelException {
+        int before = reader.generation();
+        GuardCounts counts = carrierCounts(true);
+        if (table.rules().isEmpty()) {
+            transact(
+                    "remove the table inet " + TABLE,
+                    NftBatch.FIXED_BYTES,
+                    NftUapi.NFPROTO_INET,
+                    TABLE,
+                    NftBatch::delete);
+            removedCounts = counts;
+        } else {
+            NftTable content = NftCarrierLayout.of(tunnel, table);
+            transact(
+                    "write the packet guard's table inet " + TABLE,
+                    NftBatch.estimateBytes(content),
+                    NftUapi.NFPROTO_INET,
+                    TABLE,
+                    batch -> batch.rewrite(content, counts));
+            removedCounts = GuardCounts.NONE;
+        }
+        int generation = reader.generation();
+        cachedCarriers = generation == before + 1 ? new CachedCarriers(generation, table) : null;
+        if (cached != null && generation == cached.generation() + 1) {
+            cached = new Cached(generation, cached.reading());
+        }
+    }
+
+    @Override
+    public synchronized void remove() throws KernelException {
+        if (!hasCarriers(CarrierTable.NONE)) {
+            replaceCarriers(CarrierTable.NONE);
+        }
+        removedCounts = GuardCounts.NONE;
         cached = null;
         if (read().standing() != InstalledGuard.Standing.ABSENT) {
-            transact("remove the packet guard", NftBatch.FIXED_BYTES, TABLE, NftBatch::delete);
+            transact("remove the packet guard", NftBatch.FIXED_BYTES, NftUapi.NFPROTO_IPV4, TABLE, NftBatch::delete);
         }
         cached = null;
     }
 
-    private void transact(String what, long bytes, String table, Consumer<NftBatch> content) throws KernelException {
+    private void transact(String what, long bytes, int family, String table, Consumer<NftBatch> content)
+            throws KernelException {
         if (bytes > MAX_TRANSACTION_BYTES) {
             throw new KernelException(
                     "cannot " + what + ": its peers and subnets need " + bytes / MEBIBYTE + " MiB, more than the "
@@ -186,7 +261,7 @@ public final class NftGuard implements Guard {
                     "EMSGSIZE");
         }
         MessageWriter writer = connection.request((int) bytes);
-        NftBatch batch = new NftBatch(writer, table);
+        NftBatch batch = new NftBatch(writer, family, table);
         content.accept(batch);
         int fence = batch.end();
         for (Map.Entry<Integer, NetlinkError> error :
@@ -215,33 +290,29 @@ public final class NftGuard implements Guard {
 
     @Override
     public synchronized GuardCounts counts(boolean peers) throws KernelException {
-        NftReader reader = new NftReader(countsConnection, TABLE, true);
-        Map<Ipv4, GuardCounts.Traffic> traffic = new HashMap<>();
-        if (peers) {
-            for (NftElement e : reader.elements(NftLayout.RECEIVED.name())) {
-                add(traffic, e.address(), new GuardCounts.Traffic(e.packets(), e.bytes(), 0, 0));
-            }
-            for (NftElement e : reader.elements(NftLayout.SENT.name())) {
-                add(traffic, e.address(), new GuardCounts.Traffic(0, 0, e.packets(), e.bytes()));
-            }
-        }
-        return new GuardCounts(reader.counters(), traffic);
+        return new NftReader(countsConnection, NftUapi.NFPROTO_IPV4, TABLE, true)
+                .counts(peers)
+                .plus(carrierCounts(peers));
+    }
+
+    private synchronized GuardCounts carrierCounts(boolean peers) throws KernelException {
+        // Changes of other tables must not make a replacement fail.
+        NftReader carriers = new NftReader(countsConnection, NftUapi.NFPROTO_INET, TABLE, false);
+        return carriers.exists()
+                ? carriers.counts(peers)
+                : new GuardCounts(removedCounts.dropped(), peers ? removedCounts.peers() : Map.of());
     }
 
     @Override
     public synchronized Set<DroppedSource> droppedSources() throws KernelException {
         Set<DroppedSource> sources = new HashSet<>();
-        NftReader reader = new NftReader(countsConnection, TABLE, true);
+        NftReader reader = new NftReader(countsConnection, NftUapi.NFPROTO_IPV4, TABLE, true);
         boolean reversed = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN && reader.hasMarksInHostOrder();
         for (NftElement e : reader.elements(NftLayout.STRAYS.name())) {
             Ipv4 inner = reversed ? new Ipv4(Integer.reverseBytes(e.inner().bits())) : e.inner();
             sources.add(new DroppedSource(e.outer(), inner));
         }
         return sources;
-    }
-
-    private static void add(Map<Ipv4, GuardCounts.Traffic> all, Ipv4 peer, GuardCounts.Traffic more) {
-        all.merge(peer, more, GuardCounts.Traffic::plus);
     }
 
     /** Calls {@code changed} on a separate thread when another program changes the guard's table. */

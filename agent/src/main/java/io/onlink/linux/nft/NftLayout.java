@@ -14,11 +14,11 @@ import io.onlink.linux.nft.NftExpression.InputLink;
 import io.onlink.linux.nft.NftExpression.JumpByMap;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
 import io.onlink.linux.nft.NftExpression.Load;
-import io.onlink.linux.nft.NftExpression.LoadMark;
+import io.onlink.linux.nft.NftExpression.LoadMeta;
 import io.onlink.linux.nft.NftExpression.Lookup;
 import io.onlink.linux.nft.NftExpression.LookupAnonymous;
 import io.onlink.linux.nft.NftExpression.Mask;
-import io.onlink.linux.nft.NftExpression.SetMark;
+import io.onlink.linux.nft.NftExpression.SetMeta;
 import io.onlink.linux.nft.NftExpression.Verdict;
 import io.onlink.linux.nft.NftSet.Kind;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
     static final NftSet SENDERS = new NftSet("senders", Kind.CHAINS);
 
     /** Node IPs of the peers. */
-    static final NftSet PEERS = new NftSet("peers", Kind.ADDRESSES);
+    static final NftSet PEERS = new NftSet("peers", Kind.PLAIN);
 
     /**
      * Node IPs of the peers, with counters of accepted packets. Separate from the peers' chains, so that a counter
@@ -59,7 +59,7 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
     static final NftSet OWN = new NftSet("own", Kind.PREFIXES);
 
     /** Outer and inner sources of recently dropped packets. They show which peer's packets are dropped. */
-    static final NftSet STRAYS = new NftSet("strays", Kind.RECENT);
+    static final NftSet STRAYS = new NftSet("strays", Kind.RECENT, NftSet.Key.IPV4_AND_MARK);
 
     static final List<NftSet> SETS = List.of(SENDERS, PEERS, RECEIVED, SENT, OWN, STRAYS);
 
@@ -76,32 +76,32 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
     static final String OUTER = "outer";
 
     /** Before the filter chains of a host firewall, whose priority is 0. */
-    private static final int PRIORITY_BEFORE_FILTER = -10;
+    static final int PRIORITY_BEFORE_FILTER = -10;
 
     /** Before connection tracking, whose priority is -200. */
     private static final int PRIORITY_RAW = -300;
 
     /** After all others, so that packets dropped by them are not counted. */
-    private static final int PRIORITY_LAST = 300;
+    static final int PRIORITY_LAST = 300;
 
     private static final int IPIP = 4;
 
     /** Header length of an IPv4 packet without options, in 32-bit words. */
-    private static final int NO_OPTIONS = 5;
+    static final int NO_OPTIONS = 5;
 
     /** IP version 4, in the upper half of the header's first byte. */
     private static final int VERSION_4 = 0x40;
 
-    private static final Mask LENGTH = new Mask(0x0f);
-    private static final Mask VERSION = new Mask(0xf0);
-    private static final Load FIRST = new Load(0, 1, NftUapi.NFT_REG_1);
-    private static final Load PROTOCOL = new Load(9, 1, NftUapi.NFT_REG_1);
-    private static final Load SOURCE = new Load(12, 4, NftUapi.NFT_REG_1);
+    static final Mask LENGTH = new Mask(0x0f);
+    static final Mask VERSION = new Mask(0xf0);
+    static final Load FIRST = new Load(0, 1, NftUapi.NFT_REG_1);
+    static final Load PROTOCOL = new Load(9, 1, NftUapi.NFT_REG_1);
+    static final Load SOURCE = new Load(12, 4, NftUapi.NFT_REG_1);
     private static final Load DESTINATION = new Load(16, 4, NftUapi.NFT_REG_1);
     private static final Load INNER_FIRST = new Load(20, 1, NftUapi.NFT_REG_1);
     private static final Load INNER_SOURCE = new Load(32, 4, NftUapi.NFT_REG_1);
-    private static final Verdict ACCEPT = new Verdict(true);
-    private static final Verdict DROP = new Verdict(false);
+    static final Verdict ACCEPT = new Verdict(true);
+    static final Verdict DROP = new Verdict(false);
 
     /** Start and end of each peer's rule. */
     static final List<NftExpression> LOAD_INNER_SOURCE = List.of(INNER_SOURCE);
@@ -174,9 +174,9 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
         rules.add(rule(
                 outer,
                 INNER_SOURCE,
-                new SetMark(),
+                new SetMeta(NftUapi.NFT_META_MARK),
                 SOURCE,
-                new LoadMark(NftUapi.NFT_REG32_01),
+                new LoadMeta(NftUapi.NFT_META_MARK, NftUapi.NFT_REG32_01),
                 new AddToSet(STRAYS.name())));
         rules.add(drop(outer, DropReason.SPOOFED, SOURCE, new Lookup(PEERS.name())));
         rules.add(drop(outer, DropReason.STRANGER));

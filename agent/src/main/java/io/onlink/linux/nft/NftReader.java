@@ -2,6 +2,7 @@ package io.onlink.linux.nft;
 
 import io.onlink.guard.AllowedSource;
 import io.onlink.guard.DropReason;
+import io.onlink.guard.GuardCounts;
 import io.onlink.guard.GuardTable;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -49,10 +51,11 @@ final class NftReader {
                     + "|lookup\\{1=(?<set>[0-9a-f]+), 2=00000001\\})"
                     + Pattern.quote(new NftRule("", NftLayout.ACCEPT_PEER).canonical()));
 
-    /** The conversion that nft 1.1 adds before {@link NftExpression.SetMark} when it loads the table. */
+    /** The conversion that nft 1.1 adds before {@link NftExpression.SetMeta} when it loads the table. */
     private static final Pattern BYTE_ORDER = Pattern.compile("byteorder\\{[^{}]*\\}");
 
     private final NetlinkConnection connection;
+    private final int family;
     private final String table;
     private final boolean retryInterrupted;
 
@@ -67,10 +70,12 @@ final class NftReader {
     /**
      * Creates a reader for one table.
      *
+     * @param family {@code NFPROTO_*}
      * @param retryInterrupted whether to repeat a dump if any table changed meanwhile. If false, the caller must check
      *     whether the guard's table changed
      */
-    NftReader(NetlinkConnection connection, String table, boolean retryInterrupted) {
+    NftReader(NetlinkConnection connection, int family, String table, boolean retryInterrupted) {
+        this.family = family;
         this.connection = connection;
         this.table = table;
         this.retryInterrupted = retryInterrupted;
@@ -83,7 +88,7 @@ final class NftReader {
 
     /** The generation ID of nf_tables, which grows by one with each transaction in this network namespace. */
     int generation() throws KernelException {
-        connection.request().start(NftUapi.NFT_MSG_GETGEN, 0).bytes(Uapi.AF_INET, 0, 0, 0);
+        connection.request().start(NftUapi.NFT_MSG_GETGEN, 0).bytes(family, 0, 0, 0);
         int[] generation = new int[1];
         Map<Integer, NetlinkError> errors = connection.execute(message -> {
             AttributeReader attributes = message.attributes(NFGENMSG_BYTES);
@@ -106,7 +111,7 @@ final class NftReader {
         if (objects == null) {
             return InstalledGuard.ABSENT;
         }
-        Map<String, List<byte[]>> rules = rules(Uapi.AF_INET, "");
+        Map<String, List<byte[]>> rules = rules("");
         if (!hasLayout(layout, rules)) {
             return InstalledGuard.ALTERED;
         }
@@ -138,6 +143,48 @@ final class NftReader {
         // The agent never writes overlapping elements.
         boolean minimal = content.pairs().equals(pairs) && content.own().equals(own);
         return alike && minimal ? InstalledGuard.intact(content) : InstalledGuard.ALTERED;
+    }
+
+    boolean exists() throws KernelException {
+        return objects() != null;
+    }
+
+    /** Whether the table is active and has exactly this content, apart from the values of counters. */
+    boolean has(NftTable content) throws KernelException {
+        Integer objects = objects();
+        int expected = content.baseChains().size()
+                + content.chains().size()
+                + content.sets().size()
+                + DropReason.values().length;
+        if (objects == null
+                || objects != expected
+                || !hasSetsAndCounters(content.sets().keySet())) {
+            return false;
+        }
+        for (NftLayout.Chain chain : content.baseChains()) {
+            if (!hasChain(chain)) {
+                return false;
+            }
+        }
+        for (Map.Entry<NftSet, List<NftElement>> set : content.sets().entrySet()) {
+            Set<NftElement> found = new HashSet<>();
+            elements(set.getKey().name()).forEach(element -> found.add(element.withCounter(0, 0)));
+            if (!found.equals(new HashSet<>(set.getValue()))) {
+                return false;
+            }
+        }
+        return hasRules(content.rules());
+    }
+
+    private boolean hasRules(List<NftRule> wanted) throws KernelException {
+        Map<String, List<byte[]>> unmatched = rules("");
+        for (NftRule rule : wanted) {
+            List<byte[]> chain = unmatched.get(rule.chain());
+            if (chain == null || chain.isEmpty() || !canonical(chain.remove(0)).equals(rule.canonical())) {
+                return false;
+            }
+        }
+        return unmatched.values().stream().allMatch(List::isEmpty);
     }
 
     /** The inner sources in the rule of a peer. Null if it is another rule, or if they are no prefixes. */
@@ -236,7 +283,11 @@ final class NftReader {
                 return false;
             }
         }
-        for (NftSet set : NftLayout.SETS) {
+        return hasSetsAndCounters(NftLayout.SETS);
+    }
+
+    private boolean hasSetsAndCounters(Iterable<NftSet> sets) throws KernelException {
+        for (NftSet set : sets) {
             boolean[] same = new boolean[1];
             get(NftUapi.NFT_MSG_GETSET, request -> request.text(NftUapi.NFTA_SET_NAME, set.name()), message -> {
                 same[0] = set.matches(message.attributes(NFGENMSG_BYTES));
@@ -260,7 +311,7 @@ final class NftReader {
 
     /** Whether marks in the set of dropped sources are in host byte order, because nft has loaded the table. */
     boolean hasMarksInHostOrder() throws KernelException {
-        return rules(Uapi.AF_INET, NftLayout.OUTER).values().stream()
+        return rules(NftLayout.OUTER).values().stream()
                 .flatMap(List::stream)
                 .anyMatch(rule -> BYTE_ORDER.matcher(canonical(rule)).find());
     }
@@ -270,7 +321,7 @@ final class NftReader {
      *
      * @param chain the only chain to read, or empty for all
      */
-    Map<String, List<byte[]>> rules(int family, String chain) throws KernelException {
+    Map<String, List<byte[]>> rules(String chain) throws KernelException {
         Map<String, List<byte[]>> rules = new HashMap<>();
         MessageWriter request = connection
                 .request()
@@ -344,7 +395,7 @@ final class NftReader {
         connection
                 .request()
                 .start(NftUapi.NFT_MSG_GETSETELEM, Uapi.NLM_F_DUMP)
-                .bytes(Uapi.AF_INET, 0, 0, 0)
+                .bytes(family, 0, 0, 0)
                 .text(NftUapi.NFTA_TABLE, table)
                 .text(NftUapi.NFTA_SET_ELEM_LIST_SET, set);
         NetlinkConnection.Answer<List<NftElement>> answer = dump(NftUapi.NFT_MSG_NEWSETELEM, message -> {
@@ -363,13 +414,28 @@ final class NftReader {
         return values(answer).stream().flatMap(List::stream).toList();
     }
 
+    /** The table's counters, with the traffic of each peer if {@code peers} is true. */
+    GuardCounts counts(boolean peers) throws KernelException {
+        Map<Ipv4, GuardCounts.Traffic> traffic = new HashMap<>();
+        if (peers) {
+            for (NftElement e : elements(NftLayout.RECEIVED.name())) {
+                traffic.put(e.address(), new GuardCounts.Traffic(e.packets(), e.bytes(), 0, 0));
+            }
+            for (NftElement e : elements(NftLayout.SENT.name())) {
+                traffic.merge(
+                        e.address(), new GuardCounts.Traffic(0, 0, e.packets(), e.bytes()), GuardCounts.Traffic::plus);
+            }
+        }
+        return new GuardCounts(counters(), traffic);
+    }
+
     /** Dropped packets by reason. Reasons whose counter does not exist are omitted. */
     Map<DropReason, Long> counters() throws KernelException {
         Map<String, Long> found = new HashMap<>();
         connection
                 .request()
                 .start(NftUapi.NFT_MSG_GETOBJ, Uapi.NLM_F_DUMP)
-                .bytes(Uapi.AF_INET, 0, 0, 0)
+                .bytes(family, 0, 0, 0)
                 .text(NftUapi.NFTA_TABLE, table)
                 .be32(NftUapi.NFTA_OBJ_TYPE, NftUapi.NFT_OBJECT_COUNTER);
         values(dump(NftUapi.NFT_MSG_NEWOBJ, message -> {
@@ -406,11 +472,11 @@ final class NftReader {
     private void get(int type, Consumer<MessageWriter> name, NetlinkConnection.Decoder<Object> decoder)
             throws KernelException {
         MessageWriter request =
-                connection.request().start(type, 0).bytes(Uapi.AF_INET, 0, 0, 0).text(NftUapi.NFTA_TABLE, table);
+                connection.request().start(type, 0).bytes(family, 0, 0, 0).text(NftUapi.NFTA_TABLE, table);
         name.accept(request);
         for (NetlinkError error : connection.execute(decoder).values()) {
             if (error.errno() != Errno.ENOENT) {
-                throw error.toException("read the guard's table ip " + table);
+                throw error.toException("read the guard's table " + table);
             }
         }
     }
@@ -419,7 +485,7 @@ final class NftReader {
     private <T> List<T> values(NetlinkConnection.Answer<T> answer) throws KernelException {
         NetlinkError error = answer.error();
         if (error != null && error.errno() != Errno.ENOENT) {
-            throw error.toException("read the guard's table ip " + table);
+            throw error.toException("read the guard's table " + table);
         }
         return answer.values();
     }

@@ -3,17 +3,19 @@ package io.onlink.linux.nft;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
+import io.onlink.linux.netlink.Uapi;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 
 /**
- * A set of the guard's table. Its keys are IPv4 addresses.
+ * A set of the guard's table.
  *
  * @param name name of the set
  * @param kind what its elements are
+ * @param key the type of its keys
  */
-record NftSet(String name, Kind kind) {
+record NftSet(String name, Kind kind, Key key) {
     /** Lifetime of an element that a rule added. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -25,9 +27,29 @@ record NftSet(String name, Kind kind) {
 
     private static final int ADDRESS_BYTES = 4;
 
+    NftSet(String name, Kind kind) {
+        this(name, kind, Key.IPV4);
+    }
+
+    /** Types of keys. */
+    enum Key {
+        IPV4(NftUapi.TYPE_IPADDR, ADDRESS_BYTES),
+        IPV4_AND_MARK(NftUapi.TYPE_IPADDR_MARK, ADDRESS_BYTES + Integer.BYTES),
+        IPV6(NftUapi.TYPE_IP6ADDR, 16),
+        LINK(NftUapi.TYPE_IFNAME, Uapi.IFNAMSIZ);
+
+        private final int type;
+        private final int bytes;
+
+        Key(int type, int bytes) {
+            this.type = type;
+            this.bytes = bytes;
+        }
+    }
+
     /** What the elements of a set are. */
     enum Kind {
-        ADDRESSES(0),
+        PLAIN(0),
         /** Addresses that each count the packets that match them. */
         COUNTERS(0),
         PREFIXES(NftUapi.NFT_SET_INTERVAL),
@@ -45,17 +67,16 @@ record NftSet(String name, Kind kind) {
         }
     }
 
-    private int keyLength() {
-        return kind == Kind.RECENT ? 2 * ADDRESS_BYTES : ADDRESS_BYTES;
-    }
-
     /** Writes the attributes of NFT_MSG_NEWSET, except the name of the table. */
     void write(MessageWriter message, int id) {
         message.text(NftUapi.NFTA_SET_NAME, name)
                 .be32(NftUapi.NFTA_SET_FLAGS, kind.flags)
-                .be32(NftUapi.NFTA_SET_KEY_TYPE, kind == Kind.RECENT ? NftUapi.TYPE_IPADDR_MARK : NftUapi.TYPE_IPADDR)
-                .be32(NftUapi.NFTA_SET_KEY_LEN, keyLength())
+                .be32(NftUapi.NFTA_SET_KEY_TYPE, key.type)
+                .be32(NftUapi.NFTA_SET_KEY_LEN, key.bytes)
                 .be32(NftUapi.NFTA_SET_ID, id);
+        if (key == Key.LINK) {
+            message.bytes(NftUapi.NFTA_SET_USERDATA, keyByteOrder(NftUapi.BYTEORDER_HOST_ENDIAN));
+        }
         switch (kind) {
             case CHAINS -> message.be32(NftUapi.NFTA_SET_DATA_TYPE, NftUapi.NFT_DATA_VERDICT);
             case COUNTERS -> message.nest(NftUapi.NFTA_SET_EXPR, e -> e.text(NftUapi.NFTA_EXPR_NAME, "counter"));
@@ -66,7 +87,7 @@ record NftSet(String name, Kind kind) {
                         .array();
                 message.bytes(NftUapi.NFTA_SET_TIMEOUT, timeout);
             }
-            case ADDRESSES, PREFIXES -> {
+            case PLAIN, PREFIXES -> {
                 // No further attributes.
             }
         }
@@ -77,12 +98,6 @@ record NftSet(String name, Kind kind) {
      * compares it with bytes that nft knows no type for.
      */
     static void writeAnonymous(MessageWriter message, int id) {
-        byte[] order = ByteBuffer.allocate(2 + Integer.BYTES)
-                .order(ByteOrder.nativeOrder())
-                .put((byte) NftUapi.UDATA_SET_KEYBYTEORDER)
-                .put((byte) Integer.BYTES)
-                .putInt(NftUapi.BYTEORDER_BIG_ENDIAN)
-                .array();
         message.text(NftUapi.NFTA_SET_NAME, ANONYMOUS)
                 .be32(
                         NftUapi.NFTA_SET_FLAGS,
@@ -90,7 +105,16 @@ record NftSet(String name, Kind kind) {
                 .be32(NftUapi.NFTA_SET_KEY_TYPE, NftUapi.TYPE_INTEGER)
                 .be32(NftUapi.NFTA_SET_KEY_LEN, ADDRESS_BYTES)
                 .be32(NftUapi.NFTA_SET_ID, id)
-                .bytes(NftUapi.NFTA_SET_USERDATA, order);
+                .bytes(NftUapi.NFTA_SET_USERDATA, keyByteOrder(NftUapi.BYTEORDER_BIG_ENDIAN));
+    }
+
+    private static byte[] keyByteOrder(int order) {
+        return ByteBuffer.allocate(2 + Integer.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .put((byte) NftUapi.UDATA_SET_KEYBYTEORDER)
+                .put((byte) Integer.BYTES)
+                .putInt(order)
+                .array();
     }
 
     /** Whether the kernel's set has the same flags, key length and counters. */
@@ -100,7 +124,7 @@ record NftSet(String name, Kind kind) {
         while (attributes.next()) {
             switch (attributes.type()) {
                 case NftUapi.NFTA_SET_FLAGS -> same &= attributes.be32() == kind.flags;
-                case NftUapi.NFTA_SET_KEY_LEN -> same &= attributes.be32() == keyLength();
+                case NftUapi.NFTA_SET_KEY_LEN -> same &= attributes.be32() == key.bytes;
                 case NftUapi.NFTA_SET_EXPR -> counts = true;
                 default -> {
                     // The request contained the name. The other attributes are set by the kernel.

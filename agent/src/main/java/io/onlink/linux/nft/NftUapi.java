@@ -143,6 +143,7 @@ public final class NftUapi {
     static final int NFT_REG32_01 = 9;
     static final int NFT_PAYLOAD_NETWORK_HEADER = 1;
     static final int NFT_PAYLOAD_TRANSPORT_HEADER = 2;
+    static final int NFT_META_PRIORITY = 2;
     static final int NFT_META_MARK = 3;
     static final int NFT_META_IIF = 4;
     static final int NFT_META_OIF = 5;
@@ -159,6 +160,7 @@ public final class NftUapi {
     // netfilter.h, netfilter_ipv4.h
     static final int NFPROTO_INET = 1;
     static final int NFPROTO_IPV4 = 2;
+    static final int NFPROTO_IPV6 = 10;
     static final int NF_DROP = 0;
     static final int NF_ACCEPT = 1;
     static final int NF_INET_PRE_ROUTING = 0;
@@ -170,11 +172,16 @@ public final class NftUapi {
     // Key types of the nft command. The kernel only stores them.
     static final int TYPE_INTEGER = 4;
     static final int TYPE_IPADDR = 7;
+    static final int TYPE_IP6ADDR = 8;
     static final int TYPE_MARK = 19;
+    static final int TYPE_IFNAME = 41;
     static final int TYPE_IPADDR_MARK = (TYPE_IPADDR << 6) | TYPE_MARK;
 
     /** NFTNL_UDATA_SET_KEYBYTEORDER of libnftnl: without it, nft prints integers in the wrong byte order. */
     static final int UDATA_SET_KEYBYTEORDER = 0;
+
+    /** BYTEORDER_HOST_ENDIAN of the nft command. */
+    static final int BYTEORDER_HOST_ENDIAN = 1;
 
     /** BYTEORDER_BIG_ENDIAN of the nft command. */
     static final int BYTEORDER_BIG_ENDIAN = 2;

@@ -24,7 +24,7 @@ class NftBatchTest {
     private static int written(long bytes, Consumer<NftBatch> content) {
         MessageWriter writer =
                 new MessageWriter(ByteBuffer.allocate((int) bytes).order(ByteOrder.nativeOrder()));
-        NftBatch batch = new NftBatch(writer, NftGuard.TABLE);
+        NftBatch batch = new NftBatch(writer, NftUapi.NFPROTO_IPV4, NftGuard.TABLE);
         content.accept(batch);
         batch.end();
         return writer.length();

@@ -207,7 +207,7 @@ class NftGuardTest {
         int times = 0;
         try {
             while (!enough.get()) {
-                NftBatch batch = new NftBatch(connection.request(), "other");
+                NftBatch batch = new NftBatch(connection.request(), NftUapi.NFPROTO_IPV4, "other");
                 batch.delete();
                 connection.execute(batch.end(), message -> null);
                 times++;

@@ -1,0 +1,321 @@
+package io.onlink.linux.nft;
+
+import static io.onlink.linux.nft.NftMatch.ANY;
+import static io.onlink.linux.nft.NftMatch.destination;
+import static io.onlink.linux.nft.NftMatch.family;
+import static io.onlink.linux.nft.NftMatch.link;
+import static io.onlink.linux.nft.NftMatch.outer;
+import static io.onlink.linux.nft.NftMatch.source;
+
+import io.onlink.guard.CarrierTable;
+import io.onlink.guard.DropReason;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.nft.NftExpression.Compare;
+import io.onlink.linux.nft.NftExpression.Comparison;
+import io.onlink.linux.nft.NftExpression.Constant;
+import io.onlink.linux.nft.NftExpression.InputLink;
+import io.onlink.linux.nft.NftExpression.Jump;
+import io.onlink.linux.nft.NftExpression.JumpByMap;
+import io.onlink.linux.nft.NftExpression.LinkProperty;
+import io.onlink.linux.nft.NftExpression.Load;
+import io.onlink.linux.nft.NftExpression.LoadMeta;
+import io.onlink.linux.nft.NftExpression.SetMeta;
+import io.onlink.linux.nft.NftLayout.Chain;
+import io.onlink.linux.nft.NftSet.Kind;
+import io.onlink.route.GuardRule.PeerLink;
+import io.onlink.route.GuardRule.Shared;
+import io.onlink.route.Outer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Translates the carriers' rules to the table that {@code nft list table inet onlink} shows. As in {@link NftLayout},
+ * maps lead to a chain for each peer, so the cost of a packet does not depend on the number of peers.
+ *
+ * <p>A shared link gets the packets that no other link takes. Before decapsulation it is not known which those are, and
+ * afterwards the outer header is gone. So the check of the outer header only tags the packet with its result, and the
+ * packet is dropped if it comes out of the shared link. Other tunnels of the same protocol keep working. The tag is the
+ * packet's priority: it survives decapsulation and, unlike the mark, has no meaning for firewalls, routing or IPsec.
+ */
+final class NftCarrierLayout {
+    /** Before the reassembly for connection tracking (-400), so that each fragment is checked on its own link. */
+    private static final Chain INNER = new Chain("inner", NftUapi.NF_INET_PRE_ROUTING, -450);
+
+    private static final Chain OUTER = new Chain("outer", NftUapi.NF_INET_LOCAL_IN, NftLayout.PRIORITY_BEFORE_FILTER);
+    private static final Chain RECEIVED = new Chain("received", NftUapi.NF_INET_LOCAL_IN, NftLayout.PRIORITY_LAST);
+    private static final Chain SENT = new Chain("sent", NftUapi.NF_INET_LOCAL_OUT, NftLayout.PRIORITY_LAST);
+
+    private static final String CHECK_SOURCE = "check-source";
+    private static final String CHECK_TAG = "check-tag";
+    private static final String CHECK_DESTINATION = "check-destination";
+
+    private static final NftSet LINKS = new NftSet("links", Kind.PLAIN, NftSet.Key.LINK);
+    private static final NftSet LINK_CHAINS = new NftSet("link_chains", Kind.CHAINS, NftSet.Key.LINK);
+    private static final InputLink LINK_NAME = new InputLink(LinkProperty.NAME);
+
+    /** The tc class 5114:0. The lowest four bits of all tags are 0, because they select the band of a queue. */
+    private static final int TAG_ALLOWED = 0x5114_0000;
+
+    /** Kernels send router solicitations and multicast reports on every link. They are dropped, but not counted. */
+    private static final List<Prefix> UNCOUNTED_DESTINATIONS =
+            List.of(Prefix.parse("224.0.0.0/24"), Prefix.parse("ff02::/16"), Prefix.parse("fe80::/10"));
+
+    private final String tunnel;
+    private final Map<Ipv4, List<Prefix>> subnets;
+    private final List<Chain> baseChains = new ArrayList<>(List.of(INNER));
+    private final List<String> chains = new ArrayList<>();
+    private final Map<NftSet, List<NftElement>> sets = new LinkedHashMap<>();
+    private final List<NftRule> rules = new ArrayList<>();
+
+    private NftCarrierLayout(String tunnel, CarrierTable content) {
+        this.tunnel = tunnel;
+        this.subnets = NftBatch.prefixes(content.addresses().pairs());
+    }
+
+    /** Equal arguments give equal tables, also in another run of the agent. */
+    static NftTable of(String tunnel, CarrierTable content) {
+        NftCarrierLayout layout = new NftCarrierLayout(tunnel, content);
+        List<PeerLink> peerLinks = content.rulesOf(PeerLink.class);
+        List<Shared> shared = content.rulesOf(Shared.class).stream()
+                .sorted(Comparator.comparing(NftCarrierLayout::name))
+                .toList();
+        // Also without rules that count, so that the counters keep their values.
+        layout.addPeers(NftLayout.RECEIVED);
+        layout.addPeers(NftLayout.SENT);
+        if (!peerLinks.isEmpty() || !shared.isEmpty()) {
+            layout.checkDestination(content.addresses().own());
+            layout.checkTag();
+            layout.checkSource(peerLinks, shared);
+            layout.countTraffic();
+        }
+        if (!shared.isEmpty()) {
+            layout.baseChains.add(OUTER);
+            layout.addPeers(NftLayout.PEERS);
+            shared.forEach(layout::checkOuter);
+        }
+        layout.requireTunnel(content.tunnelOnly());
+        return new NftTable(layout.baseChains, layout.chains, layout.sets, layout.rules);
+    }
+
+    private void checkOuter(Shared rule) {
+        String chain = addChain("outer-" + name(rule));
+        add(OUTER.name(), outer(rule.outer()).then(new Jump(chain)));
+        add(chain, reject(rule, ANY.in(LINK_NAME, LINKS), DropReason.NESTED));
+        add(chain, reject(rule, link(LinkProperty.NAME, tunnel), DropReason.NESTED));
+        malformed(rule).forEach(match -> add(chain, reject(rule, match, DropReason.MALFORMED)));
+        add(
+                chain,
+                family(Family.IPV4)
+                        .then(NftLayout.SOURCE, new JumpByMap(addSenders(rule).name())));
+        add(chain, reject(rule, family(Family.IPV4).in(NftLayout.SOURCE, NftLayout.PEERS), DropReason.SPOOFED));
+        add(chain, reject(rule, ANY, DropReason.STRANGER));
+    }
+
+    /** Packets that do not have an inner header of the rule's family at the rule's offset. */
+    private static List<NftMatch> malformed(Shared rule) {
+        boolean ipv4 = rule.inner() == Family.IPV4;
+        NftMatch options = family(Family.IPV4)
+                .then(NftLayout.FIRST, NftLayout.LENGTH, Compare.u8(Comparison.NEQ, NftLayout.NO_OPTIONS));
+        NftMatch otherVersion = ANY.then(
+                new Load(rule.innerOffset(), 1, NftUapi.NFT_REG_1),
+                NftLayout.VERSION,
+                Compare.u8(Comparison.NEQ, ipv4 ? 0x40 : 0x60));
+        if (!rule.outer().equals(Outer.GRE)) {
+            return List.of(options, otherVersion);
+        }
+        // RFC 2784 section 2.1: 16 bits of flags, which make the header longer, and the payload's EtherType.
+        NftMatch otherHeader = ANY.then(
+                new Load(Family.IPV4.headerBytes(), Integer.BYTES, NftUapi.NFT_REG_1),
+                new Compare(Comparison.NEQ, ipv4 ? "00000800" : "000086dd"));
+        return List.of(options, otherHeader, otherVersion);
+    }
+
+    /** Adds a map from each peer's node IP to a chain that accepts its inner sources. */
+    private NftSet addSenders(Shared rule) {
+        List<NftElement> jumps = new ArrayList<>();
+        subnets.forEach((peer, all) -> {
+            List<Prefix> inner = rule.inner().among(all);
+            if (inner.isEmpty()) {
+                return;
+            }
+            String chain = addChain(NftLayout.chainOf(peer) + "-" + name(rule));
+            jumps.add(NftElement.of(peer.bytes(), chain));
+            for (Prefix subnet : inner) {
+                NftMatch owned = ANY.in(source(rule.inner(), rule.innerOffset()), subnet);
+                add(chain, (rule.link().isEmpty() ? owned : setTag(owned, TAG_ALLOWED)).accept());
+            }
+        });
+        NftSet senders = new NftSet("senders-" + name(rule), Kind.CHAINS);
+        sets.put(senders, jumps);
+        return senders;
+    }
+
+    private static NftMatch reject(Shared rule, NftMatch match, DropReason reason) {
+        return rule.link().isEmpty()
+                ? match.drop(reason)
+                : setTag(match, tag(reason)).accept();
+    }
+
+    private void checkSource(List<PeerLink> peerLinks, List<Shared> shared) {
+        addChain(CHECK_SOURCE);
+        Map<String, String> chainByLink = addLinkChains(peerLinks);
+        // The table ip onlink checks the destination of packets from any ipip link.
+        shared.stream().filter(rule -> !rule.link().isEmpty()).forEach(rule -> chainByLink.put(rule.link(), CHECK_TAG));
+        sets.put(
+                LINKS,
+                chainByLink.keySet().stream()
+                        .map(name -> NftElement.ofLink(name, ""))
+                        .toList());
+        sets.put(
+                LINK_CHAINS,
+                chainByLink.entrySet().stream()
+                        .map(one -> NftElement.ofLink(one.getKey(), one.getValue()))
+                        .toList());
+        add(INNER.name(), ANY.in(LINK_NAME, LINKS).then(new Jump(CHECK_SOURCE)));
+        for (Prefix prefix : UNCOUNTED_DESTINATIONS) {
+            add(
+                    CHECK_SOURCE,
+                    family(prefix.family())
+                            .in(destination(prefix.family()), prefix)
+                            .then(NftLayout.DROP));
+        }
+        add(CHECK_SOURCE, ANY.then(LINK_NAME, new JumpByMap(LINK_CHAINS.name())));
+        add(CHECK_SOURCE, ANY.drop(DropReason.SPOOFED));
+    }
+
+    /** Adds a chain for the sources of each link. Returns the chains by link. */
+    private Map<String, String> addLinkChains(List<PeerLink> peerLinks) {
+        // A link has two rules while its peer moves to another node IP.
+        Map<String, SortedSet<Prefix>> sources = new TreeMap<>();
+        for (PeerLink rule : peerLinks) {
+            sources.computeIfAbsent(rule.link(), name -> new TreeSet<>())
+                    .addAll(subnets.getOrDefault(rule.nodeIp(), List.of()));
+        }
+        Map<String, String> chainByLink = new TreeMap<>();
+        sources.forEach((name, allowed) -> {
+            // Numbered, because nft cannot read every link name as part of a chain's name.
+            String chain = addChain("link-" + chainByLink.size());
+            chainByLink.put(name, chain);
+            for (Prefix subnet : allowed) {
+                add(
+                        chain,
+                        family(subnet.family())
+                                .in(source(subnet.family(), 0), subnet)
+                                .then(new Jump(CHECK_DESTINATION)));
+            }
+        });
+        return chainByLink;
+    }
+
+    private void checkTag() {
+        addChain(CHECK_TAG);
+        add(CHECK_TAG, hasTag(TAG_ALLOWED).then(new Jump(CHECK_DESTINATION)));
+        for (DropReason reason : List.of(DropReason.NESTED, DropReason.STRANGER, DropReason.SPOOFED)) {
+            add(CHECK_TAG, hasTag(tag(reason)).drop(reason));
+        }
+        add(CHECK_TAG, ANY.drop(DropReason.MALFORMED));
+    }
+
+    private void checkDestination(Collection<Prefix> own) {
+        addChain(CHECK_DESTINATION);
+        add(CHECK_DESTINATION, outer(Outer.IPIP).drop(DropReason.NESTED));
+        for (Family family : Family.values()) {
+            NftMatch ours = family(family).in(destination(family), addPrefixes("own", family, own));
+            add(CHECK_DESTINATION, setTag(ours, 0).accept());
+        }
+        add(CHECK_DESTINATION, ANY.drop(DropReason.NOT_OURS));
+    }
+
+    private void requireTunnel(Collection<Prefix> sources) {
+        if (sources.isEmpty()) {
+            return;
+        }
+        add(INNER.name(), link(LinkProperty.NAME, "lo").accept());
+        add(INNER.name(), link(LinkProperty.NAME, tunnel).accept());
+        add(INNER.name(), link(LinkProperty.KIND, "ipip").accept());
+        for (Family family : Family.values()) {
+            NftSet set = addPrefixes("tunnel_only", family, sources);
+            add(INNER.name(), family(family).in(source(family, 0), set).drop(DropReason.SPOOFED));
+        }
+    }
+
+    /** The table ip onlink counts plain IPIP. */
+    private void countTraffic() {
+        baseChains.addAll(List.of(RECEIVED, SENT));
+        for (Outer outer : Outer.ALL) {
+            if (!outer.equals(Outer.IPIP)) {
+                add(
+                        RECEIVED.name(),
+                        outer(outer).in(NftLayout.SOURCE, NftLayout.RECEIVED).accept());
+                add(
+                        SENT.name(),
+                        outer(outer)
+                                .in(destination(Family.IPV4), NftLayout.SENT)
+                                .accept());
+            }
+        }
+    }
+
+    private static int tag(DropReason reason) {
+        return TAG_ALLOWED
+                + switch (reason) {
+                    case NESTED -> 0x10;
+                    case STRANGER -> 0x20;
+                    case SPOOFED -> 0x30;
+                    case NOT_OURS -> 0x40;
+                    case MALFORMED -> 0x50;
+                };
+    }
+
+    private static NftMatch setTag(NftMatch match, int tag) {
+        return match.then(new Constant(tag), new SetMeta(NftUapi.NFT_META_PRIORITY));
+    }
+
+    private static NftMatch hasTag(int tag) {
+        return ANY.then(new LoadMeta(NftUapi.NFT_META_PRIORITY), Compare.u32(Comparison.EQ, tag));
+    }
+
+    private static String name(Shared rule) {
+        return rule.outer().port() == 0
+                ? "proto" + rule.outer().protocol()
+                : "udp" + rule.outer().port();
+    }
+
+    private void addPeers(NftSet set) {
+        sets.put(
+                set,
+                subnets.keySet().stream()
+                        .map(peer -> NftElement.of(peer.bytes(), ""))
+                        .toList());
+    }
+
+    private NftSet addPrefixes(String name, Family family, Collection<Prefix> prefixes) {
+        NftSet set = family == Family.IPV4
+                ? new NftSet(name + "4", Kind.PREFIXES, NftSet.Key.IPV4)
+                : new NftSet(name + "6", Kind.PREFIXES, NftSet.Key.IPV6);
+        sets.put(
+                set,
+                family.among(prefixes).stream()
+                        .flatMap(prefix -> NftElement.interval(prefix).stream())
+                        .toList());
+        return set;
+    }
+
+    private String addChain(String name) {
+        chains.add(name);
+        return name;
+    }
+
+    private void add(String chain, NftMatch rule) {
+        rules.add(new NftRule(chain, rule.steps()));
+    }
+}

@@ -1,0 +1,18 @@
+package io.onlink.linux.nft;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The complete content of a table, which also has a counter for each drop reason.
+ *
+ * @param baseChains the chains with a hook
+ * @param chains names of the other chains
+ * @param sets the sets and maps with their elements, whose counters are 0
+ * @param rules the rules of all chains, in order
+ */
+record NftTable(
+        List<NftLayout.Chain> baseChains,
+        List<String> chains,
+        Map<NftSet, List<NftElement>> sets,
+        List<NftRule> rules) {}

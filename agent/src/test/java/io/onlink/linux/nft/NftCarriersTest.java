@@ -1,0 +1,181 @@
+package io.onlink.linux.nft;
+
+import static io.onlink.guard.Tables.table;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.guard.AllowedSource;
+import io.onlink.guard.CarrierTable;
+import io.onlink.guard.GuardReconciler;
+import io.onlink.guard.GuardTable;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.GuardBackend;
+import io.onlink.linux.Namespace;
+import io.onlink.mesh.PeerView;
+import io.onlink.route.GuardRule;
+import io.onlink.route.KernelException;
+import io.onlink.route.Outer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Writes the carriers' table to this kernel's nf_tables and reads it with nft(8). */
+@Tag("netns")
+class NftCarriersTest {
+    private static final Set<GuardRule> RULES = Set.of(
+            new GuardRule.Shared(Outer.GRE, 24, Family.IPV6, "ol-gre6"),
+            new GuardRule.Shared(Outer.FOU, 28, Family.IPV4, ""),
+            new GuardRule.PeerLink("ol-g-b", Ipv4.parse("10.99.0.2")),
+            new GuardRule.WithoutTunnel(Set.of()));
+    private static final CarrierTable ALL = new CarrierTable(
+            RULES,
+            table(
+                    "10.42.1.0/24,fd42:1::/64",
+                    "10.99.0.2 . 10.42.2.0/24",
+                    "10.99.0.2 . 10.42.3.0/32",
+                    "10.99.0.2 . fd42:2::/64"));
+
+    private interface Body {
+        void run(NftGuard guard) throws Exception;
+    }
+
+    private static void inside(Body body) throws Exception {
+        Namespace.inside(() -> {
+            try (NftGuard guard = NftGuard.open("tunl0")) {
+                body.run(guard);
+            }
+        });
+    }
+
+    private static boolean nextRunFinds(CarrierTable table) throws KernelException {
+        try (NftGuard other = NftGuard.open("tunl0")) {
+            return other.hasCarriers(table);
+        }
+    }
+
+    private static void pass(GuardReconciler reconciler, Set<GuardRule> rules) throws KernelException {
+        reconciler.ensure(List.of());
+        reconciler.carriers(rules, PeerView.EMPTY, List.of());
+        reconciler.widen(PeerView.EMPTY, List.of());
+        reconciler.narrow(PeerView.EMPTY, List.of());
+    }
+
+    private static GuardReconciler ipv6Only(NftGuard guard) {
+        return new GuardReconciler(guard, List.of(Prefix.parse("fd42:1::/64")), found -> {});
+    }
+
+    @Test
+    void rulesetMatchesTheReferenceFile() throws Exception {
+        inside(guard -> {
+            guard.replaceCarriers(ALL);
+            assertThat(Namespace.run("nft list ruleset"))
+                    .isEqualTo(Files.readString(Path.of("src/test/resources/guard/carriers.nft"))
+                            .strip());
+            assertThat(nextRunFinds(ALL)).isTrue();
+        });
+    }
+
+    @Test
+    void savedRulesetLoadsAgain() throws Exception {
+        inside(guard -> {
+            for (GuardRule rule : RULES) {
+                for (GuardTable addresses : List.of(ALL.addresses(), GuardTable.EMPTY)) {
+                    guard.replaceCarriers(new CarrierTable(Set.of(rule), addresses));
+                    String saved = Namespace.run("nft list ruleset");
+                    Namespace.feed("nft -f -", "flush ruleset\n" + saved + "\n");
+                    assertThat(Namespace.run("nft list ruleset"))
+                            .hasLineCount((int) saved.lines().count());
+                }
+            }
+        });
+    }
+
+    @Test
+    void changesByOtherProgramsAreRepairedOnce() throws Exception {
+        inside(guard -> {
+            GuardReconciler reconciler = ipv6Only(guard);
+            pass(reconciler, RULES);
+            String intact = Namespace.run("nft list chain inet onlink check-source");
+            long repairs = 0;
+            for (String change : List.of(
+                    "flush ruleset",
+                    "delete table inet onlink",
+                    "add table inet onlink { flags dormant; }",
+                    "flush chain inet onlink check-source",
+                    "insert rule inet onlink inner accept",
+                    "add rule inet onlink link-0 accept",
+                    "add chain inet onlink extra",
+                    "add chain inet onlink inner { policy drop; }",
+                    "add element inet onlink own6 { fd99::/64 }",
+                    "delete element inet onlink links { ol-gre6 }")) {
+                Namespace.run("nft " + change);
+                pass(reconciler, RULES);
+                Namespace.run("nft add table inet other" + repairs);
+                pass(reconciler, RULES);
+                repairs++;
+                assertThat(reconciler.state().repairs()).as(change).isEqualTo(repairs);
+                assertThat(Namespace.run("nft list chain inet onlink check-source"))
+                        .isEqualTo(intact);
+            }
+        });
+    }
+
+    @Test
+    void restartDoesNotRewriteTheTable() throws Exception {
+        inside(guard -> {
+            pass(ipv6Only(guard), RULES);
+            String withHandles = Namespace.run("nft -a list table inet onlink")
+                    .lines()
+                    .findFirst()
+                    .orElseThrow();
+            try (NftGuard next = NftGuard.open("tunl0")) {
+                pass(ipv6Only(next), RULES);
+            }
+            assertThat(Namespace.run("nft -a list table inet onlink")).startsWith(withHandles);
+        });
+    }
+
+    @Test
+    void noRulesLeaveNoTable() throws Exception {
+        inside(guard -> {
+            GuardReconciler reconciler = ipv6Only(guard);
+            pass(reconciler, RULES);
+            pass(reconciler, Set.of());
+            assertThat(Namespace.run("nft list tables")).isEqualTo("table ip onlink");
+            assertThat(reconciler.state().repairs()).isZero();
+        });
+    }
+
+    @Test
+    void cleanupFindsTheTableWithoutTheOther() throws Exception {
+        inside(guard -> {
+            guard.replaceCarriers(ALL);
+            assertThat(GuardBackend.removeAll("tunl0")).isTrue();
+            assertThat(Namespace.run("nft list ruleset")).isEmpty();
+        });
+    }
+
+    @Test
+    void holdsThreeThousandPeersWithAllRules() throws Exception {
+        Set<GuardRule> rules = new HashSet<>(RULES);
+        List<AllowedSource> pairs = new ArrayList<>();
+        for (int i = 0; i < 3000; i++) {
+            Ipv4 peer = Ipv4.parse("192.168." + (100 + i / 100) + "." + (100 + i % 100));
+            rules.add(new GuardRule.PeerLink("ol-g-" + i, peer));
+            pairs.add(new AllowedSource(peer, Prefix.parse("10." + i / 256 + "." + i % 256 + ".0/24")));
+            pairs.add(new AllowedSource(peer, Prefix.parse("fd43:" + i + "::/64")));
+        }
+        CarrierTable many =
+                new CarrierTable(rules, GuardTable.of(pairs, ALL.addresses().own()));
+        inside(guard -> {
+            guard.replaceCarriers(many);
+            assertThat(nextRunFinds(many)).isTrue();
+        });
+    }
+}
