@@ -19,11 +19,11 @@ seed: seed.example.net
 
 # The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused, this
 # node's own and a peer's.
-#overlay-cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10]
+#overlay-cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, fc00::/7]
 
-# The shortest prefix length that a subnet may have, 0 to 32. A shorter one is refused, this node's own and a
-# peer's.
-#min-prefix-length: 8
+# The shortest prefix length that a subnet may have: 0 to 32 for IPv4, 33 to 128 for IPv6, or one of each. A
+# shorter one is refused, this node's own and a peer's.
+#min-prefix-length: [8, 48]
 
 # The public key of the authority that signs grants. If it is set, claims without a valid grant are refused.
 # Absolute path, or none.
@@ -57,8 +57,47 @@ seed: seed.example.net
 # The tunnel's MTU in bytes, 68 to 65508. auto is the underlay's MTU minus 20 for the outer header.
 #mtu: auto
 
-# A bridge to create for workloads, with the first address of the first subnet; none creates no bridge.
+# A bridge to create for workloads, with the first address of the first subnet of each IP version; none
+# creates no bridge.
 #bridge: none
+
+# Whether packets from this node's subnets to addresses outside overlay-cidr get the host's address as source.
+# Needs overlay-cidr.
+#masquerade: false
+
+# A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none. Needs
+# bridge.
+#cni: none
+
+# Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require (no
+# traffic with other peers).
+#encrypt: off
+
+# Whether IPv4 packets to peers on the same link go without a tunnel: auto (once a probe has passed that way),
+# or off.
+#direct: off
+
+# Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.
+#udp: auto
+
+# Whether all peers share one tunnel interface, or each has its own: shared or per-peer.
+#links: shared
+
+# The kind of the interfaces with links: per-peer. It is ipip, gre, sit (for IPv6), or vti (encrypted).
+#mode: ipip
+
+# The key in GRE headers with mode: gre, 1 to 4294967295, or none. It is a label, not a secret.
+#key: none
+
+# The TTL of outer packets: 1 to 255, or inherit to copy it from the inner packet.
+#ttl: inherit
+
+# The type of service of outer packets: 0x00 to 0xfc in steps of 4, or inherit to copy it from the inner
+# packet.
+#tos: 0x00
+
+# Whether all outer packets have the flag Don't Fragment. auto is true with a fixed ttl, which requires it.
+#pmtudisc: auto
 
 # Whether routes use nexthop objects: auto (above 1,000 peers, if the kernel supports them) or never.
 #nexthops: auto
@@ -98,7 +137,7 @@ seed: seed.example.net
 # forwards no packets between tunnel and subnet. 'onlink cleanup' restores the previous values.
 #ip-forward: true
 
-# The directory of the control socket onlink.sock; absolute, at most 95 bytes.
+# The directory of the control socket onlink.sock and of subnet.env; absolute, at most 95 bytes.
 #run-dir: /run/onlink
 
 # The directory for files that survive a reboot; absolute.

@@ -136,8 +136,8 @@ public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, lo
                     Setting.PROBE,
                     "must be true with direct, udp: always or mode: a probe has to pass before traffic moves");
         }
-        boolean ipv6 = !Family.IPV6.among(config.subnets()).isEmpty();
-        if (mode == Mode.SIT && !ipv6 && !config.subnets().isEmpty()) {
+        boolean ipv6 = config.has(Family.IPV6);
+        if (mode == Mode.SIT && !ipv6 && config.has(Family.IPV4)) {
             values.problem(Setting.MODE, "sit carries IPv6 only; add an IPv6 subnet, or use ipip");
         }
         if (mode == Mode.VTI && ipv6) {

@@ -1,9 +1,12 @@
 package io.onlink.config;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.inet.PrefixLengths;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -13,12 +16,12 @@ import java.util.OptionalInt;
  *
  * @param nodeName 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}
  * @param nodeIp a unicast address; empty to detect it
- * @param subnets 1 to {@value #MAX_PREFIXES}, inside the overlay, without overlaps, in the order given; empty as long as
- *     the agent has not chosen one
- * @param autoSubnet prefix length of the subnet that the agent chooses; empty if the subnets are set
+ * @param subnets 1 to {@value #MAX_PREFIXES}, inside the overlay, without overlaps, IPv4 first and otherwise in the
+ *     order given; empty as long as the agent has not chosen one
+ * @param autoSubnet prefix lengths of the subnets that the agent chooses; empty if the subnets are set
  * @param seeds 0 to {@value #MAX_SEEDS}, in the order given, without duplicates
  * @param overlay 1 to {@value #MAX_PREFIXES}
- * @param minPrefixLength 0 to 32
+ * @param minPrefixLength 0 to 32 for IPv4, 33 to 128 for IPv6
  * @param authority absolute; empty for none
  * @param grant absolute; empty for none, but present if there is an authority
  * @param bind empty for the node IP
@@ -45,10 +48,10 @@ public record Config(
         String nodeName,
         Optional<Ipv4> nodeIp,
         List<Prefix> subnets,
-        OptionalInt autoSubnet,
+        Optional<PrefixLengths> autoSubnet,
         List<Seed> seeds,
         List<Prefix> overlay,
-        int minPrefixLength,
+        PrefixLengths minPrefixLength,
         Optional<Path> authority,
         Optional<Path> grant,
         Optional<Ipv4> bind,
@@ -82,11 +85,14 @@ public record Config(
     /** The largest number of prefixes in one setting. */
     public static final int MAX_PREFIXES = 64;
 
+    /** The largest number of subnets if one of them is IPv6. More would not always fit into an advertisement. */
+    public static final int MAX_SUBNETS_WITH_IPV6 = 16;
+
     /** The largest number of seeds. */
     public static final int MAX_SEEDS = 256;
 
     public Config {
-        subnets = List.copyOf(subnets);
+        subnets = subnets.stream().sorted(Comparator.comparing(Prefix::family)).toList();
         seeds = List.copyOf(seeds);
         overlay = List.copyOf(overlay);
         effective = List.copyOf(effective);
@@ -94,10 +100,15 @@ public record Config(
 
     /** The same settings with the subnet that the agent has chosen. */
     public Config withSubnet(Prefix subnet) {
+        return withSubnets(List.of(subnet));
+    }
+
+    /** The same settings with the subnets that the agent has chosen. */
+    public Config withSubnets(List<Prefix> chosen) {
         return new Config(
                 nodeName,
                 nodeIp,
-                List.of(subnet),
+                chosen,
                 autoSubnet,
                 seeds,
                 overlay,
@@ -132,6 +143,12 @@ public record Config(
                 logFormat,
                 logLevel,
                 effective);
+    }
+
+    /** Whether this node has a subnet of the family, or is going to choose one. */
+    public boolean has(Family family) {
+        return !family.among(subnets.isEmpty() && autoSubnet.isPresent() ? overlay : subnets)
+                .isEmpty();
     }
 
     /** Whether {@link #hold} was given by flag, environment or file, even if it equals the default. */

@@ -6,7 +6,9 @@ import io.onlink.config.Config.Nexthops;
 import io.onlink.config.Config.OnStop;
 import io.onlink.config.Config.PacketGuard;
 import io.onlink.config.Values.Located;
+import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
+import io.onlink.inet.PrefixLengths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Reads settings from flags, environment, file and defaults. The first of them that has a setting wins. */
@@ -30,6 +33,8 @@ public final class ConfigReader {
 
     /** Host names that many hosts share, so that they cannot be node names. */
     private static final Set<String> COMMON_NAMES = Set.of("", "(none)", "localhost", "localhost.localdomain");
+
+    private static final PrefixLengths MIN_LENGTHS = new PrefixLengths(8, 48);
 
     private final Path defaultFile;
     private final Path hostNameFile;
@@ -157,10 +162,13 @@ public final class ConfigReader {
                 values.one(Setting.NODE_NAME, ValueParser::nodeName, ""),
                 values.oneUnless("auto", Setting.NODE_IP, ValueParser::nodeIp),
                 subnets.stream().map(Located::value).toList(),
-                auto ? values.one(Setting.SUBNET, ValueParser::autoSubnet, OptionalInt.empty()) : OptionalInt.empty(),
+                auto
+                        ? Optional.of(
+                                lengths(values, Setting.SUBNET, ValueParser::autoSubnet, ValueParser.AUTO_LENGTHS))
+                        : Optional.empty(),
                 seeds.stream().map(Located::value).distinct().toList(),
                 overlay.stream().map(Located::value).toList(),
-                values.one(Setting.MIN_PREFIX_LENGTH, ValueParser::prefixLength, 0),
+                lengths(values, Setting.MIN_PREFIX_LENGTH, ValueParser::prefixLength, MIN_LENGTHS),
                 values.oneUnless("none", Setting.AUTHORITY, ValueParser::absolute),
                 values.oneUnless("none", Setting.GRANT, ValueParser::absolute),
                 values.oneUnless("node-ip", Setting.BIND, ValueParser::listenAddress),
@@ -197,5 +205,22 @@ public final class ConfigReader {
         new CrossChecks(config, values).check(subnets, seeds);
         config.carriers().check(config, values);
         return config;
+    }
+
+    /** At most one length for each family. A length above 32 is for IPv6. */
+    private static PrefixLengths lengths(
+            Values values, Setting setting, Function<String, Integer> parser, PrefixLengths defaults) {
+        PrefixLengths lengths = defaults;
+        Set<Family> seen = EnumSet.noneOf(Family.class);
+        for (Located<Integer> length : values.many(setting, Family.values().length, parser)) {
+            Family family = length.value() > Family.IPV4.bits() ? Family.IPV6 : Family.IPV4;
+            if (!seen.add(family)) {
+                values.problem(
+                        setting,
+                        "has two lengths for " + family + "; give one up to 32 for IPv4, and one above 32 for IPv6");
+            }
+            lengths = lengths.with(family, length.value());
+        }
+        return lengths;
     }
 }

@@ -1,14 +1,20 @@
 package io.onlink.config;
 
 import io.onlink.config.Values.Located;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.inet.PrefixLengths;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds valid values that contradict each other. Invalid values are skipped: they have been reported. */
 final class CrossChecks {
-    /** The tunnel has the network address of the subnet. A longer prefix leaves no address for the bridge. */
-    private static final int MAX_BRIDGE_LENGTH = 30;
+    /** Host bits that a subnet needs for the network address, the bridge and a workload. */
+    private static final int BRIDGE_BITS = 2;
+
+    /** The MTU of the IPIP tunnel that leaves 1280 bytes for IPv6, which has a GRE header of 4 bytes in addition. */
+    private static final int MIN_MTU_WITH_IPV6 = Family.IPV6.minMtu() + 4;
 
     private final Config config;
     private final Values values;
@@ -34,40 +40,108 @@ final class CrossChecks {
             values.problem(Setting.GRANT, "missing; it is required with authority. 'onlink authority sign' creates it");
         }
         config.autoSubnet().ifPresent(this::checkAuto);
+        checkIpv6();
         checkBridge();
+        checkWorkloads();
         checkPorts();
         checkKeys();
     }
 
     private void checkRange(Located<Prefix> subnet) {
         Prefix prefix = subnet.value();
+        Family family = prefix.family();
+        List<Prefix> overlay = family.among(config.overlay());
+        int shortest = config.minPrefixLength().of(family);
         if (!prefix.base().isUnicast() || !prefix.last().isUnicast()) {
-            problem(subnet, "contains addresses that no host can have: 0/8, loopback, multicast or reserved");
-        } else if (values.valid(Setting.OVERLAY_CIDR)
-                && config.overlay().stream().noneMatch(overlay -> overlay.contains(prefix))) {
-            problem(subnet, "is outside overlay-cidr " + join(config.overlay()));
-        } else if (values.valid(Setting.MIN_PREFIX_LENGTH) && prefix.length() < config.minPrefixLength()) {
-            problem(subnet, "is shorter than min-prefix-length " + config.minPrefixLength());
+            problem(
+                    subnet,
+                    family == Family.IPV4
+                            ? "contains addresses that no host can have: 0/8, loopback, multicast or reserved"
+                            : "cannot be routed; use unique local addresses, such as fd42:1::/64, or global ones");
+        } else if (values.valid(Setting.OVERLAY_CIDR) && overlay.stream().noneMatch(one -> one.contains(prefix))) {
+            problem(
+                    subnet,
+                    overlay.isEmpty()
+                            ? "is outside overlay-cidr, which has no " + family + " prefix; add one on all hosts"
+                            : "is outside overlay-cidr " + join(overlay));
+        } else if (values.valid(Setting.MIN_PREFIX_LENGTH) && prefix.length() < shortest) {
+            problem(subnet, "is shorter than min-prefix-length " + shortest);
         }
     }
 
-    private void checkAuto(int length) {
+    private void checkIpv6() {
+        if (!config.has(Family.IPV6)) {
+            return;
+        }
+        if (config.subnets().size() > Config.MAX_SUBNETS_WITH_IPV6) {
+            values.problem(
+                    Setting.SUBNET,
+                    "has " + config.subnets().size() + " values, but with IPv6 the limit is "
+                            + Config.MAX_SUBNETS_WITH_IPV6 + "; combine them into shorter prefixes");
+        }
+        if (config.mtu().orElse(MIN_MTU_WITH_IPV6) < MIN_MTU_WITH_IPV6) {
+            values.problem(Setting.MTU, "is too small for IPv6; use " + MIN_MTU_WITH_IPV6 + " or more");
+        }
+    }
+
+    private void checkAuto(PrefixLengths lengths) {
         if (values.origin(Setting.OVERLAY_CIDR).equals(RawSettings.DEFAULT)) {
             values.problem(
                     Setting.SUBNET,
                     "auto needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses, such as"
                             + " 10.42.0.0/16");
-        } else if (values.valid(Setting.OVERLAY_CIDR)
-                && config.overlay().stream().noneMatch(overlay -> overlay.length() <= length)) {
+        } else if (values.valid(Setting.OVERLAY_CIDR, Setting.SUBNET)) {
+            for (Family family : Family.values()) {
+                checkAuto(family, lengths.of(family));
+            }
+            if (config.has(Family.IPV4) && config.has(Family.IPV6) && values.valid(Setting.SUBNET)) {
+                checkRoomForIpv4Bits(lengths.ipv6());
+            }
+        }
+    }
+
+    private void checkAuto(Family family, int length) {
+        List<Prefix> overlay = family.among(config.overlay());
+        int shortest = config.minPrefixLength().of(family);
+        if (overlay.isEmpty()) {
+            if (values.contains(Setting.SUBNET, "auto/" + length)) {
+                values.problem(
+                        Setting.SUBNET,
+                        "auto/" + length + " is for " + family
+                                + ", but overlay-cidr has no such prefix; add one on all hosts");
+            }
+        } else if (overlay.stream().noneMatch(one -> one.length() <= length)) {
             values.problem(
                     Setting.SUBNET,
-                    "overlay-cidr " + join(config.overlay()) + " is too small for a /" + length
+                    "overlay-cidr " + join(overlay) + " is too small for a /" + length
                             + "; use a shorter prefix there, or smaller subnets, such as auto/"
-                            + Math.min(32, config.overlay().get(0).length() + 4));
-        } else if (values.valid(Setting.MIN_PREFIX_LENGTH) && length < config.minPrefixLength()) {
+                            + Math.min(family.bits(), overlay.get(0).length() + family.bits() / 8));
+        } else if (family == Family.IPV6
+                && !overlay.stream().allMatch(one -> one.base().isUnicast())) {
             values.problem(
                     Setting.SUBNET,
-                    "auto/" + length + " is shorter than min-prefix-length " + config.minPrefixLength());
+                    "auto needs unique local or global IPv6 addresses in overlay-cidr, such as fd42::/48");
+        } else if (values.valid(Setting.MIN_PREFIX_LENGTH) && length < shortest) {
+            values.problem(Setting.SUBNET, "auto/" + length + " is shorter than min-prefix-length " + shortest);
+        }
+    }
+
+    /** An automatic IPv6 subnet ends with the last bits of the IPv4 subnet. All bits that can differ must fit. */
+    private void checkRoomForIpv4Bits(int length) {
+        List<Prefix> ipv4 = Family.IPV4.among(config.overlay());
+        Prefix all = ipv4.get(0);
+        while (!ipv4.stream().allMatch(all::contains)) {
+            all = Prefix.of(all.base(), all.length() - 1);
+        }
+        int longest = length - (Family.IPV4.bits() - all.length());
+        Prefix ipv6 = Family.IPV6.among(config.overlay()).get(0);
+        if (ipv6.length() > longest) {
+            values.problem(
+                    Setting.SUBNET,
+                    "auto needs a /" + length + " in " + ipv6 + " for each address in " + all
+                            + "; use a /" + longest
+                            + " or shorter in overlay-cidr, or smaller IPv6 subnets, such as auto/"
+                            + Math.min(Family.IPV6.bits(), length + ipv6.length() - longest));
         }
     }
 
@@ -97,16 +171,30 @@ final class CrossChecks {
         if (values.valid(Setting.TUNNEL) && config.bridge().get().equals(config.tunnel())) {
             values.problem(Setting.BRIDGE, "'" + config.tunnel() + "' is the tunnel");
         }
-        int length = config.subnets().isEmpty()
-                ? config.autoSubnet().orElse(0)
-                : config.subnets().get(0).length();
-        if (length > MAX_BRIDGE_LENGTH) {
-            String subnet = config.subnets().isEmpty()
-                    ? "auto/" + length
-                    : config.subnets().get(0).toString();
+        for (Family family : Family.values()) {
+            Optional<Prefix> first = family.among(config.subnets()).stream().findFirst();
+            int length = first.map(Prefix::length)
+                    .or(() -> config.autoSubnet().map(auto -> auto.of(family)))
+                    .orElse(0);
+            int longest = family.bits() - BRIDGE_BITS;
+            if (length > longest) {
+                values.problem(
+                        Setting.BRIDGE,
+                        "subnet " + first.map(Prefix::toString).orElse("auto/" + length)
+                                + " has no address for a bridge; use a /" + longest + " or shorter");
+            }
+        }
+    }
+
+    private void checkWorkloads() {
+        if (config.masquerade() && values.origin(Setting.OVERLAY_CIDR).equals(RawSettings.DEFAULT)) {
             values.problem(
-                    Setting.BRIDGE,
-                    "subnet " + subnet + " has no address for a bridge; use a /" + MAX_BRIDGE_LENGTH + " or shorter");
+                    Setting.MASQUERADE,
+                    "needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses, such as"
+                            + " 10.42.0.0/16. With the default, workloads could not reach any other private network");
+        }
+        if (config.cni().isPresent() && config.bridge().isEmpty() && values.valid(Setting.BRIDGE)) {
+            values.problem(Setting.CNI, "needs a bridge for the containers; set bridge, such as onlink0");
         }
     }
 

@@ -23,26 +23,27 @@ public enum Setting {
                     + " hosts with several addresses."),
     SUBNET(
             Form.many("PREFIX", "", "none, required"),
-            "The network behind this node. Every peer routes it here. 1 to 64 prefixes; or auto: the agent chooses a free"
-                    + " /24 of overlay-cidr and keeps it. auto/26 chooses a /26.",
+            "The network behind this node. Every peer routes it here. 1 to 64 IPv4 prefixes, or up to 16 prefixes"
+                    + " if any is IPv6. Or auto: the agent chooses a free /24 of overlay-cidr, and a /64 if that"
+                    + " has an IPv6 prefix, and keeps them. auto/26 chooses a /26, auto/80 a /80.",
             "auto, unless you plan the addresses yourself. Then give each node its own part of the overlay, such as"
-                    + " 10.42.1.0/24. Subnets of different nodes must not overlap."),
+                    + " 10.42.1.0/24, fd42:1::/64 or both. Subnets of different nodes must not overlap."),
     SEED(
             Form.many("HOST[:PORT]", "", "none"),
             "A node through which this node joins the mesh: IPv4 address or DNS name, port 5114 unless given; at most"
                     + " 256.",
             "Two or three long-lived nodes, the same list on every node. The first node of a mesh needs none."),
     OVERLAY_CIDR(
-            Form.many("PREFIX", "", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10"),
+            Form.many("PREFIX", "", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7"),
             "The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused,"
                     + " this node's own and a peer's.",
             "One prefix that covers all subnets of the mesh, such as 10.42.0.0/16, limits the effect of a peer's"
                     + " mistake."),
     MIN_PREFIX_LENGTH(
-            Form.one("LENGTH", "bits", "8"),
-            "The shortest prefix length that a subnet may have, 0 to 32. A shorter one is refused, this node's own and"
-                    + " a peer's.",
-            "The prefix length of the largest subnet in the mesh, such as 24; the same on all nodes."),
+            Form.many("LENGTH", "bits", "8,48"),
+            "The shortest prefix length that a subnet may have: 0 to 32 for IPv4, 33 to 128 for IPv6, or one of"
+                    + " each. A shorter one is refused, this node's own and a peer's.",
+            "The prefix length of the largest subnet in the mesh, such as 24 or 24,64; the same on all nodes."),
     AUTHORITY(
             Form.one("FILE", "", "none"),
             "The public key of the authority that signs grants. If it is set, claims without a valid grant are"
@@ -91,15 +92,18 @@ public enum Setting {
             "Leave it at auto. Set it if the path between nodes has a smaller MTU than the interface of the node IP."),
     BRIDGE(
             Form.one("NAME", "", "none"),
-            "A bridge to create for workloads, with the first address of the first subnet; none creates no bridge.",
+            "A bridge to create for workloads, with the first address of the first subnet of each IP version;"
+                    + " none creates no bridge.",
             "A name such as mybr0, on a host whose workloads have no network yet."),
     MASQUERADE(
             Form.one("BOOLEAN", "", "false"),
-            "Whether packets from this node's subnets to addresses outside the mesh get the host's address as source.",
+            "Whether packets from this node's subnets to addresses outside overlay-cidr get the host's address as"
+                    + " source. Needs overlay-cidr.",
             "true, if workloads need the internet and the network has no route back to their subnet."),
     CNI(
             Form.one("DIR", "", "none"),
-            "A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none.",
+            "A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none."
+                    + " Needs bridge.",
             "/etc/cni/net.d for Kubernetes and containerd."),
     ENCRYPT(
             Form.one("WHEN", "", "off"),
@@ -140,7 +144,7 @@ public enum Setting {
             Form.one("BOOLEAN", "", "auto"),
             "Whether all outer packets have the flag Don't Fragment. auto is true with a fixed ttl, which requires"
                     + " it.",
-            "Leave it at auto."),
+            "Leave it at auto. Use true if the underlay drops fragments."),
     NEXTHOPS(
             Form.one("WHEN", "", "auto"),
             "Whether routes use nexthop objects: auto (above 1,000 peers, if the kernel supports them) or never.",
@@ -201,7 +205,7 @@ public enum Setting {
                     + " that sets them."),
     RUN_DIR(
             Form.one("PATH", "", "/run/onlink"),
-            "The directory of the control socket onlink.sock; absolute, at most 95 bytes.",
+            "The directory of the control socket onlink.sock and of subnet.env; absolute, at most 95 bytes.",
             "Leave it, unless several agents share a disk: then each needs its own."),
     STATE_DIR(
             Form.one("PATH", "", "/var/lib/onlink"),

@@ -27,7 +27,7 @@ public final class Suggestions {
     /** The number of wrong letters up to which a name is suggested. */
     private static int tolerance(String name) {
         String key = name.replaceFirst("^(--|ONLINK_)", "");
-        return key.length() <= 5 ? 2 : 3;
+        return Math.min(3, key.length() / 2);
     }
 
     /** The number of insertions, deletions, replacements and swaps of neighbours (optimal string alignment). */

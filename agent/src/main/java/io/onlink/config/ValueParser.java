@@ -2,6 +2,7 @@ package io.onlink.config;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.inet.PrefixLengths;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ final class ValueParser {
 
     private static final Set<String> YES = Set.of("true", "yes", "on", "y", "1");
     private static final Set<String> NO = Set.of("false", "no", "off", "n", "0");
+    private static final Set<Setting> CAN_BE_OFF = Set.of(Setting.HTTP, Setting.GUARD, Setting.ENCRYPT, Setting.DIRECT);
 
     /** The longest node name, in characters. A host name may have one more. */
     static final int MAX_NODE_NAME = 63;
@@ -29,8 +31,8 @@ final class ValueParser {
     /** A mesh of this size has about 200,000 such time series in total, which is little for one Prometheus. */
     private static final int AUTO_PEER_SERIES = 128;
 
-    /** The prefix length for {@code auto}. */
-    private static final int AUTO_SUBNET = 24;
+    /** The prefix lengths for {@code auto}. */
+    static final PrefixLengths AUTO_LENGTHS = new PrefixLengths(24, 64);
 
     /** IFNAMSIZ in linux/if.h, without the final zero. */
     private static final int MAX_LINK_NAME = 15;
@@ -51,10 +53,10 @@ final class ValueParser {
             case "PERCENT" -> text.replaceFirst("\\s*%$", "");
             case "TIME" -> lower.equals("0") ? "0s" : lower.replace(" ", "");
             // These are case-sensitive, except for the word none.
-            case "NAME", "FILE", "PATH", "HOST[:PORT]" ->
+            case "NAME", "FILE", "DIR", "PATH", "HOST[:PORT]" ->
                 lower.equals("none") && setting.defaultText().equals(lower) ? lower : text;
             // YAML 1.1 reads off as false, so that templates write false.
-            default -> NO.contains(lower) && (setting == Setting.HTTP || setting == Setting.GUARD) ? "off" : lower;
+            default -> NO.contains(lower) && CAN_BE_OFF.contains(setting) ? "off" : lower;
         };
     }
 
@@ -71,6 +73,9 @@ final class ValueParser {
     }
 
     static Ipv4 nodeIp(String text) {
+        if (text.indexOf(':') != text.lastIndexOf(':')) {
+            throw bad(text, "is not an IPv4 address; nodes reach each other over IPv4, also if their subnets are IPv6");
+        }
         Ipv4 address = Ipv4.parse(text);
         if (!address.isUnicast()) {
             throw bad(text, "is not an address that peers can reach: it is loopback, multicast or reserved");
@@ -94,13 +99,14 @@ final class ValueParser {
     }
 
     /** The prefix length of a subnet that the agent chooses. */
-    static OptionalInt autoSubnet(String text) {
-        OptionalInt length =
-                text.equals("auto") ? OptionalInt.of(AUTO_SUBNET) : number(text.replaceFirst("^auto/", ""), 1, 32);
-        if (length.isEmpty()) {
-            throw bad(text, "is neither auto nor auto with a prefix length of 1 to 32, such as auto/26");
-        }
-        return length;
+    static int autoSubnet(String text) {
+        return text.equals("auto")
+                ? AUTO_LENGTHS.ipv4()
+                : number(text.replaceFirst("^auto/", ""), 1, 128)
+                        .orElseThrow(
+                                () -> bad(
+                                        text,
+                                        "is neither auto nor auto with a prefix length, such as auto/26 for IPv4 or auto/80 for IPv6"));
     }
 
     static int port(String text) {
@@ -108,7 +114,8 @@ final class ValueParser {
     }
 
     static int prefixLength(String text) {
-        return number(text, 0, 32).orElseThrow(() -> bad(text, "is not a prefix length, 0 to 32"));
+        return number(text, 0, 128)
+                .orElseThrow(() -> bad(text, "is not a prefix length, 0 to 32 for IPv4 or 33 to 128 for IPv6"));
     }
 
     static int percentage(String text) {

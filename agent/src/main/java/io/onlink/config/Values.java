@@ -105,10 +105,14 @@ final class Values {
         return Arrays.stream(settings).noneMatch(invalid::contains);
     }
 
-    /** Whether the setting has one value, and that matches the regular expression. */
+    /** Whether the setting has values, and all of them match the regular expression. */
     boolean isOnly(Setting setting, String regex) {
-        List<RawSettings.Text> texts = texts(setting);
-        return texts.size() == 1 && texts.get(0).text().matches(regex);
+        return has(setting)
+                && texts(setting).stream().allMatch(text -> text.text().matches(regex));
+    }
+
+    boolean contains(Setting setting, String value) {
+        return texts(setting).stream().anyMatch(text -> text.text().equals(value));
     }
 
     boolean has(Setting setting) {

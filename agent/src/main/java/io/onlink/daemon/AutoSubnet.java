@@ -8,9 +8,9 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
-import io.onlink.mesh.FreeSubnet;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.SubnetChoice;
+import io.onlink.mesh.SubnetPool;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.route.Dump;
 import io.onlink.route.KernelException;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class AutoSubnet {
     private final Config config;
     private final LinuxKernel linux;
-    private final int length;
+    private final SubnetPool pool;
     private final List<Prefix> ranges;
     private final Optional<Prefix> former;
     private final Optional<Prefix> inUse;
@@ -40,14 +40,16 @@ final class AutoSubnet {
     AutoSubnet(Config config, Optional<Grant> grant, List<Prefix> claimed, LinuxKernel linux) throws KernelException {
         this.config = config;
         this.linux = linux;
-        this.length = config.autoSubnet().orElseThrow();
         this.ranges = grant.map(one -> common(config.overlay(), one.subnets())).orElse(config.overlay());
-        this.former = claimed.stream().filter(this::isAllowed).findFirst();
+        this.pool = new SubnetPool(ranges, config.autoSubnet().orElseThrow(), claimed);
+        this.former = claimed.stream().filter(pool::allows).findFirst();
+        List<Prefix> before = pool.family().among(claimed);
         this.inUse = linux.dump().link(config.tunnel()).stream()
                 .flatMap(tunnel -> tunnel.addresses().stream())
-                .filter(address -> address.length() == 32)
-                .map(address -> Prefix.of(address.local(), length))
-                .filter(subnet -> isAllowed(subnet) && (claimed.isEmpty() || claimed.equals(List.of(subnet))))
+                .filter(address -> address.local().family() == pool.family()
+                        && address.length() == pool.family().bits())
+                .map(address -> Prefix.of(address.local(), pool.length()))
+                .filter(subnet -> pool.allows(subnet) && (before.isEmpty() || before.equals(List.of(subnet))))
                 .findFirst();
     }
 
@@ -57,7 +59,8 @@ final class AutoSubnet {
             return config;
         }
         NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()));
-        return config.withSubnet(new AutoSubnet(config, Optional.empty(), state.subnets(), linux).first());
+        AutoSubnet auto = new AutoSubnet(config, Optional.empty(), state.subnets(), linux);
+        return config.withSubnets(auto.subnets(auto.first()));
     }
 
     /** The parts of the overlay that are also in a granted prefix. */
@@ -70,8 +73,9 @@ final class AutoSubnet {
                 .toList();
     }
 
-    private boolean isAllowed(Prefix subnet) {
-        return subnet.length() == length && ranges.stream().anyMatch(range -> range.contains(subnet));
+    /** The chosen subnet, and the IPv6 subnet that follows from it if the overlay has both families. */
+    List<Prefix> subnets(Prefix chosen) {
+        return pool.subnets(chosen);
     }
 
     /**
@@ -85,8 +89,7 @@ final class AutoSubnet {
     /** The subnet that this host has, or the one that it wants first. */
     Prefix first() throws StartupException, KernelException {
         Set<Prefix> used = usedHere();
-        Optional<Prefix> first =
-                inUse.or(() -> former).or(() -> FreeSubnet.find(ranges, length, new NodeName(config.nodeName()), used));
+        Optional<Prefix> first = inUse.or(() -> former).or(() -> pool.find(new NodeName(config.nodeName()), used));
         if (first.isPresent()) {
             return first.get();
         }
@@ -98,17 +101,17 @@ final class AutoSubnet {
         throw new StartupException(
                 StartupException.CONFIG,
                 inside.isEmpty()
-                        ? "subnet: the grant of this host has no room for a /" + length + " in overlay-cidr "
-                                + config.overlay() + "; sign another one, or use smaller subnets, such as auto/"
-                                + Math.min(32, length + 2)
-                        : "subnet: no /" + length + " in " + ranges + " is free, because this host uses " + inside
-                                + " for something else; choose another overlay-cidr, the same on all hosts");
+                        ? "subnet: the grant of this host has no room for a /" + pool.length() + " in overlay-cidr "
+                                + config.overlay() + "; sign another one, or use smaller subnets, such as "
+                                + pool.smaller()
+                        : "subnet: no /" + pool.length() + " in " + ranges + " is free, because this host uses "
+                                + inside + " for something else; choose another overlay-cidr, the same on all hosts");
     }
 
     /** Asks the mesh for a subnet. */
     SubnetSearch search(Advertisement self, ClaimPolicy rules, Membership membership, LongSupplier clock) {
         return new SubnetSearch(
-                new SubnetChoice.Options(self, rules, ranges, length),
+                new SubnetChoice.Options(self, rules, pool),
                 former,
                 membership,
                 () -> {

@@ -21,7 +21,21 @@ final class MeshPage {
 
     /** Sent if they are set. The others belong to one host, or have defaults that suit every host. */
     private static final Set<Setting> SHARED = EnumSet.of(
-            Setting.OVERLAY_CIDR, Setting.MIN_PREFIX_LENGTH, Setting.GOSSIP_PORT, Setting.BRIDGE, Setting.INSECURE);
+            Setting.OVERLAY_CIDR,
+            Setting.MIN_PREFIX_LENGTH,
+            Setting.GOSSIP_PORT,
+            Setting.BRIDGE,
+            Setting.INSECURE,
+            Setting.MASQUERADE,
+            Setting.ENCRYPT,
+            Setting.DIRECT,
+            Setting.UDP,
+            Setting.LINKS,
+            Setting.MODE,
+            Setting.KEY,
+            Setting.TTL,
+            Setting.TOS,
+            Setting.PMTUDISC);
 
     private MeshPage() {}
 
@@ -37,7 +51,8 @@ final class MeshPage {
                 .forEach(address -> add(lines, Setting.SEED, address + port));
         for (Effective line : config.effective()) {
             // Subnets of one size, but not one subnet.
-            boolean shared = SHARED.contains(line.setting()) || line.value().startsWith("auto/");
+            boolean shared = SHARED.contains(line.setting())
+                    || (line.setting() == Setting.SUBNET && line.value().contains("auto/"));
             if (shared && !line.isDefault()) {
                 for (String value : line.value().split(",", -1)) {
                     add(lines, line.setting(), value);

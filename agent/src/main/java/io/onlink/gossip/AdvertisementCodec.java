@@ -2,6 +2,8 @@ package io.onlink.gossip;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
@@ -15,7 +17,7 @@ import java.util.Optional;
 
 /** Converts advertisements to protobuf ({@code onlink/v1/advertisement.proto}) and back. Rejects all invalid fields. */
 public final class AdvertisementCodec {
-    /** Maximum length in bytes. The largest claim has 993: 747 with 64 subnets, and 246 of grant. */
+    /** Maximum length in bytes. The limits on subnets and grants keep every claim below it. */
     public static final int MAX_BYTES = 1024;
 
     private AdvertisementCodec() {}
@@ -32,12 +34,13 @@ public final class AdvertisementCodec {
                 .setVersion(advertisement.version())
                 .setEstablished(advertisement.established())
                 .setFeatures(Feature.encode(advertisement.features()));
-        if (!advertisement.grant().isNone()) {
-            message.setGrant(ByteString.copyFrom(advertisement.grant().bytes()));
+        message.setGrant(ByteString.copyFrom(advertisement.grant().ipv4Part()));
+        // A node with more subnets has no room for this part, and no IPv6 subnet that needs it.
+        if (advertisement.subnets().size() <= Advertisement.MAX_SUBNETS_WITH_IPV6) {
+            message.setIpv6Grant(ByteString.copyFrom(advertisement.grant().ipv6Part()));
         }
-        for (Prefix subnet : advertisement.subnets()) {
-            message.addSubnets(prefix(subnet));
-        }
+        Family.IPV4.among(advertisement.subnets()).forEach(subnet -> message.addSubnets(prefix(subnet)));
+        Family.IPV6.among(advertisement.subnets()).forEach(subnet -> message.addIpv6Subnets(prefix(subnet)));
         Reservations reservations = advertisement.reservations();
         reservations.wanted().ifPresent(subnet -> message.setWanted(prefix(subnet)));
         reservations
@@ -51,13 +54,21 @@ public final class AdvertisementCodec {
     }
 
     private static io.onlink.proto.v1.Prefix.Builder prefix(Prefix prefix) {
-        return io.onlink.proto.v1.Prefix.newBuilder()
-                .setAddress(prefix.base().v4().bits())
-                .setLength(prefix.length());
+        var message = io.onlink.proto.v1.Prefix.newBuilder().setLength(prefix.length());
+        return prefix.base() instanceof Ipv4 ipv4
+                ? message.setAddress(ipv4.bits())
+                : message.setIpv6Address(ByteString.copyFrom(prefix.base().bytes()));
     }
 
     private static Prefix prefix(io.onlink.proto.v1.Prefix prefix) {
-        return new Prefix(new Ipv4(prefix.getAddress()), prefix.getLength());
+        if (prefix.getIpv6Address().isEmpty()) {
+            return new Prefix(new Ipv4(prefix.getAddress()), prefix.getLength());
+        }
+        if (prefix.getIpv6Address().size() != Family.IPV6.bits() / Byte.SIZE) {
+            throw new MalformedAdvertisementException(
+                    "an IPv6 address has " + prefix.getIpv6Address().size() + " bytes");
+        }
+        return new Prefix(Ip.of(prefix.getIpv6Address().toByteArray()), prefix.getLength());
     }
 
     /**
@@ -85,13 +96,12 @@ public final class AdvertisementCodec {
             throw new MalformedAdvertisementException(
                     message.getSubnetsCount() + " subnets are more than " + Advertisement.MAX_SUBNETS);
         }
-        List<Prefix> subnets = new ArrayList<>();
-        for (io.onlink.proto.v1.Prefix prefix : message.getSubnetsList()) {
-            Prefix subnet = prefix(prefix);
-            if (!subnets.isEmpty() && subnets.get(subnets.size() - 1).compareTo(subnet) >= 0) {
-                throw new MalformedAdvertisementException("subnets are not in ascending order at " + subnet);
-            }
-            subnets.add(subnet);
+        List<Prefix> subnets = new ArrayList<>(subnets(Family.IPV4, message.getSubnetsList()));
+        subnets.addAll(subnets(Family.IPV6, message.getIpv6SubnetsList()));
+        GrantToken grant =
+                GrantToken.of(message.getGrant().concat(message.getIpv6Grant()).toByteArray());
+        if (grant.ipv4Part().length != message.getGrant().size()) {
+            throw new MalformedAdvertisementException("the grant is not divided where its IPv6 part begins");
         }
         return new Advertisement(
                 new NodeName(message.getName()),
@@ -102,7 +112,7 @@ public final class AdvertisementCodec {
                 subnets,
                 message.getSeniority(),
                 message.getVersion(),
-                GrantToken.of(message.getGrant().toByteArray()),
+                grant,
                 message.getEstablished(),
                 new Reservations(
                         message.hasWanted() ? Optional.of(prefix(message.getWanted())) : Optional.empty(),
@@ -111,5 +121,20 @@ public final class AdvertisementCodec {
                                         new Reservations.Held(new NodeName(held.getOwner()), prefix(held.getSubnet())))
                                 .toList()),
                 Feature.decode(message.getFeatures()));
+    }
+
+    private static List<Prefix> subnets(Family family, List<io.onlink.proto.v1.Prefix> prefixes) {
+        List<Prefix> subnets = new ArrayList<>();
+        for (io.onlink.proto.v1.Prefix prefix : prefixes) {
+            Prefix subnet = prefix(prefix);
+            if (subnet.family() != family) {
+                throw new MalformedAdvertisementException(subnet + " is among the " + family + " subnets");
+            }
+            if (!subnets.isEmpty() && subnets.get(subnets.size() - 1).compareTo(subnet) >= 0) {
+                throw new MalformedAdvertisementException("subnets are not in ascending order at " + subnet);
+            }
+            subnets.add(subnet);
+        }
+        return subnets;
     }
 }

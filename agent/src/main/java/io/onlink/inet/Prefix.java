@@ -43,6 +43,11 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
         return base.family();
     }
 
+    /** Whether it is a /32 of IPv4 or a /128 of IPv6. */
+    public boolean isSingleAddress() {
+        return length == family().bits();
+    }
+
     /** Whether the address is in this prefix. */
     public boolean contains(Ip address) {
         return address.family() == family() && address.lowest(length).equals(base);
@@ -60,7 +65,7 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
 
     /** The address after the network address, usually the gateway of a subnet. For a /32 or /128, its only address. */
     public Ip firstHost() {
-        return length == family().bits() ? base : base.next();
+        return isSingleAddress() ? base : base.next();
     }
 
     /**
@@ -74,6 +79,21 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
     /** The highest address. */
     public Ip last() {
         return base.highest(length);
+    }
+
+    /**
+     * One of the subnets of this prefix.
+     *
+     * @param longer its length, not less than that of this prefix
+     * @param index its position, from 0; bits for which there is no room are dropped
+     */
+    public Prefix subnet(int longer, long index) {
+        byte[] bytes = base.bytes();
+        for (int i = 0; i < Math.min(Long.SIZE, longer - length); i++) {
+            int bit = longer - 1 - i;
+            bytes[bit / 8] |= (byte) (((index >>> i) & 1) << (7 - bit % 8));
+        }
+        return new Prefix(Ip.of(bytes), longer);
     }
 
     /** Mixes the bits: hash tables use the lower ones, which are the same in all /24. */

@@ -1,5 +1,5 @@
 /**
- * IPv4 addresses and prefixes. Values are immutable and always valid.
+ * IPv4 and IPv6 addresses and prefixes. Values are immutable and always valid.
  */
 @NullMarked
 package io.onlink.inet;

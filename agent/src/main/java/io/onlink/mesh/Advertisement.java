@@ -1,5 +1,6 @@
 package io.onlink.mesh;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.GrantToken;
@@ -14,7 +15,8 @@ import java.util.Set;
  * @param generation version of the advertisement under this name, across restarts; the highest is the newest
  * @param nodeIp address for IPIP packets: the gateway of the routes to this node
  * @param gossipPort port for gossip, TCP and UDP, 1 to 65535
- * @param subnets the networks behind this node, ascending, at most {@value #MAX_SUBNETS}
+ * @param subnets the networks behind this node, ascending, at most {@value #MAX_SUBNETS}, or {@value
+ *     #MAX_SUBNETS_WITH_IPV6} if one is IPv6
  * @param seniority age of the claim to the subnets: the lower number claimed first; 0 is not ranked yet
  * @param version version of the agent, for display
  * @param grant the authority's permission for this claim, not verified yet
@@ -38,6 +40,9 @@ public record Advertisement(
     /** Most subnets of one node. */
     public static final int MAX_SUBNETS = 64;
 
+    /** Most subnets of a node that has an IPv6 subnet. */
+    public static final int MAX_SUBNETS_WITH_IPV6 = 16;
+
     /** Longest version text, in characters. */
     public static final int MAX_VERSION_LENGTH = 64;
 
@@ -48,9 +53,12 @@ public record Advertisement(
         if (gossipPort < 1 || gossipPort > 65535) {
             throw new IllegalArgumentException("gossip port " + gossipPort + " of node " + name + " is not 1 to 65535");
         }
-        if (subnets.size() > MAX_SUBNETS) {
+        int most = subnets.stream().anyMatch(subnet -> subnet.family() == Family.IPV6)
+                ? MAX_SUBNETS_WITH_IPV6
+                : MAX_SUBNETS;
+        if (subnets.size() > most) {
             throw new IllegalArgumentException(
-                    "node " + name + " advertises " + subnets.size() + " subnets, more than " + MAX_SUBNETS);
+                    "node " + name + " advertises " + subnets.size() + " subnets, more than " + most);
         }
         if (version.length() > MAX_VERSION_LENGTH || !version.chars().allMatch(c -> c > 0x20 && c < 0x7f)) {
             throw new IllegalArgumentException("version text of node " + name + " is too long or not plain text");

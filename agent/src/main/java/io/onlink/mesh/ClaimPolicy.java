@@ -1,6 +1,7 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Prefix;
+import io.onlink.inet.PrefixLengths;
 import io.onlink.mesh.Rejection.Reason;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
@@ -15,12 +16,17 @@ import java.util.Optional;
  * @param minPrefixLength shortest prefix of a subnet, in bits
  * @param authority the authority that must have signed each claim; empty if any member may claim anything
  */
-public record ClaimPolicy(List<Prefix> overlay, int minPrefixLength, Optional<Authority> authority) {
+public record ClaimPolicy(List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<Authority> authority) {
     /** Highest valid generation and seniority. No honest node gets this far, and one more does not overflow. */
     public static final long MAX_COUNT = 1L << 62;
 
     public ClaimPolicy {
         overlay = List.copyOf(overlay);
+    }
+
+    /** With the same shortest prefix for both families. */
+    public ClaimPolicy(List<Prefix> overlay, int minPrefixLength, Optional<Authority> authority) {
+        this(overlay, new PrefixLengths(minPrefixLength, minPrefixLength), authority);
     }
 
     /** Why a claim is invalid by itself, whatever others claim; empty if it is valid. */

@@ -1,6 +1,6 @@
 package io.onlink.mesh;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,51 +8,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Finds a subnet that nothing uses. */
-public final class FreeSubnet {
+final class FreeSubnet {
     /** Addresses that no host can have. */
     private static final List<Prefix> NOT_UNICAST =
             List.of(Prefix.parse("0.0.0.0/8"), Prefix.parse("127.0.0.0/8"), Prefix.parse("224.0.0.0/3"));
 
     private FreeSubnet() {}
 
-    /** How many subnets of that length the ranges have. */
-    public static long count(List<Prefix> ranges, int length) {
+    /** How many subnets of that length the ranges have; at most 2^32 are counted in each. */
+    static long count(List<Prefix> ranges, int length) {
         return ranges.stream().mapToLong(range -> count(range, length)).sum();
     }
 
     private static long count(Prefix range, int length) {
-        return range.length() > length ? 0 : 1L << (length - range.length());
+        return range.length() > length ? 0 : 1L << Math.min(32, length - range.length());
     }
 
     /**
      * The first free subnet, beginning at a place that depends on the node's name. So nodes that start together rarely find
      * the same one, and a node finds its former one again if that is still free.
      *
-     * @param ranges prefixes in which the subnet must lie
+     * @param ranges prefixes in which the subnet must lie, all of one family
      * @param length its prefix length
      * @param used prefixes that it must not overlap
+     * @param suitable a further condition
      */
-    public static Optional<Prefix> find(List<Prefix> ranges, int length, NodeName name, Collection<Prefix> used) {
+    static Optional<Prefix> find(
+            List<Prefix> ranges, int length, NodeName name, Collection<Prefix> used, Predicate<Prefix> suitable) {
         long count = count(ranges, length);
         if (count == 0) {
             return Optional.empty();
         }
-        NavigableMap<Long, Long> spans = spans(used);
-        long size = 1L << (32 - length);
+        NavigableMap<Ip, Ip> spans = spans(used);
         long begin = Integer.toUnsignedLong(name.text().hashCode()) % count;
         for (long first : List.of(begin, 0L)) {
             long skip = first;
             for (Prefix range : ranges) {
                 long here = count(range, length);
                 if (skip < here) {
-                    long base = Integer.toUnsignedLong(range.base().v4().bits());
-                    OptionalLong free = firstFree(base + skip * size, base + here * size, size, spans);
+                    Optional<Prefix> free = firstFree(range.subnet(length, skip), range, spans, suitable);
                     if (free.isPresent()) {
-                        return Optional.of(new Prefix(new Ipv4((int) free.getAsLong()), length));
+                        return free;
                     }
                 }
                 skip = Math.max(0, skip - here);
@@ -61,30 +61,32 @@ public final class FreeSubnet {
         return Optional.empty();
     }
 
-    private static OptionalLong firstFree(long from, long end, long size, NavigableMap<Long, Long> spans) {
-        long at = from;
-        while (at < end) {
-            Map.Entry<Long, Long> span = spans.floorEntry(at + size - 1);
-            if (span == null || span.getValue() < at) {
-                return OptionalLong.of(at);
+    private static Optional<Prefix> firstFree(
+            Prefix from, Prefix range, NavigableMap<Ip, Ip> spans, Predicate<Prefix> suitable) {
+        Prefix at = from;
+        while (true) {
+            Map.Entry<Ip, Ip> span = spans.floorEntry(at.last());
+            boolean free = span == null || span.getValue().compareTo(at.base()) < 0;
+            if (free && suitable.test(at)) {
+                return Optional.of(at);
             }
-            at = (span.getValue() / size + 1) * size;
+            Ip last = span == null || free ? at.last() : span.getValue().highest(at.length());
+            if (last.compareTo(range.last()) >= 0) {
+                return Optional.empty();
+            }
+            at = new Prefix(last.next(), at.length());
         }
-        return OptionalLong.empty();
     }
 
     /** First and last address of each used prefix that no other one contains. */
-    private static NavigableMap<Long, Long> spans(Collection<Prefix> used) {
+    private static NavigableMap<Ip, Ip> spans(Collection<Prefix> used) {
         List<Prefix> all = new ArrayList<>(used);
         all.addAll(NOT_UNICAST);
         all.sort(null);
-        NavigableMap<Long, Long> spans = new TreeMap<>();
-        long end = -1;
+        NavigableMap<Ip, Ip> spans = new TreeMap<>();
         for (Prefix prefix : all) {
-            long last = Integer.toUnsignedLong(prefix.last().v4().bits());
-            if (last > end) {
-                spans.put(Integer.toUnsignedLong(prefix.base().v4().bits()), last);
-                end = last;
+            if (spans.isEmpty() || prefix.last().compareTo(spans.lastEntry().getValue()) > 0) {
+                spans.put(prefix.base(), prefix.last());
             }
         }
         return spans;

@@ -1,5 +1,6 @@
 package io.onlink.mesh;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Rejection.Reason;
@@ -104,9 +105,13 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
             if (rules.overlay().stream().noneMatch(allowed -> allowed.contains(subnet))) {
                 return reject(claim, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is not inside " + rules.overlay());
             }
-            if (subnet.length() < rules.minPrefixLength()) {
-                return reject(
-                        claim, subnet, Reason.TOO_SHORT, subnet + " is shorter than a /" + rules.minPrefixLength());
+            // Agents of version 0.1.0 have no such rule for IPv4, and all nodes must agree on the owners.
+            if (subnet.family() == Family.IPV6 && !subnet.base().isUnicast()) {
+                return reject(claim, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is neither unique local nor global");
+            }
+            int shortest = rules.minPrefixLength().of(subnet.family());
+            if (subnet.length() < shortest) {
+                return reject(claim, subnet, Reason.TOO_SHORT, subnet + " is shorter than a /" + shortest);
             }
             Map.Entry<Prefix, NodeName> owned = overlapping(subnet);
             if (owned != null) {

@@ -101,7 +101,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
             }
             for (Prefix connected : here.connected()) {
                 // A single address in the subnet is always local in the kernel. The route serves the others.
-                if (connected.length() == 32 ? connected.equals(subnet) : connected.overlaps(subnet)) {
+                if (connected.isSingleAddress() ? connected.equals(subnet) : connected.overlaps(subnet)) {
                     return reject(
                             owner,
                             List.of(subnet),

@@ -2,6 +2,7 @@ package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.inet.PrefixLengths;
 import io.onlink.mesh.Reservations.Held;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,20 +36,17 @@ public final class SubnetChoice {
      *
      * @param self its advertisement, without subnets
      * @param rules the mesh's rules for claims
-     * @param ranges prefixes in which the subnet must lie
-     * @param length prefix length of the subnet
+     * @param pool the subnets to choose from
      */
-    public record Options(Advertisement self, ClaimPolicy rules, List<Prefix> ranges, int length) {
-        public Options {
-            ranges = List.copyOf(ranges);
-        }
-
-        private boolean allow(Prefix subnet) {
-            return subnet.length() == length && ranges.stream().anyMatch(range -> range.contains(subnet));
+    public record Options(Advertisement self, ClaimPolicy rules, SubnetPool pool) {
+        /** For ranges of one family, and subnets with that prefix length. */
+        public Options(Advertisement self, ClaimPolicy rules, List<Prefix> ranges, int length) {
+            this(self, rules, new SubnetPool(ranges, new PrefixLengths(length, length), List.of()));
         }
     }
 
     private final Options options;
+    private final SubnetPool pool;
     private final NodeName name;
 
     /** The subnet of an earlier run. */
@@ -70,8 +68,9 @@ public final class SubnetChoice {
     /** A node that has heard nothing yet. */
     public SubnetChoice(Options options, Optional<Prefix> former, long now) {
         this.options = options;
+        this.pool = options.pool();
         this.name = options.self().name();
-        this.former = former.filter(options::allow);
+        this.former = former.filter(pool::allows);
         this.since = now;
     }
 
@@ -82,10 +81,9 @@ public final class SubnetChoice {
 
     /** Why no subnet is free, and what to do. */
     public String exhausted() {
-        return "none of the " + FreeSubnet.count(options.ranges(), options.length()) + " subnets /" + options.length()
-                + " in " + options.ranges() + " is free: other hosts and the networks of this host use them; extend"
-                + " overlay-cidr on all hosts, or use smaller subnets, such as auto/"
-                + Math.min(32, options.length() + 2);
+        return "none of the " + pool.size() + " subnets /" + pool.length()
+                + " in " + pool.ranges() + " is free: other hosts and the networks of this host use them; extend"
+                + " overlay-cidr on all hosts, or use smaller subnets, such as " + pool.smaller();
     }
 
     /** The address of another host with this node's name. As long as there is one, this node gets no subnet. */
@@ -134,12 +132,12 @@ public final class SubnetChoice {
         List<Prefix> rivals = wantedBy(others);
         List<Prefix> stronger = wantedBy(
                 others.stream().filter(one -> one.name().compareTo(name) < 0).toList());
-        boolean keep = wanted.filter(subnet -> isFree(subnet, used) && isFree(subnet, stronger))
+        boolean keep = wanted.filter(subnet -> pool.isFree(subnet, used) && pool.isFree(subnet, stronger))
                 .isPresent();
         used.addAll(rivals);
-        Optional<Prefix> best = former.filter(subnet -> isFree(subnet, used));
+        Optional<Prefix> best = former.filter(subnet -> pool.isFree(subnet, used));
         if (best.isEmpty() && mesh.complete()) {
-            best = FreeSubnet.find(options.ranges(), options.length(), name, used);
+            best = pool.find(name, used);
         }
         if (best.isEmpty() && now - since >= FORGET.toNanos()) {
             held.clear();
@@ -152,7 +150,7 @@ public final class SubnetChoice {
     }
 
     private void remember(Prefix subnet) {
-        if (former.isEmpty() && options.allow(subnet)) {
+        if (former.isEmpty() && pool.allows(subnet)) {
             former = Optional.of(subnet);
         }
     }
@@ -178,13 +176,10 @@ public final class SubnetChoice {
         return used;
     }
 
-    private static List<Prefix> wantedBy(List<Advertisement> nodes) {
+    private List<Prefix> wantedBy(List<Advertisement> nodes) {
         return nodes.stream()
                 .flatMap(node -> node.reservations().wanted().stream())
+                .flatMap(subnet -> pool.subnets(subnet).stream())
                 .toList();
-    }
-
-    private static boolean isFree(Prefix subnet, Collection<Prefix> used) {
-        return used.stream().noneMatch(subnet::overlaps);
     }
 }

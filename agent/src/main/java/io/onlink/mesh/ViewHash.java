@@ -1,5 +1,6 @@
 package io.onlink.mesh;
 
+import io.onlink.inet.Family;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -13,11 +14,19 @@ import java.util.Set;
 public final class ViewHash {
     private ViewHash() {}
 
-    /** The first 8 bytes of SHA-256 over one line for each node, by name. */
+    /**
+     * The first 8 bytes of SHA-256 over one line for each node, by name. IPv6 counts only if every node has an IPv6 subnet.
+     * Otherwise one of them may run version 0.1.0, which sees neither these subnets nor the nodes that have no others.
+     */
     public static long of(Advertisement self, PeerView view, Set<NodeName> lost) {
         List<Peer> all = new ArrayList<>(view.peers());
         all.removeIf(peer -> lost.contains(peer.name()));
         all.add(new Peer(self.name(), self.nodeIp(), self.subnets()));
+        if (all.stream().anyMatch(peer -> Family.IPV6.among(peer.subnets()).isEmpty())) {
+            all.removeIf(
+                    peer -> !peer.subnets().isEmpty() && peer.subnets().get(0).family() == Family.IPV6);
+            all.replaceAll(peer -> peer.withSubnets(Family.IPV4.among(peer.subnets())));
+        }
         all.sort(Comparator.comparing(Peer::name));
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

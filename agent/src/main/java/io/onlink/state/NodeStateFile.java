@@ -1,17 +1,20 @@
 package io.onlink.state;
 
 import io.onlink.config.IoErrors;
+import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class NodeStateFile {
     /** Longest file, in bytes; enough for a number, a name and the maximum of subnets. */
     private static final int MAX_BYTES = 4096;
+
+    /** Like {@code seniority}, for the IPv6 subnets. Agents of version 0.1.0 would lose their rank if that file had them. */
+    private static final String IPV6_FILE = "seniority6";
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStateFile.class);
 
@@ -59,14 +65,26 @@ public final class NodeStateFile {
 
     /** The seniority of this node's claim to exactly these subnets; 0 if there is none. */
     public long seniority(List<Prefix> subnets) {
-        String[] words = read("seniority").split(" ", 2);
-        return words.length == 2 && isValid(words[0]) && words[1].equals(text(subnets)) ? Long.parseLong(words[0]) : 0;
+        String rank = rank();
+        return isValid(rank) && !subnets.isEmpty() && subnets.equals(subnets()) ? Long.parseLong(rank) : 0;
+    }
+
+    private String rank() {
+        return read("seniority").split(" ", 2)[0];
     }
 
     /** The subnets of this node's last claim; empty if there was none, or if it has left the mesh. */
     public List<Prefix> subnets() {
-        String[] words = read("seniority").split(" ", -1);
-        if (words.length != 3 || !words[2].equals(node)) {
+        String rank = rank();
+        return Stream.of("seniority", IPV6_FILE)
+                .flatMap(file -> subnets(file, rank).stream())
+                .toList();
+    }
+
+    /** A file with another rank is left from an earlier claim. */
+    private List<Prefix> subnets(String file, String rank) {
+        String[] words = read(file).split(" ", -1);
+        if (words.length != 3 || !words[0].equals(rank) || !words[2].equals(node)) {
             return List.of();
         }
         try {
@@ -87,14 +105,24 @@ public final class NodeStateFile {
         disk.execute(() -> {
             write("generation", Long.toString(generation));
             if (!subnets.isEmpty()) {
-                write("seniority", seniority + " " + text(subnets));
+                write("seniority", seniority + " " + text(Family.IPV4.among(subnets)));
+                keepIpv6(seniority, Family.IPV6.among(subnets));
             }
         });
     }
 
     /** This node leaves the mesh, so other nodes may take over its subnets: its next claim starts without seniority. */
     public void surrender() {
-        disk.execute(() -> write("seniority", "0"));
+        disk.execute(() -> {
+            write("seniority", "0");
+            keepIpv6(0, List.of());
+        });
+    }
+
+    private void keepIpv6(long seniority, List<Prefix> subnets) {
+        if (!subnets.isEmpty() || Files.exists(directory.resolve(IPV6_FILE))) {
+            write(IPV6_FILE, seniority + " " + text(subnets));
+        }
     }
 
     private String text(List<Prefix> subnets) {

@@ -32,8 +32,9 @@ class ClaimSettingsTest {
     void ownSubnetMustNotBeTooLarge() {
         assertThat(problem("--min-prefix-length 25"))
                 .isEqualTo("subnet: 10.42.1.0/24 is shorter than min-prefix-length 25 (flag --subnet)");
-        assertThat(problem("--min-prefix-length 33"))
-                .isEqualTo("min-prefix-length: '33' is not a prefix length, 0 to 32 (flag --min-prefix-length)");
+        assertThat(problem("--min-prefix-length 129"))
+                .isEqualTo(
+                        "min-prefix-length: '129' is not a prefix length, 0 to 32 for IPv4 or 33 to 128 for IPv6 (flag --min-prefix-length)");
     }
 
     @ParameterizedTest
@@ -44,10 +45,10 @@ class ClaimSettingsTest {
                 "--subnet AUTO/26 --overlay-cidr 10.42.0.0/24 |",
                 "--subnet auto | subnet: auto needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses,"
                         + " such as 10.42.0.0/16 (flag --subnet)",
-                "--subnet auto/33 --overlay-cidr 10.42.0.0/16 | subnet: 'auto/33' is neither auto nor auto with a prefix"
-                        + " length of 1 to 32, such as auto/26 (flag --subnet)",
+                "--subnet auto/129 --overlay-cidr 10.42.0.0/16 | subnet: 'auto/129' is neither auto nor auto with a prefix"
+                        + " length, such as auto/26 for IPv4 or auto/80 for IPv6 (flag --subnet)",
                 "--subnet automatic --overlay-cidr 10.42.0.0/16 | subnet: 'automatic' is neither auto nor auto with a"
-                        + " prefix length of 1 to 32, such as auto/26 (flag --subnet)",
+                        + " prefix length, such as auto/26 for IPv4 or auto/80 for IPv6 (flag --subnet)",
                 "--subnet auto,10.42.1.0/24 --overlay-cidr 10.42.0.0/16 | subnet: 'auto' cannot be combined with other"
                         + " subnets (flag --subnet)",
                 "--subnet auto --overlay-cidr 10.42.0.0/25 | subnet: overlay-cidr 10.42.0.0/25 is too small for a /24; use"
@@ -66,5 +67,17 @@ class ClaimSettingsTest {
     void massDepartureShareIsAPercentage() {
         assertThat(problem("--mass-departure-share 0"))
                 .isEqualTo("mass-departure-share: '0' is not a percentage, 1 to 100 (flag --mass-departure-share)");
+    }
+
+    @Test
+    void masqueradeRequiresAnOverlay() {
+        assertThat(problem("--masquerade=true")).startsWith("masquerade: needs overlay-cidr");
+        assertThat(problem("--masquerade=true --overlay-cidr 10.42.0.0/16")).isEmpty();
+    }
+
+    @Test
+    void cniRequiresABridge() {
+        assertThat(problem("--cni /etc/cni/net.d")).startsWith("cni: needs a bridge");
+        assertThat(problem("--cni /etc/cni/net.d --bridge br0")).isEmpty();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.inet.PrefixLengths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,17 @@ class ConfigReaderTest {
             tunnel: onlink0
             mtu: 1480
             bridge: mybr0
+            masquerade: true
+            cni: /etc/CNI
+            encrypt: prefer
+            direct: off
+            udp: never
+            links: per-peer
+            mode: ipip
+            key: none
+            ttl: 64
+            tos: 0xb8
+            pmtudisc: true
             nexthops: never
             guard: tc
             probe: false
@@ -65,8 +77,8 @@ class ConfigReaderTest {
                         "node-ip: auto  # default",
                         "subnet: 10.42.1.0/24  # flag --subnet",
                         "seed: none  # default",
-                        "overlay-cidr: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10  # default",
-                        "min-prefix-length: 8  # default",
+                        "overlay-cidr: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7  # default",
+                        "min-prefix-length: 8,48  # default",
                         "authority: none  # default",
                         "grant: none  # default",
                         "bind: node-ip  # default",
@@ -78,6 +90,17 @@ class ConfigReaderTest {
                         "tunnel: tunl0  # default",
                         "mtu: auto  # default",
                         "bridge: none  # default",
+                        "masquerade: false  # default",
+                        "cni: none  # default",
+                        "encrypt: off  # default",
+                        "direct: off  # default",
+                        "udp: auto  # default",
+                        "links: shared  # default",
+                        "mode: ipip  # default",
+                        "key: none  # default",
+                        "ttl: inherit  # default",
+                        "tos: 0x00  # default",
+                        "pmtudisc: auto  # default",
                         "nexthops: auto  # default",
                         "guard: auto  # default",
                         "probe: true  # default",
@@ -103,10 +126,10 @@ class ConfigReaderTest {
                         "a",
                         Optional.empty(),
                         prefixes("10.42.1.0/24"),
-                        OptionalInt.empty(),
+                        Optional.empty(),
                         List.of(),
-                        prefixes("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"),
-                        8,
+                        prefixes("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"),
+                        new PrefixLengths(8, 48),
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
@@ -168,10 +191,10 @@ class ConfigReaderTest {
                         "b",
                         Optional.of(Ipv4.parse("172.16.165.34")),
                         prefixes("10.42.2.0/24", "10.42.4.0/24"),
-                        OptionalInt.empty(),
+                        Optional.empty(),
                         List.of(new Seed("172.16.165.33", 5114), new Seed("seed.example.net", 6114)),
                         prefixes("10.42.0.0/16"),
-                        24,
+                        new PrefixLengths(24, 48),
                         Optional.of(Path.of("/etc/onlink/authority.pub")),
                         Optional.of(Path.of("/etc/onlink/b.grant")),
                         Optional.of(Ipv4.ANY),
@@ -183,10 +206,16 @@ class ConfigReaderTest {
                         "onlink0",
                         OptionalInt.of(1480),
                         Optional.of("mybr0"),
-                        false,
-                        Optional.empty(),
-                        Config.Encrypt.OFF,
-                        CarrierSettings.DEFAULT,
+                        true,
+                        Optional.of(Path.of("/etc/CNI")),
+                        Config.Encrypt.PREFER,
+                        new CarrierSettings(
+                                CarrierSettings.Direct.OFF,
+                                CarrierSettings.Udp.NEVER,
+                                CarrierSettings.Links.PER_PEER,
+                                CarrierSettings.Mode.IPIP,
+                                0,
+                                Optional.of(new CarrierSettings.Header(64, 0xb8, true))),
                         Config.Nexthops.NEVER,
                         Config.PacketGuard.TC,
                         false,
@@ -244,7 +273,7 @@ class ConfigReaderTest {
     void autoAndNoneOverrideTheFile() throws ConfigException {
         Config config = reading()
                 .file(EVERYTHING)
-                .flags("--bridge none --mtu auto --node-ip auto --bind node-ip --seed none")
+                .flags("--bridge none --cni none --mtu auto --node-ip auto --bind node-ip --seed none")
                 .config();
         assertThat(config.seeds()).isEmpty();
         assertThat(config.bridge()).isEmpty();

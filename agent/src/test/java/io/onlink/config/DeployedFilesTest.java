@@ -19,8 +19,12 @@ class DeployedFilesTest {
     @TempDir
     Path directory;
 
+    /** {@code -Dupdate.docs} writes the file. */
     @Test
-    void exampleFileIsGenerated() {
+    void exampleFileIsGenerated() throws Exception {
+        if (System.getProperty("update.docs") != null) {
+            Files.writeString(DEPLOY.resolve("onlink.yaml"), ExampleFile.text());
+        }
         assertThat(DEPLOY.resolve("onlink.yaml")).content(UTF_8).isEqualTo(ExampleFile.text());
     }
 

@@ -38,6 +38,21 @@ class MeshPageTest {
         assertThat(page(0, "--insecure")).endsWith("\ninsecure=true\n");
     }
 
+    @Test
+    void carriersAndSubnetSizesAreShared() throws Exception {
+        assertThat(page(
+                                0,
+                                "--subnet=auto,auto/80",
+                                "--overlay-cidr=fd42::/48",
+                                "--encrypt=prefer",
+                                "--ttl=64",
+                                "--bridge=br7",
+                                "--cni=/cni")
+                        .lines())
+                .contains("subnet=auto", "subnet=auto/80", "overlay-cidr=fd42::/48", "encrypt=prefer", "ttl=64")
+                .doesNotContain("cni=/cni");
+    }
+
     private static String page(int peers, String... more) throws Exception {
         List<String> flags = new ArrayList<>(List.of("--config=/dev/null", "--overlay-cidr=10.50.0.0/16"));
         flags.addAll(List.of(more));

@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.onlink.config.Config;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Claims;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.grant.Grants;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AdvertisementCodecTest {
@@ -23,7 +30,7 @@ class AdvertisementCodecTest {
             -2,
             Ipv4.parse("172.16.165.33"),
             5114,
-            List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("192.168.0.0/16")),
+            List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("192.168.0.0/16"), Prefix.parse("fd42:1::/64")),
             3,
             "0.1.0");
 
@@ -42,17 +49,7 @@ class AdvertisementCodecTest {
         List<Prefix> subnets = IntStream.range(0, Advertisement.MAX_SUBNETS)
                 .mapToObj(i -> Prefix.parse("10.42." + i + ".0/24"))
                 .toList();
-        Advertisement largest = new Advertisement(
-                new NodeName("n".repeat(63)),
-                -1,
-                -1,
-                Ipv4.parse("172.16.165.33"),
-                65535,
-                subnets,
-                -1,
-                "v".repeat(64),
-                GrantToken.of(new byte[GrantToken.MAX_BYTES]),
-                true);
+        Advertisement largest = largest(subnets, GrantToken.of(new byte[GrantToken.MAX_BYTES]));
         byte[] bytes = AdvertisementCodec.encode(largest);
         assertThat(bytes).hasSizeLessThanOrEqualTo(AdvertisementCodec.MAX_BYTES);
         assertThat(AdvertisementCodec.decode(bytes)).isEqualTo(largest);
@@ -61,9 +58,66 @@ class AdvertisementCodecTest {
     }
 
     @Test
+    void theLargestAdvertisementsWithIpv6Fit() {
+        List<Prefix> ipv4 = IntStream.range(0, Config.MAX_PREFIXES)
+                .mapToObj(i -> Prefix.parse("10.42." + i + ".0/24"))
+                .toList();
+        List<Prefix> ipv6 = IntStream.range(0, Config.MAX_SUBNETS_WITH_IPV6)
+                .mapToObj(i -> Prefix.parse("fd42::" + i + "/128"))
+                .toList();
+        GrantToken grant = Grants.of("ours")
+                .token(new Grant(
+                        "n".repeat(63),
+                        IntStream.range(0, Grant.MAX_NODE_IPS)
+                                .mapToObj(Ipv4::new)
+                                .toList(),
+                        Stream.concat(ipv6.stream().limit(Grant.MAX_IPV6_SUBNETS), ipv4.stream())
+                                .limit(Grant.MAX_SUBNETS)
+                                .toList()));
+        assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(largest(ipv6, grant))))
+                .isEqualTo(largest(ipv6, grant));
+        assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(largest(ipv4, grant))))
+                .isEqualTo(largest(ipv4, GrantToken.of(grant.ipv4Part())));
+    }
+
+    private static Advertisement largest(List<Prefix> subnets, GrantToken grant) {
+        return new Advertisement(
+                        new NodeName("n".repeat(63)),
+                        -1,
+                        -1,
+                        Ipv4.parse("172.16.165.33"),
+                        65535,
+                        subnets,
+                        -1,
+                        "v".repeat(64),
+                        grant,
+                        true)
+                .offering(EnumSet.allOf(Feature.class));
+    }
+
+    @Test
+    void olderFieldsHaveOnlyIpv4() throws Exception {
+        var message = io.onlink.proto.v1.Advertisement.parseFrom(
+                AdvertisementCodec.encode(Claims.one("b 172.16.0.2 10.42.2.0/24 fd42:2::/64")));
+        assertThat(message.toBuilder().clearIpv6Subnets().build().toByteArray())
+                .isEqualTo(AdvertisementCodec.encode(Claims.one("b 172.16.0.2 10.42.2.0/24")));
+        assertRejected(message().addSubnets(message.getIpv6Subnets(0)), "fd42:2::/64 is among the IPv4 subnets");
+    }
+
+    @Test
+    void invalidIpv6FieldsAreRejected() {
+        assertRejected(message().addIpv6Subnets(prefix("10.0.0.0", 8)), "is among the IPv6 subnets");
+        ByteString four = ByteString.copyFrom(new byte[4]);
+        assertRejected(
+                message().addIpv6Subnets(io.onlink.proto.v1.Prefix.newBuilder().setIpv6Address(four)),
+                "an IPv6 address has 4 bytes");
+        assertRejected(message().setIpv6Grant(four), "the grant is not divided");
+    }
+
+    @Test
     void carriesReservations() {
         Advertisement choosing =
-                EXAMPLE.reserving(new Reservations(Optional.of(Prefix.parse("10.42.7.0/24")), RESERVATIONS.held()));
+                EXAMPLE.reserving(new Reservations(Optional.of(Prefix.parse("fd42:7::/64")), RESERVATIONS.held()));
         assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(choosing)))
                 .isEqualTo(choosing);
     }

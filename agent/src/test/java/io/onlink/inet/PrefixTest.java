@@ -11,7 +11,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PrefixTest {
     @ParameterizedTest
-    @ValueSource(strings = {"0.0.0.0/0", "10.42.1.0/24", "255.255.255.255/32", "172.16.165.33/32", "128.0.0.0/1"})
+    @ValueSource(
+            strings = {
+                "0.0.0.0/0",
+                "10.42.1.0/24",
+                "255.255.255.255/32",
+                "172.16.165.33/32",
+                "128.0.0.0/1",
+                "::/0",
+                "fd42:1::/64",
+                "fd42::1/128"
+            })
     void prefixIsPrintedAsItIsParsed(String text) {
         assertThat(Prefix.parse(text)).hasToString(text);
     }
@@ -30,7 +40,10 @@ class PrefixTest {
                 "256.0.0.0/8",
                 "10.42.1.0/2x",
                 "10.42.1.0.0/24",
-                "::/0",
+                "::/129",
+                "fd42::",
+                "fd42::1/64",
+                "fd42::/064",
                 "1.2.3.4/",
                 "+1.2.3.4/32",
                 "10..1.0/24"
@@ -52,6 +65,9 @@ class PrefixTest {
         "10.42.1.0/24, 10.42.2.0/24, false",
         "0.0.0.0/0,    203.0.113.0/24, true",
         "10.42.1.0/25, 10.42.1.128/25, false",
+        "fd42::/48, fd42:0:0:ffff::/64, true",
+        "fd42::/65, fd42::8000:0:0:0/65, false",
+        "::/0, 0.0.0.0/0, false",
     })
     void prefixesOverlapIfOneContainsTheOther(String a, String b, boolean overlap) {
         assertThat(Prefix.parse(a).overlaps(Prefix.parse(b))).isEqualTo(overlap);
@@ -72,5 +88,23 @@ class PrefixTest {
             assertThat(Ipv4.parse(address.toString())).isEqualTo(address);
         }
         assertThat(Ipv4.parse("200.0.0.1")).isGreaterThan(Ipv4.parse("10.0.0.1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.42.1.0/24, 10.42.1.0", "fd42:1::/64, fd42:1::1", "fd42::9/128, fd42::9"})
+    void tunnelAddressIsNeverTheAnycastAddress(String subnet, String address) {
+        assertThat(Prefix.parse(subnet).tunnelAddress()).hasToString(address);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.42.0.0/16, 26, 5, 10.42.1.64/26",
+        "10.42.0.0/16, 24, 257, 10.42.1.0/24",
+        "fd42::/48, 68, 17, fd42:0:0:1:1000::/68",
+        "fd00::/8, 128, 1, fd00::1/128",
+        "fd42::/64, 64, 7, fd42::/64"
+    })
+    void subnetsAreNumberedFromZero(String prefix, int length, long index, String subnet) {
+        assertThat(Prefix.parse(prefix).subnet(length, index)).hasToString(subnet);
     }
 }

@@ -38,9 +38,14 @@ class FreeSubnetTest {
         "0.0.0.0/0, 8, '', 97.0.0.0/8",
         "126.0.0.0/7, 8, 126.0.0.0/8, ''",
         "10.42.0.0/16, 32, '', 10.42.0.97/32",
+        "fd42::/48, 64, 10.0.0.0/8, fd42:0:0:61::/64",
+        "fd42::/48, 64, fd42::/49, fd42:0:0:8000::/64",
+        "fd42::/48, 64, fd42:0:0:61::9/128, fd42:0:0:62::/64",
+        "fd42::/48, 64, ::/0, ''",
+        "fd00::/8, 128, fd00::/9, fd80::/128",
     })
     void findsTheFirstFreeSubnetFromThePlaceOfTheName(String ranges, int length, String used, String expected) {
-        assertThat(FreeSubnet.find(prefixes(ranges), length, new NodeName("a"), prefixes(used)))
+        assertThat(FreeSubnet.find(prefixes(ranges), length, new NodeName("a"), prefixes(used), any -> true))
                 .isEqualTo(expected.isEmpty() ? Optional.empty() : Optional.of(Prefix.parse(expected)));
     }
 
@@ -51,13 +56,14 @@ class FreeSubnetTest {
         List<Prefix> ranges = prefixes("10.42.0.0/20 192.168.4.0/23 10.99.0.0/30");
         Set<Prefix> used = new HashSet<>();
         for (int i = 0; i < 18; i++) {
-            Optional<Prefix> found =
-                    FreeSubnet.find(ranges, 24, new NodeName("host" + random.nextInt()), new ArrayList<>(used));
+            Optional<Prefix> found = FreeSubnet.find(
+                    ranges, 24, new NodeName("host" + random.nextInt()), new ArrayList<>(used), any -> true);
             assertThat(found).isPresent();
             assertThat(used).noneMatch(found.get()::overlaps);
             used.add(found.get());
         }
         assertThat(FreeSubnet.count(ranges, 24)).isEqualTo(18);
-        assertThat(FreeSubnet.find(ranges, 24, new NodeName("late"), used)).isEmpty();
+        assertThat(FreeSubnet.find(ranges, 24, new NodeName("late"), used, any -> true))
+                .isEmpty();
     }
 }

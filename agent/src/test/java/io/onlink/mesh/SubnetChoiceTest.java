@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.inet.PrefixLengths;
 import io.onlink.mesh.Reservations.Held;
 import java.time.Duration;
 import java.util.Arrays;
@@ -142,5 +143,16 @@ class SubnetChoiceTest {
         hear(0, wants("a", "10.42.0.0/24"));
         choice.restart(Duration.ofSeconds(9).toNanos());
         assertThat(settlesIn(9)).isEqualTo(5);
+    }
+
+    @Test
+    void claimOnTheIpv6SubnetChangesTheChoice() {
+        List<Prefix> overlay = List.of(OVERLAY.get(0), Prefix.parse("fd42::/48"));
+        SubnetPool pool = new SubnetPool(overlay, new PrefixLengths(24, 64), List.of());
+        ClaimPolicy rules = new ClaimPolicy(overlay, 8, Optional.empty());
+        choice = new SubnetChoice(
+                new SubnetChoice.Options(Claims.one("m 172.16.0.13 @0"), rules, pool), Optional.of(FIRST), 0);
+        assertThat(hear(1)).isEqualTo("10.42.1.0/24");
+        assertThat(hear(2, Claims.one("a 172.16.0.1 fd42:0:0:100::/64"))).isEqualTo("10.42.2.0/24");
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodeStateFileTest {
     private static final NodeName NAME = new NodeName("b");
     private static final List<Prefix> SUBNETS = List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("10.42.7.0/24"));
+    private static final Prefix IPV6 = Prefix.parse("fd42:1::/64");
 
     @TempDir
     Path directory;
@@ -132,5 +133,25 @@ class NodeStateFileTest {
     void invalidSeniorityIsIgnored(String text) throws IOException {
         Files.writeString(directory.resolve("seniority"), text);
         assertThat(new NodeStateFile(directory, NAME).seniority(SUBNETS)).isZero();
+    }
+
+    @Test
+    void ipv6LeavesTheReleasedFileAsItWas() {
+        NodeStateFile state = new NodeStateFile(directory, NAME);
+        List<Prefix> both = List.of(SUBNETS.get(0), IPV6);
+        state.keep(1, 7, both);
+        assertThat(directory.resolve("seniority")).hasContent("7 10.42.1.0/24 b");
+        assertThat(state.seniority(both)).isEqualTo(7);
+        state.keep(2, 7, SUBNETS.subList(0, 1));
+        assertThat(state.seniority(both)).isZero();
+    }
+
+    @Test
+    void ipv6OnlyClaimKeepsItsRank() throws IOException {
+        NodeStateFile state = new NodeStateFile(directory, NAME);
+        state.keep(1, 7, List.of(IPV6));
+        assertThat(state.seniority(List.of(IPV6))).isEqualTo(7);
+        Files.delete(directory.resolve("seniority"));
+        assertThat(state.subnets()).isEmpty();
     }
 }

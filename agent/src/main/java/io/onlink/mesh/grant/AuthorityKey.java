@@ -1,5 +1,6 @@
 package io.onlink.mesh.grant;
 
+import io.onlink.inet.Family;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -70,7 +71,11 @@ public final class AuthorityKey {
     }
 
     public GrantToken sign(Grant grant) {
-        byte[] body = GrantCodec.encode(grant);
+        GrantToken ipv4 = sign(GrantCodec.encode(grant));
+        return Family.IPV6.among(grant.subnets()).isEmpty() ? ipv4 : sign(GrantCodec.appendIpv6(ipv4.bytes(), grant));
+    }
+
+    private GrantToken sign(byte[] body) {
         try {
             Signature signature = Signature.getInstance(ALGORITHM);
             signature.initSign(key);

@@ -1,5 +1,6 @@
 package io.onlink.mesh.grant;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.util.List;
@@ -9,7 +10,8 @@ import java.util.List;
  *
  * @param node its name, 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}
  * @param nodeIps the node IPs it may use, ascending, 1 to {@value #MAX_NODE_IPS}
- * @param subnets prefixes in which its subnets must lie, ascending, 1 to {@value #MAX_SUBNETS}
+ * @param subnets prefixes in which its subnets must lie, ascending, 1 to {@value #MAX_SUBNETS}; at most {@value
+ *     #MAX_IPV6_SUBNETS} of them are IPv6
  */
 public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
     /** The largest number of node IPs in a grant. */
@@ -17,6 +19,9 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
 
     /** The largest number of prefixes in a grant. One prefix covers any number of subnets. */
     public static final int MAX_SUBNETS = 16;
+
+    /** The largest number of IPv6 prefixes among them. */
+    public static final int MAX_IPV6_SUBNETS = 8;
 
     /** Sorts the lists and removes duplicates; throws with a message for people if a part is invalid. */
     public Grant {
@@ -31,6 +36,10 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
         if (subnets.isEmpty() || subnets.size() > MAX_SUBNETS) {
             throw new IllegalArgumentException("a grant has 1 to " + MAX_SUBNETS + " subnets, not " + subnets.size()
                     + "; a shorter prefix covers more");
+        }
+        if (Family.IPV6.among(subnets).size() > MAX_IPV6_SUBNETS) {
+            throw new IllegalArgumentException(
+                    "a grant has at most " + MAX_IPV6_SUBNETS + " IPv6 subnets; a shorter prefix covers more");
         }
     }
 

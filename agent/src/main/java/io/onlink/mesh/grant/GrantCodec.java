@@ -1,7 +1,10 @@
 package io.onlink.mesh.grant;
 
+import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,34 +16,68 @@ import java.util.List;
  * The binary form of a grant, which is also what is signed: version 1; length and text of the name; count and addresses of
  * node IPs; count and prefixes (address, length) of subnets. Each count and length is one octet. Equal grants have equal
  * bytes.
+ *
+ * <p>IPv6 subnets are in a second part: version 2; count and prefixes. It follows the signature of the first part, which is
+ * all that agents of version 0.1.0 get. Its own signature covers everything before it.
  */
 final class GrantCodec {
     private static final int VERSION = 1;
+    private static final int IPV6_VERSION = 2;
+
+    /** Stands for no IPv4 subnet, because agents of version 0.1.0 refuse an empty list. No host can have this address. */
+    private static final List<Prefix> NO_IPV4 = List.of(new Prefix(Ipv4.ANY, 32));
 
     private GrantCodec() {}
 
+    /** The first part, without its signature. */
     static byte[] encode(Grant grant) {
-        byte[] name = grant.node().getBytes(StandardCharsets.US_ASCII);
-        ByteBuffer bytes = ByteBuffer.allocate(4
-                + name.length
-                + 4 * grant.nodeIps().size()
-                + 5 * grant.subnets().size());
-        bytes.put((byte) VERSION).put((byte) name.length).put(name);
-        bytes.put((byte) grant.nodeIps().size());
-        grant.nodeIps().forEach(ip -> bytes.putInt(ip.bits()));
-        bytes.put((byte) grant.subnets().size());
-        grant.subnets()
-                .forEach(subnet -> bytes.putInt(subnet.base().v4().bits()).put((byte) subnet.length()));
-        return bytes.array();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(VERSION);
+        out.write(grant.node().length());
+        out.writeBytes(grant.node().getBytes(StandardCharsets.US_ASCII));
+        out.write(grant.nodeIps().size());
+        grant.nodeIps().forEach(ip -> out.writeBytes(ip.bytes()));
+        List<Prefix> subnets = Family.IPV4.among(grant.subnets());
+        write(subnets.isEmpty() ? NO_IPV4 : subnets, out);
+        return out.toByteArray();
+    }
+
+    /** The signed first part and the IPv6 part, without the second signature. */
+    static byte[] appendIpv6(byte[] signed, Grant grant) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.writeBytes(signed);
+        out.write(IPV6_VERSION);
+        write(Family.IPV6.among(grant.subnets()), out);
+        return out.toByteArray();
+    }
+
+    private static void write(List<Prefix> subnets, ByteArrayOutputStream out) {
+        out.write(subnets.size());
+        for (Prefix subnet : subnets) {
+            out.writeBytes(subnet.base().bytes());
+            out.write(subnet.length());
+        }
+    }
+
+    /** Where the IPv6 part begins; the length if there is none. Accepts any bytes. */
+    static int ipv6Offset(byte[] bytes) {
+        int at = 1;
+        for (int itemBytes : new int[] {1, 4, 5}) { // characters, node IPs, subnets
+            at += at < bytes.length ? 1 + itemBytes * Byte.toUnsignedInt(bytes[at]) : 0;
+        }
+        at += GrantToken.SIGNATURE;
+        return at < bytes.length && bytes[0] == VERSION && bytes[at] == IPV6_VERSION ? at : bytes.length;
     }
 
     /**
      * Parses a grant.
      *
-     * @throws IllegalArgumentException with the reason, unless the bytes are exactly what {@link #encode} returns
+     * @throws IllegalArgumentException with the reason, unless the bytes are exactly what {@link #encode} or {@link
+     *     #appendIpv6} returns
      */
     static Grant decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
+        int ipv6 = ipv6Offset(bytes);
         Grant grant;
         try {
             int version = octet(in);
@@ -54,18 +91,35 @@ final class GrantCodec {
             for (int count = octet(in); count > 0; count--) {
                 nodeIps.add(new Ipv4(in.getInt()));
             }
-            List<Prefix> subnets = new ArrayList<>();
-            for (int count = octet(in); count > 0; count--) {
-                subnets.add(new Prefix(new Ipv4(in.getInt()), octet(in)));
+            List<Prefix> subnets = read(Family.IPV4, in);
+            if (ipv6 < bytes.length) {
+                if (subnets.equals(NO_IPV4)) {
+                    subnets.clear();
+                }
+                subnets.addAll(read(Family.IPV6, in.position(ipv6 + 1)));
             }
             grant = new Grant(new String(name, StandardCharsets.US_ASCII), nodeIps, subnets);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("it is incomplete", e);
         }
-        if (!Arrays.equals(bytes, encode(grant))) {
+        boolean standard = ipv6 == bytes.length
+                ? Arrays.equals(bytes, encode(grant))
+                : Arrays.equals(Arrays.copyOf(bytes, ipv6 - GrantToken.SIGNATURE), encode(grant))
+                        && Arrays.equals(bytes, appendIpv6(Arrays.copyOf(bytes, ipv6), grant));
+        if (!standard) {
             throw new IllegalArgumentException("it is not in the standard form");
         }
         return grant;
+    }
+
+    private static List<Prefix> read(Family family, ByteBuffer in) {
+        List<Prefix> subnets = new ArrayList<>();
+        for (int count = octet(in); count > 0; count--) {
+            byte[] address = new byte[family.bits() / Byte.SIZE];
+            in.get(address);
+            subnets.add(new Prefix(Ip.of(address), octet(in)));
+        }
+        return subnets;
     }
 
     private static int octet(ByteBuffer in) {

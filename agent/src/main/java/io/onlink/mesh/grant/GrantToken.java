@@ -11,8 +11,11 @@ import java.util.List;
  * @param base64 the grant's bytes and the 64 bytes of the signature; empty if there is no grant
  */
 public record GrantToken(String base64) {
-    /** The largest token in bytes: a grant with the longest name and full lists, and its signature. */
+    /** The largest IPv4 part in bytes: a grant with the longest name and full lists, and its signature. */
     public static final int MAX_BYTES = 4 + 63 + 4 * Grant.MAX_NODE_IPS + 5 * Grant.MAX_SUBNETS + GrantToken.SIGNATURE;
+
+    /** The largest IPv6 part in bytes, with its signature. */
+    public static final int MAX_IPV6_BYTES = 2 + 17 * Grant.MAX_IPV6_SUBNETS + GrantToken.SIGNATURE;
 
     /** The largest grant file, in characters. */
     public static final int MAX_FILE = 4096;
@@ -23,10 +26,12 @@ public record GrantToken(String base64) {
     /** No grant. */
     public static final GrantToken NONE = new GrantToken("");
 
-    /** The token with these bytes. No bytes mean no grant; more than {@value #MAX_BYTES} are refused. */
+    /** The token with these bytes. No bytes mean no grant; a part that is too long is refused. */
     public static GrantToken of(byte[] bytes) {
-        if (bytes.length > MAX_BYTES) {
-            throw new IllegalArgumentException("a grant of " + bytes.length + " bytes is longer than " + MAX_BYTES);
+        int ipv6 = GrantCodec.ipv6Offset(bytes);
+        int most = ipv6 > MAX_BYTES ? MAX_BYTES : ipv6 + MAX_IPV6_BYTES;
+        if (bytes.length > most) {
+            throw new IllegalArgumentException("a grant of " + bytes.length + " bytes is longer than " + most);
         }
         return new GrantToken(Base64.getEncoder().encodeToString(bytes));
     }
@@ -64,5 +69,17 @@ public record GrantToken(String base64) {
     /** The decoded bytes; an empty array if there is no grant. */
     public byte[] bytes() {
         return Base64.getDecoder().decode(base64);
+    }
+
+    /** The bytes before the IPv6 part. They are a complete token for the IPv4 subnets. */
+    public byte[] ipv4Part() {
+        byte[] bytes = bytes();
+        return Arrays.copyOf(bytes, GrantCodec.ipv6Offset(bytes));
+    }
+
+    /** The remaining bytes; an empty array if the grant has no IPv6 subnets. */
+    public byte[] ipv6Part() {
+        byte[] bytes = bytes();
+        return Arrays.copyOfRange(bytes, GrantCodec.ipv6Offset(bytes), bytes.length);
     }
 }

@@ -40,6 +40,11 @@ public final class Grants {
 
     /** Signs the grant {@code NAME NODE-IP SUBNET...}. */
     public GrantToken token(String line) {
-        return AuthorityKey.parse(files.privatePem()).sign(grant(line));
+        return token(grant(line));
+    }
+
+    /** Signs the grant. */
+    public GrantToken token(Grant grant) {
+        return AuthorityKey.parse(files.privatePem()).sign(grant);
     }
 }
