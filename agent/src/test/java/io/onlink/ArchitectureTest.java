@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.Architectures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,13 +26,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Enforces the package structure that docs/architecture.md describes. */
 class ArchitectureTest {
     private static final JavaClasses MAIN = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages("io.onlink");
+            .importUrl(Main.class.getProtectionDomain().getCodeSource().getLocation());
 
     /** From top to bottom, as in docs/architecture.md. A package may use only packages after it in this list. */
     private static final List<String> LAYERS = List.of(
-            "daemon", "cli", "observe", "agent", "probe", "host", "state", "gossip", "linux", "guard", "route", "mesh",
-            "crypto", "config", "http", "log", "inet");
+            "daemon", "cli", "observe", "agent", "probe", "host", "state", "gossip", "linux", "ipsec", "guard", "route",
+            "mesh", "crypto", "config", "http", "log", "inet");
 
     @Test
     void packagesUseOnlyPackagesBelowThem() {
@@ -111,6 +109,17 @@ class ArchitectureTest {
                         "io.onlink.route",
                         "io.onlink.guard",
                         "io.onlink.gossip.swim")
+                .check(MAIN);
+    }
+
+    @Test
+    void keyExchangeDoesNoInputOrOutput() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.onlink.ipsec")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("java.io..", "java.net..", "java.nio.file..", "java.nio.channels..", "org.slf4j..")
                 .check(MAIN);
     }
 

@@ -23,6 +23,7 @@ import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ipv6;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.KernelMonitor;
@@ -121,6 +122,7 @@ public final class Daemon {
     private GrantFiles grants;
     private NodeStateFile nodeState;
     private @Nullable AutoSubnet autoSubnet;
+    private Encryption encryption;
 
     // openPages()
     private AgentMetrics metrics;
@@ -228,6 +230,10 @@ public final class Daemon {
         }
         links = host.links(nodeIp, config.subnets());
         GossipSockets.checkPort(config.bind().orElse(links.nodeIp()), config.gossipPort());
+        encryption = resources.add(new Encryption(config, history, () -> probing.paths()));
+        if (dryRun == null) {
+            encryption.check();
+        }
     }
 
     private KeyReloader loadKeys() throws StartupException {
@@ -266,6 +272,7 @@ public final class Daemon {
     private boolean chooseSubnet() throws StartupException, KernelException, MembershipException, InterruptedException {
         AutoSubnet auto = autoSubnet;
         if (auto != null && (renumber || auto.inUse().isEmpty())) {
+            page.workloads.withdraw(config);
             Node searching = new Node(
                     nodeSettings(List.of()),
                     kernel,
@@ -274,8 +281,8 @@ public final class Daemon {
                     PeerCacheFile.read(config.stateDir()),
                     new SecureRandom());
             sockets = new GossipSockets(searching.gossipSettings());
-            EventRouter router =
-                    new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, PathProbing::none);
+            EventRouter router = new EventRouter(
+                    events, new ConvergenceTimer(metrics::converged), attribution, PathProbing::none, snapshot -> {});
             try (RejoinFile places = new RejoinFile(config.stateDir());
                     GossipDriver driver = searching.gossip(sockets, places, router)) {
                 SubnetSearch search = auto.search(searching.self(), rules(), driver, System::nanoTime);
@@ -319,13 +326,17 @@ public final class Daemon {
     }
 
     /** Creates the packet guard and the tunnel. */
-    private void prepareHost() throws StartupException, KernelException {
+    private void prepareHost() throws StartupException, KernelException, IOException {
         guard = resources.add(dryRun == null ? PacketGuard.choose(config, history) : PacketGuard.none());
         page.filter = guard::text;
+        page.encryption = () -> encryption.text(guard.state().backend().equals("tc"));
+        page.pairs = encryption::pairs;
+        page.rekey = encryption::rekey;
+        boolean ipv6 = config.subnets().stream().anyMatch(subnet -> subnet.base() instanceof Ipv6);
         node = new Node(
                 nodeSettings(config.subnets()),
                 kernel,
-                guard.gate(),
+                encryption.open(links.nodeIp(), ipv6, guard.gate()),
                 nodeState,
                 PeerCacheFile.read(config.stateDir()),
                 new SecureRandom());
@@ -338,6 +349,7 @@ public final class Daemon {
             hostWatch = watch;
             page.host = watch::text;
             metrics.obstacles(watch::counts);
+            resources.add(page.workloads).start(config);
         }
         nodeIpWatch = new NodeIpWatch(
                 (dump, heard) -> host.otherNodeIp(dump, links, heard), () -> passLater(NodeIpWatch.SETTLED.toNanos()));
@@ -346,7 +358,7 @@ public final class Daemon {
     /** Connects gossip, probes and kernel notifications to the loop, and starts them. */
     private void join() throws KernelException, MembershipException {
         ConvergenceTimer convergence = new ConvergenceTimer(metrics::converged);
-        EventRouter router = new EventRouter(events, convergence, attribution, () -> probing);
+        EventRouter router = new EventRouter(events, convergence, attribution, () -> probing, encryption::gossip);
 
         peerCache = resources.add(new PeerCacheFile(config.stateDir()));
         rejoinFile = resources.add(new RejoinFile(config.stateDir()));
@@ -358,7 +370,7 @@ public final class Daemon {
                         ? PathProbing.start(config, links, keys.keyring(), probeCallbacks())
                         : PathProbing.none());
         sockets.tunnel(probing::ask);
-        page.paths = probing::text;
+        page.paths = () -> probing.text() + page.pairLines();
         page.measured = probing::paths;
         page.pathProblems = probing::troubles;
         KernelMonitor monitor = resources.add(KernelMonitor.start(linux, router));
@@ -373,6 +385,8 @@ public final class Daemon {
                 .storePeers(peerCache::keep)
                 .reportTo(report -> {
                     page.update(report, config.tunnel());
+                    page.workloads.update(report);
+                    encryption.update(report);
                     monitor.watch(report.conflicts());
                     passMetrics.count(report);
                     convergence.record(report);
@@ -390,6 +404,7 @@ public final class Daemon {
         connectMetrics(self, driver, monitor);
 
         membership.start();
+        encryption.start(sockets, events::pathsChanged);
         watchKeys();
         LOG.info(
                 "node {} at {} advertises {} (onlink {}, protocol 114, {} seeds)",
@@ -422,12 +437,17 @@ public final class Daemon {
      * @return 0 even if the kernel refused to remove something: after a failure systemd would start the agent again
      */
     private int leave() {
+        page.workloads.withdraw(config);
         // The next run may join another mesh.
         rejoinFile.forget();
         peerCache.keep(List.of());
         nodeState.surrender();
         membership.leave();
-        leaveResponse.complete(withdraw(reconciler));
+        Response response = withdraw(reconciler);
+        if (response.status() == 200) {
+            encryption.withdraw();
+        }
+        leaveResponse.complete(response);
         return 0;
     }
 
@@ -566,6 +586,7 @@ public final class Daemon {
         metrics.perPeer(series -> guard.addTraffic(series, page.status.view().peers()));
         metrics.memory(() -> new MemoryCounts(page.status.cachedPeers(), peerCache.failures() + rejoinFile.failures()));
         probing.connect(metrics);
+        encryption.connect(metrics);
         MetricsWiring wiring = new MetricsWiring(metrics);
         wiring.keys(keys);
         wiring.gossip(sockets, driver);
@@ -595,6 +616,6 @@ public final class Daemon {
                 config.viewMaxAge(),
                 config.nexthops() == Config.Nexthops.AUTO,
                 version.version(),
-                Set.of());
+                encryption.features());
     }
 }

@@ -9,6 +9,7 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
 import io.onlink.observe.ConvergenceTimer;
 import io.onlink.observe.history.ChangeAttribution;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,22 +23,26 @@ final class EventRouter implements Membership.Listener, KernelMonitor.Listener {
     private final ConvergenceTimer convergence;
     private final ChangeAttribution attribution;
     private final Supplier<PathProbing> probing;
+    private final Consumer<MembershipSnapshot> encryption;
 
     /** Probing starts after gossip, so it comes from a supplier. */
     EventRouter(
             EventQueue events,
             ConvergenceTimer convergence,
             ChangeAttribution attribution,
-            Supplier<PathProbing> probing) {
+            Supplier<PathProbing> probing,
+            Consumer<MembershipSnapshot> encryption) {
         this.events = events;
         this.convergence = convergence;
         this.attribution = attribution;
         this.probing = probing;
+        this.encryption = encryption;
     }
 
     @Override
     public void gossip(MembershipSnapshot snapshot, long eventAt) {
         probing.get().gossip(snapshot);
+        encryption.accept(snapshot);
         events.gossip(snapshot, eventAt, System.nanoTime());
     }
 

@@ -2,12 +2,16 @@ package io.onlink.daemon;
 
 import io.onlink.agent.Status;
 import io.onlink.http.Json;
+import io.onlink.ipsec.PairStatus;
+import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.probe.Path;
 import io.onlink.probe.PathVerdict;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The output of {@code onlink status -o json} and {@code onlink paths -o json}, described in docs/operations.md. */
 final class StatusJson {
@@ -15,11 +19,17 @@ final class StatusJson {
 
     /** Each line of the text becomes an object, so that a new line needs no change here. */
     static String status(boolean ready, Status status, String text) {
+        return status(ready, status, text, Map.of());
+    }
+
+    static String status(boolean ready, Status status, String text, Map<NodeName, PairStatus> pairs) {
         return Json.text(Json.object(
                         "ready", ready,
                         "peers",
                                 status.view().peers().stream()
-                                        .map(peer -> peer(peer, status.lost().containsKey(peer.name())))
+                                        .map(peer -> with(
+                                                peer(peer, status.lost().containsKey(peer.name())),
+                                                pairs.get(peer.name())))
                                         .toList(),
                         "lines", text.lines().map(StatusJson::line).toList()))
                 + "\n";
@@ -29,13 +39,29 @@ final class StatusJson {
         return Json.object("name", peer.name(), "node_ip", peer.nodeIp(), "subnets", peer.subnets(), "silent", silent);
     }
 
+    private static Map<String, Object> with(Map<String, Object> peer, @Nullable PairStatus pair) {
+        if (pair != null) {
+            peer.put("encryption", pair.kind().label());
+            if (pair.kind() == PairStatus.Kind.ENCRYPTED) {
+                peer.put("encrypted_since", Instant.ofEpochSecond(pair.since()).toString());
+            }
+        }
+        return peer;
+    }
+
     private static Map<String, Object> line(String line) {
         String[] parts = line.split(" +", 2);
         return Json.object("label", parts[0], "text", parts.length < 2 ? "" : parts[1]);
     }
 
     static String paths(List<Path> paths) {
-        return Json.lines(paths.stream().map(StatusJson::path).toList());
+        return paths(paths, Map.of());
+    }
+
+    static String paths(List<Path> paths, Map<NodeName, PairStatus> pairs) {
+        return Json.lines(paths.stream()
+                .map(path -> with(path(path), pairs.get(path.peer())))
+                .toList());
     }
 
     private static Map<String, Object> path(Path path) {

@@ -2,14 +2,19 @@ package io.onlink.daemon;
 
 import io.onlink.agent.PassReport;
 import io.onlink.agent.Status;
+import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.ipsec.PairStatus;
+import io.onlink.mesh.NodeName;
 import io.onlink.probe.Path;
 import io.onlink.route.Failure;
 import io.onlink.route.Link;
 import io.onlink.route.ReconcileResult;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The output of {@code onlink status} and {@code onlink paths}. Any thread.
@@ -17,6 +22,7 @@ import java.util.function.Supplier;
  * <p>Each part of the agent provides its own lines. A part that has not started yet has none.
  */
 final class StatusPage {
+    final Workloads workloads = new Workloads();
     volatile Ipv4 nodeIp = Ipv4.ANY;
     volatile Status status = Status.STARTING;
 
@@ -33,6 +39,9 @@ final class StatusPage {
     volatile Supplier<String> pathProblems = StatusPage::nothing;
     volatile Supplier<String> paths = () -> "not probing: the agent is starting\n";
     volatile Supplier<List<Path>> measured = List::of;
+    volatile Supplier<String> encryption = StatusPage::nothing;
+    volatile Supplier<Map<NodeName, PairStatus>> pairs = Map::of;
+    volatile Supplier<Response> rekey = () -> Response.text(503, "the agent is starting; try again");
 
     /** Takes the state after a pass. If the kernel could not be read, its last known state stays. */
     void update(PassReport report, String tunnel) {
@@ -54,8 +63,19 @@ final class StatusPage {
                 + subnet.get()
                 + filter.get()
                 + status.text()
+                + encryption.get()
+                + pairLines()
+                + workloads.text()
                 + host.get()
                 + pathProblems.get());
+    }
+
+    /** A line for each peer that encryption concerns. */
+    String pairLines() {
+        return pairs.get().entrySet().stream()
+                .filter(pair -> pair.getValue().kind() != PairStatus.Kind.OFF)
+                .map(pair -> "encrypt " + pair.getKey() + ": " + pair.getValue().text() + "\n")
+                .collect(Collectors.joining());
     }
 
     private String seedLine() {

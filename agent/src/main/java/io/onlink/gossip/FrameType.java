@@ -8,7 +8,10 @@ enum FrameType {
     MEMBERSHIP(6),
 
     /** Empty. Tells the receiver that its tunnel probes arrive here, although it does not get the replies. */
-    HEARD(7);
+    HEARD(7),
+
+    /** A message of the key exchange. Only for agents that advertise {@code KEY_EXCHANGE}. */
+    KEYS(8);
 
     private static final FrameType[] ALL = values();
 

@@ -6,12 +6,15 @@ import io.onlink.crypto.RejectReason;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
+import io.onlink.ipsec.EspReconciler;
+import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
 import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -28,6 +31,7 @@ public final class GossipSockets implements GossipIo {
     final Transport transport;
     private volatile BiFunction<Ipv4, Ipv4, CompletableFuture<Boolean>> tunnel =
             (nodeIp, address) -> new CompletableFuture<>();
+    private volatile BiConsumer<Ipv4, EspReconciler.Received> keyMessages = (from, message) -> {};
     private @Nullable Receiver receiver;
 
     public GossipSockets(GossipSettings settings) {
@@ -65,6 +69,22 @@ public final class GossipSockets implements GossipIo {
         transport.send(to, Frame.oneWay(FrameType.HEARD, new byte[0]), lost -> {});
     }
 
+    /** Sets the receiver of the key exchange's messages. It is called on the event loop, with the sender's node IP. */
+    public void keyMessages(BiConsumer<Ipv4, EspReconciler.Received> to) {
+        keyMessages = to;
+    }
+
+    /** Sends a message of the key exchange to this run of a peer. Any thread. */
+    public void sendKeyMessage(Advertisement peer, KeyMessage message) {
+        Endpoint to = new Endpoint(peer.nodeIp(), peer.gossipPort(), peer.boot());
+        execute(() -> transport.send(to, Frame.oneWay(FrameType.KEYS, message.encode()), lost -> {}));
+    }
+
+    /** A datagram that the gossip port ignores. Tests of ESP keys go to that port, because firewalls leave it open. */
+    public static byte[] keyTest() {
+        return Transport.KEY_TEST.clone();
+    }
+
     @Override
     public long now() {
         return System.nanoTime();
@@ -94,6 +114,12 @@ public final class GossipSockets implements GossipIo {
                 LOG.debug("{}: {}", source, e.getMessage());
                 stats.refused(RejectReason.CONTENT);
             }
+        } else if (frame.type == FrameType.KEYS) {
+            KeyMessage.decode(frame.payload)
+                    .ifPresentOrElse(
+                            message ->
+                                    keyMessages.accept(source.ip(), new EspReconciler.Received(source.boot(), message)),
+                            () -> stats.refused(RejectReason.CONTENT));
         } else if (frame.payload.length != 0) {
             stats.refused(RejectReason.CONTENT);
         } else {

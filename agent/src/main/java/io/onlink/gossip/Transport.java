@@ -27,7 +27,9 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 final class Transport implements PacketSink {
     /** Timeout of a TCP connection attempt, in milliseconds. */
     static final int CONNECT_TIMEOUT_MILLIS = 1000;
+
+    /** The datagram that tests a new ESP key. It has done its job when the kernel has decrypted it. */
+    static final byte[] KEY_TEST = "onlink key test".getBytes(StandardCharsets.US_ASCII);
 
     /** Receives all frames, on the event loop. */
     interface Inbox {
@@ -221,7 +226,7 @@ final class Transport implements PacketSink {
         stats.bytesReceived.add(length);
         if (length > FrameCodec.MAX_DATAGRAM) {
             stats.refused(RejectReason.SIZE);
-        } else {
+        } else if (!Arrays.equals(packet, 0, length, KEY_TEST, 0, KEY_TEST.length)) {
             sessions.datagram(packet, length, source, System.nanoTime());
             startTimer();
         }

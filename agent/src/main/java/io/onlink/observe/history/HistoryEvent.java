@@ -44,6 +44,8 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
         MTU,
         /** Another program changed the packet guard. It is restored. */
         GUARD_REPAIRED,
+        /** Traffic with a peer is now encrypted, or is not. */
+        ENCRYPTION_CHANGED,
         /** Another program's route has the destination of one of ours. */
         BLOCKED,
         /** That route is gone. */

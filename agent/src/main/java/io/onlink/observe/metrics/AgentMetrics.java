@@ -8,6 +8,8 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.ipsec.PairStatus;
+import io.onlink.mesh.NodeName;
 import io.onlink.probe.Path;
 import io.onlink.probe.Prober;
 import io.onlink.route.Failure;
@@ -163,6 +165,22 @@ public final class AgentMetrics {
         figure(Metric.PROBES_SENT, () -> counts.get().sent());
         figure(Metric.PROBES_ANSWERED, () -> counts.get().answered());
         figure(Metric.PROBES_SERVED, () -> counts.get().served());
+    }
+
+    /** The state of encryption with each peer. */
+    public void encryption(Supplier<Map<NodeName, PairStatus>> pairs) {
+        perPeer(series -> pairs.get().forEach((peer, pair) -> {
+            if (pair.kind() != PairStatus.Kind.OFF) {
+                series.add(Metric.PEER_ENCRYPTION, peer.text(), pair.kind().label(), 1);
+            }
+            if (pair.kind() == PairStatus.Kind.ENCRYPTED) {
+                series.add(Metric.PEER_ENCRYPTED_SINCE, peer.text(), (double) pair.since());
+            }
+        }));
+        read(
+                Metric.ENCRYPTION_PEERS,
+                () -> pairs.get().values().stream()
+                        .collect(Collectors.groupingBy(pair -> pair.kind().label(), Collectors.counting())));
     }
 
     /** Whether the prober works. Without a prober there is no series. */

@@ -1,6 +1,7 @@
 package io.onlink.observe.metrics;
 
 import io.onlink.gossip.swim.Message;
+import io.onlink.ipsec.PairStatus;
 import io.onlink.probe.PathVerdict;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +32,14 @@ record Label(String name, List<String> values) {
         return new Label(
                 "verdict",
                 Arrays.stream(PathVerdict.values()).map(PathVerdict::label).toList());
+    }
+
+    static Label encryption() {
+        return new Label(
+                "state",
+                Arrays.stream(PairStatus.Kind.values())
+                        .map(PairStatus.Kind::label)
+                        .toList());
     }
 
     static Label messageKind() {

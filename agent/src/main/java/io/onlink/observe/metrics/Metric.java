@@ -201,6 +201,25 @@ public enum Metric {
             "1 for the current verdict on the path to the peer; other verdicts have no series",
             Label.peer(),
             Label.open("verdict")),
+    PEER_ENCRYPTION(
+            Type.GAUGE,
+            "onlink_peer_encryption",
+            "1 for the current state of encryption with the peer; no series for other states, or for off",
+            Label.peer(),
+            Label.open("state")),
+    PEER_ENCRYPTED_SINCE(
+            Type.GAUGE,
+            "onlink_peer_encrypted_since_timestamp_seconds",
+            "When encryption with the peer began; after a restart, when the key then in use was installed",
+            Label.peer()),
+    ENCRYPTION_PEERS(
+            Type.GAUGE, "onlink_encryption_peers", "Number of peers by the state of encryption", Label.encryption()),
+    ENCRYPTION_KEY_CHANGES(
+            Type.COUNTER, "onlink_encryption_key_changes_total", "New keys that this node began to send with"),
+    ENCRYPTION_DROPPED(
+            Type.COUNTER,
+            "onlink_encryption_dropped_packets_total",
+            "Unencrypted packets that an IPsec policy of this host dropped"),
     PATHS(Type.GAUGE, "onlink_paths", "Number of peers by the verdict on their path", Label.verdict()),
     PROBE_UP(Type.GAUGE, "onlink_probe_up", "1 if the prober works, else 0; missing if probe is false"),
     PROBES_SENT(Type.COUNTER, "onlink_probe_sent_total", "Probes sent through the tunnel"),

@@ -1,0 +1,28 @@
+package io.onlink.ipsec;
+
+import io.onlink.crypto.EspKey;
+import io.onlink.route.KernelException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * All that encryption asks of the kernel. States and policies of other programs are neither shown nor changed. Every
+ * method throws if the kernel refuses; deleting what does not exist is no error.
+ */
+public interface EspKernel {
+    Map<EspState, EspState.Usage> states() throws KernelException;
+
+    List<EspPolicy> policies() throws KernelException;
+
+    void add(EspState state, EspKey key) throws KernelException;
+
+    /** Fails if there is a policy with the same selector. */
+    void add(EspPolicy policy) throws KernelException;
+
+    /** Atomically replaces the policy with the same selector. */
+    void replace(EspPolicy policy) throws KernelException;
+
+    void delete(EspState state) throws KernelException;
+
+    void delete(EspPolicy policy) throws KernelException;
+}

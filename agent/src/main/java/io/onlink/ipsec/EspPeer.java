@@ -1,0 +1,21 @@
+package io.onlink.ipsec;
+
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Feature;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the rest of the agent knows about a node that this host has routes to.
+ *
+ * @param agent its advertisement; null while gossip does not hear it
+ * @param pathDown whether probes through the tunnel fail
+ * @param onVti whether its routes use a vti link
+ */
+public record EspPeer(@Nullable Advertisement agent, boolean pathDown, boolean onVti) {
+    /** Nothing is known. */
+    public static final EspPeer SILENT = new EspPeer(null, false, false);
+
+    boolean has(Feature feature) {
+        return agent != null && agent.features().contains(feature);
+    }
+}

@@ -1,0 +1,21 @@
+package io.onlink.ipsec;
+
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Feature;
+import io.onlink.route.Outer;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * This node's part in encryption.
+ *
+ * @param self its node IP
+ * @param features what it advertises
+ * @param testPort UDP source port of the packets that test a new key, 1 to 65535
+ * @param closed what it accepts unencrypted from no address, not even from strangers
+ */
+public record EspSettings(Ipv4 self, Set<Feature> features, int testPort, List<Outer> closed) {
+    boolean required() {
+        return features.contains(Feature.ENCRYPT_REQUIRED);
+    }
+}

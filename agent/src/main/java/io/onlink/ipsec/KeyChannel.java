@@ -1,0 +1,78 @@
+package io.onlink.ipsec;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The messages between this agent and one run of a peer: keeps the peer's newest, repeats ours until acknowledged. */
+final class KeyChannel {
+    private static final long RETRY = TimeUnit.SECONDS.toNanos(1);
+    private static final long SLOW_RETRY = TimeUnit.SECONDS.toNanos(10);
+    private static final int FAST_RETRIES = 15;
+
+    /** The peer's boot id. */
+    final long boot;
+
+    private @Nullable KeyMessage received;
+    private boolean owesReply;
+    private KeyMessage.@Nullable Side sent;
+
+    /** The sequence number that the peer has to acknowledge. */
+    private long awaited;
+
+    private long retryAt;
+    private int retries;
+    private int answeredPolls;
+
+    KeyChannel(long boot) {
+        this.boot = boot;
+    }
+
+    void receive(KeyMessage message) {
+        if (received == null || message.sequence() > received.sequence()) {
+            received = message;
+            owesReply |= message.wantsReply();
+        }
+    }
+
+    /** The peer's state; null before its first message. */
+    KeyMessage.@Nullable Side theirs() {
+        return received == null ? null : received.side();
+    }
+
+    /** Whether the peer knew this state of ours when it sent {@link #theirs}. */
+    boolean knows(KeyMessage.Side ours) {
+        return ours.equals(sent) && received != null && received.acknowledged() >= awaited;
+    }
+
+    /** How many polls the peer has answered since our state last changed. */
+    int answeredPolls() {
+        return answeredPolls;
+    }
+
+    /**
+     * The message to send now, if any.
+     *
+     * @param poll whether to keep asking for the peer's state even if it knows ours
+     */
+    Optional<KeyMessage> next(KeyMessage.Side ours, boolean poll, long sequence, Timers timers) {
+        boolean changed = !ours.equals(sent);
+        boolean retry = !changed && (poll || !knows(ours)) && timers.reached(retryAt);
+        if (changed) {
+            sent = ours;
+            awaited = sequence;
+            retries = 0;
+            answeredPolls = 0;
+        } else if (retry && knows(ours)) {
+            awaited = sequence;
+            answeredPolls++;
+        }
+        if (changed || retry) {
+            retryAt = timers.after(retries++ < FAST_RETRIES ? RETRY : SLOW_RETRY);
+        } else if (!owesReply) {
+            return Optional.empty();
+        }
+        owesReply = false;
+        return Optional.of(new KeyMessage(sequence, received == null ? 0 : received.sequence(), !knows(ours), ours));
+    }
+}
