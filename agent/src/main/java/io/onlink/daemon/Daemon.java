@@ -79,9 +79,6 @@ public final class Daemon {
     /** How long SIGTERM waits for the agent to end. */
     private static final int STOP_SECONDS = 10;
 
-    /** Ten seconds. */
-    private static final int PORT_ATTEMPTS = 100;
-
     /** A kernel that refuses one removal often refuses thousands. */
     private static final int MAX_FAILURES_NAMED = 3;
 
@@ -226,7 +223,7 @@ public final class Daemon {
                     .flatMap(signer ->
                             Optional.ofNullable(signer.verify(grants.grant()).grant()));
             autoSubnet = new AutoSubnet(config, grant, nodeState.subnets(), linux);
-            config = config.withSubnet(autoSubnet.first());
+            config = config.withSubnets(autoSubnet.subnets(autoSubnet.first()));
         }
         links = host.links(nodeIp, config.subnets());
         GossipSockets.checkPort(config.bind().orElse(links.nodeIp()), config.gossipPort());
@@ -294,35 +291,19 @@ public final class Daemon {
                     driver.leave();
                     return false;
                 }
-                config = config.withSubnet(chosen.get());
+                config = config.withSubnets(auto.subnets(chosen.get()));
                 links = host.links(links.nodeIp(), config.subnets());
             }
             events = new EventQueue(); // without the gossip of that run
-            awaitPort();
+            sockets.awaitClosed();
         }
         if (auto != null) {
-            String subnet = config.subnets().get(0).toString();
+            String subnet = config.subnets().stream().map(Prefix::toString).collect(Collectors.joining(", "));
             LOG.info("this host has the subnet {}", subnet);
             page.subnet = () -> "subnet " + subnet + " (auto)\n";
         }
         page.ownSubnets = config.subnets();
         return true;
-    }
-
-    /** On a busy host, the sockets of a run that has ended may be open for some seconds. */
-    private void awaitPort() throws MembershipException, InterruptedException {
-        Ipv4 bind = config.bind().orElse(links.nodeIp());
-        for (int attempt = 1; ; attempt++) {
-            try {
-                GossipSockets.checkPort(bind, config.gossipPort());
-                return;
-            } catch (MembershipException e) {
-                if (attempt == PORT_ATTEMPTS) {
-                    throw e;
-                }
-                TimeUnit.MILLISECONDS.sleep(100);
-            }
-        }
     }
 
     /** Creates the packet guard and the tunnel. */
@@ -505,7 +486,7 @@ public final class Daemon {
         }
         List<Rejection> taken = page.status.view().rejections().stream()
                 .filter(one -> one.member().equals(config.nodeName())
-                        && one.subnets().equals(page.ownSubnets)
+                        && one.subnets().stream().anyMatch(page.ownSubnets::contains)
                         && one.reason() != Rejection.Reason.NODE_IP)
                 .toList();
         if (taken.isEmpty()) {
@@ -521,9 +502,10 @@ public final class Daemon {
     private int giveUpSubnet() {
         startAgain = true;
         nodeState.surrender();
-        String text =
-                "another host has " + config.subnets().get(0) + ", so this host chooses another subnet now; 'onlink"
-                        + " status' shows it in a few seconds. Then give the workloads of this host addresses from it";
+        String text = "another host has "
+                + config.subnets().stream().map(Prefix::toString).collect(Collectors.joining(" or "))
+                + ", so this host chooses another subnet now; 'onlink"
+                + " status' shows it in a few seconds. Then give the workloads of this host addresses from it";
         LOG.info("{}", text);
         leaveResponse.complete(Response.text(200, text));
         return 0;

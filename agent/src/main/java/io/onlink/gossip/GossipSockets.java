@@ -173,6 +173,11 @@ public final class GossipSockets implements GossipIo {
         transport.expect(addresses);
     }
 
+    /** After {@link #close}, waits up to 10 s until the port is free. On a busy host that takes some seconds. */
+    public void awaitClosed() throws InterruptedException {
+        boolean unused = transport.loop().awaitTermination(10, TimeUnit.SECONDS);
+    }
+
     @Override
     public void close() {
         transport.close();

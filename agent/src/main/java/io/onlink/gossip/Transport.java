@@ -11,10 +11,12 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandler;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ThreadAwareExecutor;
 import io.onlink.crypto.Keyring;
 import io.onlink.crypto.PacketSink;
 import io.onlink.crypto.RejectReason;
@@ -31,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -61,8 +64,9 @@ final class Transport implements PacketSink {
     final Sessions sessions;
     private final Inbox inbox;
     private final GossipSettings settings;
-    private final IoEventLoopGroup group = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("onlink-gossip", true), NioIoHandler.newFactory());
+    private final CompletableFuture<IoHandler> io = new CompletableFuture<>();
+    private final IoEventLoopGroup group =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("onlink-gossip", true), this::ioHandler);
     private final IoEventLoop loop = group.next();
     private final ByteBufAllocator heap = new UnpooledByteBufAllocator(false);
     private final Sockets sockets;
@@ -95,6 +99,11 @@ final class Transport implements PacketSink {
                 this,
                 new SecureRandom(),
                 System.nanoTime());
+    }
+
+    private IoHandler ioHandler(ThreadAwareExecutor executor) {
+        io.complete(NioIoHandler.newFactory().newHandler(executor));
+        return io.join();
     }
 
     EventLoop loop() {
@@ -311,8 +320,12 @@ final class Transport implements PacketSink {
     }
 
     /** Closes all sockets and ends the event loop. Takes at most 2 s. */
-    void close() {
+    synchronized void close() {
         udp = null;
+        if (!loop.isShuttingDown()) {
+            // Closes all sockets. Netty 4.2 leaves them open if the shutdown begins while the loop runs a task.
+            loop.execute(io.join()::prepareToDestroy);
+        }
         var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
 }

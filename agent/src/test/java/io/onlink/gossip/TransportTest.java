@@ -2,6 +2,7 @@ package io.onlink.gossip;
 
 import static io.onlink.gossip.LoopbackMesh.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.sun.management.ThreadMXBean;
 import io.netty.bootstrap.Bootstrap;
@@ -113,6 +114,20 @@ class TransportTest {
             eventually().until(() -> receivedBy2.size() == sent);
         }
         assertThat(errors).hasSize(100);
+    }
+
+    @Test
+    void busyTransportReleasesItsPort() throws Exception {
+        Transport busy = transport(1, frame -> {});
+        CompletableFuture<Void> running = new CompletableFuture<>();
+        busy.loop().execute(() -> {
+            running.complete(null);
+            eventually().until(busy.loop()::isShuttingDown);
+        });
+        running.get(10, TimeUnit.SECONDS);
+        busy.close();
+        eventually().until(busy.loop()::isTerminated);
+        assertThatCode(() -> GossipSockets.checkPort(at(1).ip(), port)).doesNotThrowAnyException();
     }
 
     @Test
