@@ -66,6 +66,7 @@
     <prometheus.version>1.7.0</prometheus.version>
     <protobuf.version>4.36.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <fabric8.version>7.3.1</fabric8.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
   </properties>
 

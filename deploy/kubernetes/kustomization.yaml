@@ -1,0 +1,20 @@
+# Onlink as the pod network of a cluster; see docs/kubernetes.md.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: kube-system
+resources:
+  - daemonset.yaml
+images:
+  # The registry to which you have pushed the image.
+  - name: localhost/onlink
+    newName: localhost/onlink
+    newTag: 0.1.0
+configMapGenerator:
+  # Any setting can be added as a variable. After a change, "kubectl apply -k" restarts the agents one by one.
+  - name: onlink
+    literals:
+      # The pod network of the cluster: podSubnet in kubeadm, clusterCIDR in kube-proxy.
+      - ONLINK_OVERLAY_CIDR=10.244.0.0/16
+      - ONLINK_SUBNET=auto
+      - ONLINK_BRIDGE=onlink0
+      - ONLINK_MASQUERADE=true
