@@ -12,6 +12,7 @@ import io.onlink.daemon.preflight.ConfigFileCheck;
 import io.onlink.daemon.warmup.CdsWarmup;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
+import io.onlink.host.restore.WorkloadCleanup;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.log.Logging;
@@ -84,7 +85,9 @@ public final class Main {
         try (LinuxKernel kernel = LinuxKernel.open(agent.tunnel());
                 NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
             LOG.debug("took {}", lock);
-            return new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
+            int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
+            int workloads = WorkloadCleanup.run(agent);
+            return status == 0 ? workloads : status;
         } catch (KernelException e) {
             int status = StartupException.statusOf(e.errno());
             System.err.println("onlink: "

@@ -13,6 +13,7 @@ final class Help {
     static final String AGENT = "agent";
     static final String LEAVE = "leave";
     static final String RENUMBER = "renumber";
+    static final String REKEY = "rekey";
     static final String STATUS = "status";
     static final String PATHS = "paths";
     static final String CLEANUP = "cleanup";
@@ -21,6 +22,7 @@ final class Help {
 
     static final String HISTORY = "history";
     static final String EXPLAIN = "explain";
+    static final String NETWORK = "network";
     static final String DOCTOR = "doctor";
     /** The flag of {@link #DOCTOR}. */
     static final String FIX = "--fix";
@@ -32,7 +34,7 @@ final class Help {
 
     static final Set<String> COMMANDS = Set.of(
             INIT, INVITE, JOIN, AGENT, LEAVE, RENUMBER, STATUS, PATHS, HISTORY, EXPLAIN, DOCTOR, CLEANUP, CONFIG,
-            KEYGEN);
+            KEYGEN, NETWORK, REKEY);
 
     /** What these commands write if the setting is not given. */
     private static final Map<String, Map<Setting, String>> NEW_HOST_DEFAULTS = Map.of(
@@ -41,6 +43,7 @@ final class Help {
                     Setting.OVERLAY_CIDR, "a private /16 that this host does not use",
                     Setting.NODE_IP, "the address from which this host reaches other networks",
                     Setting.SUBNET, "auto",
+                    Setting.ENCRYPT, "asked at a terminal, otherwise off",
                     Setting.BRIDGE, InitCommand.BRIDGE),
             JOIN,
             Map.of(Setting.SUBNET, "auto", Setting.BRIDGE, "the same as on the host that invites"));
@@ -70,12 +73,17 @@ final class Help {
         add(root, PATHS, "Show the path to each peer: round trip, loss, MTU and what is wrong.");
         add(root, HISTORY, "Show recent changes and their causes.");
         add(root, EXPLAIN, "Show which node owns an address and how packets get there, or why there is no route.");
+        add(
+                root,
+                NETWORK,
+                "Print the commands or the file that connect a container runtime to the mesh. To run them: onlink network docker | sh");
         add(root, DOCTOR, "Find what on this host blocks the mesh. Needs no running agent.");
         add(
                 root,
                 RENUMBER,
                 "Choose another subnet, if another host has this one's (with subnet: auto). Its workloads then need new"
                         + " addresses.");
+        add(root, REKEY, "Replace the IPsec keys between this host and its peers now. No packet is lost.");
         add(root, CLEANUP, "Remove what a stopped agent left on this host.");
         add(
                 root,
@@ -136,15 +144,22 @@ final class Help {
                     .build());
         }
         if (name.equals(EXPLAIN)) {
-            command.parser().collectErrors(true); // help is printed without an ADDRESS
-            command.addPositional(PositionalParamSpec.builder()
-                    .paramLabel("ADDRESS")
-                    .type(String.class)
-                    .required(true)
-                    .description("An IPv4 address.")
-                    .build());
+            addArgument(command, "ADDRESS", "An IPv4 or IPv6 address.");
+        }
+        if (name.equals(NETWORK)) {
+            addArgument(command, "RUNTIME", "docker (28 and newer), docker-27 (27 and older), podman or cni.");
         }
         root.addSubcommand(name, command);
+    }
+
+    private static void addArgument(CommandSpec command, String label, String description) {
+        command.parser().collectErrors(true); // help is printed without the argument
+        command.addPositional(PositionalParamSpec.builder()
+                .paramLabel(label)
+                .type(String.class)
+                .required(true)
+                .description(description)
+                .build());
     }
 
     static OptionSpec help() {

@@ -9,7 +9,8 @@ import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.config.Suggestions;
 import io.onlink.crypto.Key;
-import io.onlink.inet.Ipv4;
+import io.onlink.host.workload.ContainerRuntime;
+import io.onlink.inet.Ip;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -160,6 +161,8 @@ public final class OnlinkCommand {
             // If the location is uncertain, this fails: the wrong agent might leave.
             case Help.LEAVE -> ask(reader.location(flagsOf(command), flags, environment), "POST", "/v1/leave");
             case Help.RENUMBER -> ask(runningAgent(command, flags, environment), "POST", "/v1/renumber");
+            case Help.REKEY -> ask(runningAgent(command, flags, environment), "POST", "/v1/rekey");
+            case Help.NETWORK -> network(flags, environment);
             default -> show(command, flags, environment);
         };
     }
@@ -228,6 +231,18 @@ public final class OnlinkCommand {
         return "";
     }
 
+    private int network(List<String> flags, Map<String, String> environment) throws ConfigException {
+        List<String> settings = new ArrayList<>(flags);
+        String runtime = takeArgument(settings);
+        if (ContainerRuntime.of(runtime).isEmpty()) {
+            err.println("onlink: network: "
+                    + (runtime.isEmpty() ? "the runtime is missing" : "there is no runtime '" + runtime + "'")
+                    + "; give one of " + ContainerRuntime.labels());
+            return StartupException.CONFIG;
+        }
+        return ask(runningAgent(Help.NETWORK, settings, environment), "GET", "/v1/network/" + runtime);
+    }
+
     /** Prints a page of the agent. */
     private int show(String command, List<String> flags, Map<String, String> environment) throws ConfigException {
         List<String> settings = new ArrayList<>(flags);
@@ -238,7 +253,7 @@ public final class OnlinkCommand {
         String page = "/v1/" + command + (format.equals("json") ? ".json" : "");
         if (command.equals(Help.EXPLAIN)) {
             try {
-                page += "/" + Ipv4.parse(takeArgument(settings));
+                page += "/" + Ip.parse(takeArgument(settings));
             } catch (IllegalArgumentException e) {
                 err.println("onlink: explain: " + e.getMessage());
                 return StartupException.CONFIG;
@@ -294,9 +309,17 @@ public final class OnlinkCommand {
                         Setting.NODE_IP,
                         Setting.SUBNET,
                         Setting.BRIDGE,
+                        Setting.MASQUERADE,
+                        Setting.ENCRYPT,
                         Setting.CONFIG);
             case Help.JOIN ->
-                EnumSet.of(Setting.NODE_NAME, Setting.NODE_IP, Setting.SUBNET, Setting.BRIDGE, Setting.CONFIG);
+                EnumSet.of(
+                        Setting.NODE_NAME,
+                        Setting.NODE_IP,
+                        Setting.SUBNET,
+                        Setting.BRIDGE,
+                        Setting.MASQUERADE,
+                        Setting.CONFIG);
             default -> EnumSet.of(Setting.RUN_DIR, Setting.CONFIG);
         };
     }

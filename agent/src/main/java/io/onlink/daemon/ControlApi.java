@@ -6,6 +6,7 @@ import io.onlink.config.IoErrors;
 import io.onlink.config.Listen;
 import io.onlink.config.StartupException;
 import io.onlink.daemon.preflight.HostSetup;
+import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.http.Endpoint;
 import io.onlink.http.HttpServer;
 import io.onlink.http.Response;
@@ -15,6 +16,7 @@ import io.onlink.observe.metrics.AgentMetrics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -100,9 +102,14 @@ final class ControlApi implements AutoCloseable {
                 new Endpoint("GET", "/v1/history.json", false, () -> Response.json(history.json())),
                 new Endpoint("GET", "/v1/paths", false, () -> Response.lines(200, page.paths.get())),
                 new Endpoint(
-                        "GET", "/v1/paths.json", false, () -> Response.json(StatusJson.paths(page.measured.get()))),
+                        "GET",
+                        "/v1/paths.json",
+                        false,
+                        () -> Response.json(StatusJson.paths(page.measured.get(), page.pairs.get()))),
                 Endpoint.below("/v1/explain/", address -> explanation.response(address, false)),
                 Endpoint.below("/v1/explain.json/", address -> explanation.response(address, true)),
+                Endpoint.below("/v1/network/", this::network),
+                new Endpoint("POST", "/v1/rekey", false, () -> page.rekey.get()),
                 Endpoint.later("POST", "/v1/leave", leave),
                 Endpoint.later("POST", "/v1/renumber", renumber));
     }
@@ -116,16 +123,38 @@ final class ControlApi implements AutoCloseable {
     Response ready(Status status) {
         return isReady(status)
                 ? Response.text(200, "ready")
-                : Response.lines(503, "not ready\n" + problems() + status.text());
+                : Response.lines(
+                        503,
+                        "not ready\n" + problems() + status.text()
+                                + (workloadsReady() ? "" : Status.aligned(page.workloads.text())));
     }
 
     private Response statusJson() {
         Status status = page.status;
-        return Response.json(StatusJson.status(isReady(status), status, text()));
+        return Response.json(StatusJson.status(isReady(status), status, text(), page.pairs.get()));
     }
 
     private boolean isReady(Status status) {
-        return watchdog.problem().isEmpty() && status.ready();
+        return watchdog.problem().isEmpty() && status.ready() && workloadsReady();
+    }
+
+    private boolean workloadsReady() {
+        return page.workloads
+                .page()
+                .map(WorkloadPage::ready)
+                .orElse(!config.masquerade() && config.cni().isEmpty());
+    }
+
+    private Response network(String label) {
+        Optional<ContainerRuntime> runtime = ContainerRuntime.of(label);
+        if (runtime.isEmpty()) {
+            return Response.text(404, "the runtimes are " + ContainerRuntime.labels());
+        }
+        return page.workloads
+                .page()
+                .map(workloads -> workloads.connect(runtime.get()))
+                .orElse(Response.text(
+                        503, "this host has no subnet yet; 'onlink status' shows what the agent waits for"));
     }
 
     private String text() {

@@ -10,12 +10,18 @@ import io.onlink.host.HostProblem;
 import io.onlink.host.HostWatch;
 import io.onlink.host.NetworkdFiles;
 import io.onlink.host.restore.OriginalState;
+import io.onlink.host.workload.CniFiles;
+import io.onlink.host.workload.Network;
+import io.onlink.host.workload.NetworkCheck;
+import io.onlink.host.workload.Problem;
 import io.onlink.http.Json;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.Firewall;
+import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.ProcFiles;
+import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
@@ -142,9 +148,17 @@ public final class Doctor {
         Dump dump = kernel.dump();
         checkModule(dump);
         checkGuard();
+        if (config.encrypt() != Config.Encrypt.OFF) {
+            Xfrm.problem().ifPresent(text -> add("encrypt", text));
+        }
         checkForwarding();
-        checkManagers(config.tunnel());
-        config.bridge().ifPresent(this::checkManagers);
+        checkManagers(config.tunnel(), config.tunnel());
+        config.bridge().ifPresent(bridge -> checkManagers(bridge, bridge));
+        dump.links().stream()
+                .map(Link::name)
+                .filter(name -> name.startsWith("ol-"))
+                .findFirst()
+                .ifPresent(link -> checkManagers(link, "ol-*"));
         Optional<Ipv4> nodeIp = nodeIp(dump);
         if (nodeIp.isEmpty()) {
             add("node-ip", "this host has no route to other hosts; connect it, or set --node-ip");
@@ -152,10 +166,15 @@ public final class Doctor {
         }
         OriginalState original = OriginalState.in(config.stateDir());
         try {
-            List<Prefix> subnets = AutoSubnet.resolve(config, kernel).subnets();
-            TunnelSettings links = new HostSetup(config, kernel, kernel, original).links(nodeIp.get(), subnets);
+            Config resolved = AutoSubnet.resolve(config, kernel);
+            TunnelSettings links =
+                    new HostSetup(config, kernel, kernel, original).links(nodeIp.get(), resolved.subnets());
             checkMtu(dump, links);
             checkTraffic(dump, links, original);
+            checkWorkloads(
+                    dump,
+                    Network.of(
+                            resolved, dump.link(links.tunnel()).map(Link::mtu).orElse(Integer.MAX_VALUE)));
             checkPort(nodeIp.get());
         } catch (StartupException e) {
             add("settings", e.text());
@@ -235,14 +254,16 @@ public final class Doctor {
                         () -> ProcFiles.write(name, 1))));
     }
 
-    private void checkManagers(String link) {
+    /** Checks one link. The repair covers all links that match the pattern. */
+    private void checkManagers(String link, String pattern) {
+        String name = pattern.replace("-*", "");
         NetworkdFiles.managing(link)
                 .ifPresent(file -> addRepairable(
                         "networkd",
                         file + " matches " + link
                                 + ", so systemd-networkd removes the mesh's addresses and routes when it starts",
-                        "printf '[Match]\\nName=" + link
-                                + "\\n[Link]\\nUnmanaged=yes\\n' > /etc/systemd/network/00-onlink-" + link
+                        "printf '[Match]\\nName=" + pattern
+                                + "\\n[Link]\\nUnmanaged=yes\\n' > /etc/systemd/network/00-onlink-" + name
                                 + ".network; networkctl reload"));
         // It leaves links alone that it calls unmanaged, unavailable or connected (externally).
         output(List.of("nmcli", "-g", "GENERAL.STATE", "device", "show", link))
@@ -250,8 +271,8 @@ public final class Doctor {
                 .ifPresent(state -> addRepairable(
                         "networkmanager",
                         "NetworkManager manages " + link + ", so it may remove the mesh's addresses and routes",
-                        "printf '[device-onlink-" + link + "]\\nmatch-device=interface-name:" + link
-                                + "\\nmanaged=0\\n' > /etc/NetworkManager/conf.d/onlink-" + link
+                        "printf '[device-onlink-" + name + "]\\nmatch-device=interface-name:" + pattern
+                                + "\\nmanaged=0\\n' > /etc/NetworkManager/conf.d/onlink-" + name
                                 + ".conf; nmcli general reload; nmcli device set " + link + " managed no"));
     }
 
@@ -299,6 +320,21 @@ public final class Doctor {
             if (problem.kind() != HostProblem.Kind.FORWARDING) {
                 // A firewall that accepts replies is open only as long as the agents probe each other.
                 add(problem.isNote() && config.probe() ? NOTE : problem.kind().label(), problem.text());
+            }
+        }
+    }
+
+    private void checkWorkloads(Dump dump, Network network) throws KernelException {
+        List<Problem> problems = new ArrayList<>();
+        NetworkCheck.subnetInUse(network, dump.links()).map(Problem::new).ifPresent(problems::add);
+        problems.addAll(NetworkCheck.read(network, dump.links()).problems());
+        config.cni().map(CniFiles::others).ifPresent(problems::addAll);
+        problems.forEach(problem -> add(problem.isNote() ? NOTE : "workload", problem.text()));
+        if (config.masquerade()) {
+            try (NatTable nat = new NatTable(network.subnets(), network.overlay())) {
+                nat.probe();
+            } catch (KernelException e) {
+                add("masquerade", e.text());
             }
         }
     }

@@ -46,7 +46,9 @@ final class Explanation {
     Response response(String address, boolean json) {
         Map<String, Object> facts;
         try {
-            facts = facts(Ipv4.parse(address));
+            Ipv4 parsed = Ipv4.parse(address);
+            facts = facts(parsed);
+            page.workloads.page().ifPresent(workloads -> workloads.explain(parsed, facts));
         } catch (IllegalArgumentException e) {
             return Response.text(400, String.valueOf(e.getMessage()));
         }
@@ -80,7 +82,7 @@ final class Explanation {
             facts.put("refused", refused);
         }
         facts.put("reason", withoutOwner(address, !refused.isEmpty()));
-        if (config.subnets().stream().anyMatch(subnet -> subnet.contains(address))) {
+        if (page.ownSubnets.stream().anyMatch(subnet -> subnet.contains(address))) {
             addHostProblems(facts);
         }
         return facts;

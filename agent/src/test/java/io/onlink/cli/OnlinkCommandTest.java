@@ -104,6 +104,24 @@ class OnlinkCommandTest {
     }
 
     @Test
+    void networkAsksTheAgent() throws Exception {
+        try (OneAnswer agent = new OneAnswer(directory, "HTTP/1.1 200 OK\r\n\r\ndocker network create\n")) {
+            assertThat(run("network", "docker-27", "--run-dir", directory.toString()))
+                    .isZero();
+            assertThat(agent.request()).startsWith("GET /v1/network/docker-27 ");
+        }
+        assertThat(printed(out)).isEqualTo("docker network create\n");
+    }
+
+    @Test
+    void unknownRuntimeListsTheKnownOnes() {
+        assertThat(run("network", "lxd")).isEqualTo(78);
+        assertThat(printed(out)).isEmpty();
+        assertThat(printed(err))
+                .isEqualTo("onlink: network: there is no runtime 'lxd'; give one of docker, docker-27, podman, cni\n");
+    }
+
+    @Test
     void cleanupGetsTheAgentsLocation() {
         assertThat(run("cleanup", "--run-dir", "/run/b", "--tunnel", "onlink0")).isEqualTo(8);
         assertThat(cleanups)

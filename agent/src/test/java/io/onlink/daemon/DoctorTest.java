@@ -65,6 +65,7 @@ class DoctorTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ip link show               | --mtu=1500           | mtu: the setting mtu is 1500, but the underlay carries 1480
+            ip address add 10.42.1.1/24 dev tunl1 | --bridge=mybr0 | workload: tunl1 has the network 10.42.1.0/24 too
             ip link show               | --bridge=far         | settings: bridge: far is of kind veth, not a bridge
             ip link show               | --node-ip=172.16.1.1 | settings: node-ip: 172.16.1.1 is not an address of this host
             ip address flush dev far   | --mtu=1400           | node-ip: this host has no route to other hosts

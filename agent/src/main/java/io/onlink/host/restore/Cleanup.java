@@ -4,6 +4,7 @@ import io.onlink.config.IoErrors;
 import io.onlink.config.StartupException;
 import io.onlink.linux.GuardBackend;
 import io.onlink.linux.rtnetlink.ProcFiles;
+import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.route.Change;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
@@ -51,7 +52,7 @@ public class Cleanup {
         this.tunnel = tunnel;
     }
 
-    /** Tests replace this method and the next. */
+    /** Tests replace this method and the next two. */
     boolean isGuardInstalled() throws KernelException {
         return GuardBackend.isInstalled(tunnel);
     }
@@ -59,6 +60,11 @@ public class Cleanup {
     /** Returns whether there was one. */
     boolean removeGuard() throws KernelException {
         return GuardBackend.removeAll(tunnel);
+    }
+
+    /** Returns whether there were keys or policies. */
+    boolean removeEncryption() throws KernelException {
+        return Xfrm.removeAll(tunnel);
     }
 
     /** Cleans up, prints what it did, and returns the exit status. */
@@ -71,6 +77,9 @@ public class Cleanup {
             release(link, agentRan && link.name().equals(tunnel));
         }
         restoreSysctls();
+        if (failures.isEmpty() && removeEncryption()) {
+            lines.add("removed: the IPsec keys and policies");
+        }
         // The guard goes last: without it, a tunnel that is up accepts IPIP packets from any host.
         boolean guardRemoved = failures.isEmpty() && removeGuard();
         failures.forEach(failure -> System.err.println("onlink: " + failure));

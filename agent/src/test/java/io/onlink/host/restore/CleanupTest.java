@@ -65,6 +65,11 @@ class CleanupTest {
                 }
 
                 @Override
+                boolean removeEncryption() {
+                    return false;
+                }
+
+                @Override
                 boolean removeGuard() {
                     boolean was = guard;
                     guard = false;

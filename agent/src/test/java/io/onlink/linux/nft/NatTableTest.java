@@ -1,0 +1,102 @@
+package io.onlink.linux.nft;
+
+import static io.onlink.linux.Namespace.feed;
+import static io.onlink.linux.Namespace.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.inet.Prefix;
+import io.onlink.linux.Namespace;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("netns")
+class NatTableTest {
+    private static final List<Prefix> SUBNETS = List.of(Prefix.parse("10.42.1.0/25"), Prefix.parse("fd42:1::/64"));
+    private static final List<Prefix> OVERLAY = List.of(Prefix.parse("10.42.0.0/15"), Prefix.parse("fd42::/16"));
+
+    /** Another program translates all packets to 192.0.2.99 or 2001:db8::99, and has a service at 10.96.0.1. */
+    private static final String OTHER_RULES = """
+            table inet other {
+              chain service { type nat hook output priority -100; ip daddr 10.96.0.1 dnat ip to 10.42.2.2; }
+              chain source { type nat hook postrouting priority 100; snat ip to 192.0.2.99; snat ip6 to 2001:db8::99; }
+              chain seen { type filter hook postrouting priority 200; %s saddr %s udp dport 9 counter; }
+            }
+            """;
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.42.1.2,   10.43.2.2,      10.42.1.2",
+        "10.42.1.2,   10.44.0.1,      192.0.2.1",
+        "10.42.1.2,   10.96.0.1,      192.0.2.99",
+        "10.42.1.200, 10.44.0.1,      192.0.2.99",
+        "fd42:1::2,   fd42:2::2,      fd42:1::2",
+        "fd42:1::2,   2001:db8:1::1,  2001:db8::1",
+    })
+    void destinationDecidesTheSource(String from, String to, String expected) throws Exception {
+        Namespace.inside(() -> {
+            feed("ip -batch -", """
+                    address add 192.0.2.1/24 dev far
+                    address add 2001:db8::1/64 dev far nodad
+                    address add %s dev lo nodad
+                    route add 0.0.0.0/0 dev far
+                    route add ::/0 dev far
+                    """.formatted(from));
+            feed("nft -f -", OTHER_RULES.formatted(from.contains(":") ? "ip6" : "ip", expected));
+            try (NatTable table = new NatTable(SUBNETS, OVERLAY);
+                    DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName(from))) {
+                table.ensure();
+                socket.send(new DatagramPacket(new byte[1], 1, InetAddress.getByName(to), 9));
+            }
+            assertThat(run("nft list chain inet other seen")).contains("packets 1 ");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "flush ruleset",
+                "insert rule inet onlink-nat postrouting accept",
+                "add table inet onlink-nat { flags dormant; }"
+            })
+    void changesOfOtherProgramsAreRepaired(String change) throws Exception {
+        Namespace.inside(() -> {
+            try (NatTable table = new NatTable(SUBNETS, OVERLAY)) {
+                table.ensure();
+                String intact = run("nft list table inet onlink-nat");
+                run("nft add table inet other");
+                assertThat(table.ensure()).isFalse();
+                run("nft " + change);
+                assertThat(table.ensure()).isTrue();
+                assertThat(run("nft list table inet onlink-nat")).isEqualTo(intact);
+            }
+        });
+    }
+
+    @Test
+    void largestTableCanBeSavedAndRestored() throws Exception {
+        List<Prefix> many = IntStream.range(0, 64)
+                .mapToObj(i -> Prefix.parse("fd42:" + i + "::/63"))
+                .toList();
+        Namespace.inside(() -> {
+            try (NatTable table = new NatTable(many, many)) {
+                table.probe();
+                assertThat(run("nft list tables")).isEmpty();
+                table.ensure();
+                assertThat(table.ensure()).isFalse();
+            }
+            String saved = run("nft list ruleset");
+            assertThat(NatTable.remove()).isTrue();
+            assertThat(NatTable.remove()).isFalse();
+            feed("nft -f -", saved + "\n");
+            assertThat(run("nft list ruleset")).contains("ip6 saddr fd42:63::/63");
+        });
+    }
+}

@@ -1,0 +1,150 @@
+# shellcheck shell=bash
+# Hosts A and B of hosts.sh with their own host names, /run and settings, so that commands work as the docs print them. Each can have
+# containers; the main one is the network namespace "box". The router is also a server outside the mesh, without a route into it.
+# To be sourced after hosts.sh and claims.sh.
+
+OUTSIDE=198.51.100.1 OUTSIDE6=2001:db8::1
+CONFLIST=/etc/cni/net.d/10-onlink.conflist
+declare -A NODE_IP6=([a]=2001:db8:165::33 [b]=2001:db8:165::244)
+# A process that keeps the namespaces of each host.
+declare -A KEEPER=()
+
+# at HOST LINE: runs a line of shell on the host.
+at() { nsenter -t "${KEEPER[$1]}" -m -u -n bash -o pipefail -ec "$2" </dev/null; }
+
+# start_at HOST COMMAND: the same in the background; sets STARTED.
+start_at() {
+  nsenter -t "${KEEPER[$1]}" -m -u -n bash -c "exec $2" </dev/null &
+  STARTED=$!
+}
+
+# enter HOST LINE: also prints the line and its output, and sets ANSWER to that.
+enter() {
+  local status=0
+  typed "$@"
+  at "$@" >"$LAB_RUN/answer" 2>&1 || status=$?
+  ANSWER=$(<"$LAB_RUN/answer")
+  [[ -z $ANSWER ]] || indent <<<"$ANSWER"
+  return "$status"
+}
+
+answered() { grep -qE -- "$1" <<<"$ANSWER"; }
+not() { ! "$@"; }
+quiet() { "$@" >/dev/null 2>&1; }
+
+make_machines() {
+  local host
+  make_router
+  on r ip address add "$OUTSIDE" dev lo
+  on r ip address add "$OUTSIDE6" dev lo
+  on r ip address add 2001:db8:165::1/64 dev lan165 nodad
+  for host in a b; do
+    make_host "$host"
+    start_on "$host" unshare --mount --uts sleep infinity
+    KEEPER[$host]=$STARTED
+    within 30 grep -qx sleep "/proc/$STARTED/comm" || die "cannot create the namespaces of $host"
+    at "$host" "hostname $host
+      for directory in /run /dev/shm /etc/{onlink,cni,docker,containers/networks} /var/lib/{onlink,cni,docker,containers}; do
+        mkdir -p \$directory
+        mount -t tmpfs -o mode=755 none \$directory
+      done
+      ip address add ${NODE_IP6[$host]}/64 dev eth0 nodad
+      ip route add default via 2001:db8:165::1"
+  done
+}
+
+remove_machines() {
+  local host
+  disown -a
+  for host in "${!KEEPER[@]}"; do
+    at "$host" 'ip netns pids box 2>/dev/null | xargs -r kill -9' || true
+  done
+  KEEPER=()
+  remove_hosts 2>/dev/null || true
+}
+
+# settings HOST LINE...: writes the key and onlink.yaml.
+settings() {
+  at "$1" "cp -p $LAB_RUN/key /etc/onlink/key
+    echo '$(printf '%s\n' "node-ip: ${NODE_IP[$1]}" "seed: ${NODE_IP[a]}" "bridge: mybr0" "${@:2}")' >/etc/onlink/onlink.yaml"
+}
+
+# run_agent HOST [COMMAND]
+run_agent() {
+  start_at "$1" "${2:-onlink agent}" >>"$LAB_RUN/$1/log" 2>&1
+  AGENT_PID[$1]=$STARTED
+}
+
+stop_agent() {
+  kill "${AGENT_PID[$1]}"
+  wait "${AGENT_PID[$1]}" || true
+}
+
+# page HOST PATH: a page of the agent, without the start of a JVM.
+page() { curl -sf -m 20 --unix-socket "/proc/${KEEPER[$1]}/root/run/onlink/onlink.sock" "http://localhost$2"; }
+
+# status_has HOST PATTERN: pauses after a failure, so that a wait leaves CPU time for the agents.
+status_has() { grep -qE "$2" <<<"$(page "$1" /v1/status)" || not pause 1; }
+
+await_mesh() {
+  local host
+  for host in a b; do
+    within 300 status_has "$host" '^peer' || die "$host has no peer"
+    within 120 quiet page "$host" /readyz || die "$host is not ready"
+  done
+}
+
+# cni_add HOST NAME [PORT_MAPPINGS]: creates a network namespace and calls the plugins of the conflist, as a runtime does.
+cni_add() {
+  local plugin result=null
+  at "$1" "ip netns add $2; ip -n $2 link set lo up"
+  for plugin in $(at "$1" "jq -c '.plugins[] + {cniVersion, name}' $CONFLIST"); do
+    [[ $plugin =~ \"type\":\"([a-z]+) ]]
+    result=$(at "$1" "CNI_COMMAND=ADD CNI_CONTAINERID=$2 CNI_NETNS=/run/netns/$2 CNI_IFNAME=eth0 CNI_PATH=/usr/lib/cni \
+      /usr/lib/cni/${BASH_REMATCH[1]} <<<'${plugin%\}},\"prevResult\":$result,\"runtimeConfig\":{\"portMappings\":[${3:-}]}}'") \
+      || { indent <<<"$result" && return 1; }
+  done
+}
+
+# make_image: busybox.tar, a file system that runtimes can import.
+make_image() {
+  local root=$LAB_RUN/image command
+  mkdir -p "$root/bin"
+  cp "$(command -v busybox)" "$root/bin/"
+  { ldd "$root/bin/busybox" 2>/dev/null | grep -oE '/\S+' || true; } | xargs -r cp -L --parents -t "$root"
+  for command in ip ping sleep; do ln -s busybox "$root/bin/$command"; done
+  tar -C "$root" -cf "$LAB_RUN/busybox.tar" .
+}
+
+# box_address HOST 4|6
+box_address() { at "$1" "ip -n box -$2 -o address show dev eth0 scope global" | awk -F '[ /]+' '{ print $4 }'; }
+
+# reaches HOST ADDRESS [OPTION...]: whether the container of HOST gets an answer to a ping.
+reaches() { quiet at "$1" "ip netns exec box ping -c 1 -W 3 ${*:2}"; }
+
+# seen_as HOST SOURCE DESTINATION: whether the router sees a ping of the container of HOST with that source. Prints the packet.
+seen_as() {
+  local capture=$LAB_RUN/capture
+  : >"$capture"
+  start_on r tcpdump -tnl --immediate-mode -i "port-$1" not port 5114 >>"$capture" 2>&1
+  within 60 grep -q listening "$capture"
+  within 20 reaches "$1" "$3" && within 10 grep -q "$3 > .*echo reply" "$capture"
+  local status=$?
+  kill "$STARTED"
+  wait "$STARTED" || true
+  grep -m 1 "> $3: .*echo request" "$capture" | indent
+  ((status == 0)) && grep -q " $2 > $3: .*echo request" "$capture"
+}
+
+# claim_traffic 4|6: what every runtime must achieve.
+claim_traffic() {
+  local a b mtu host=${NODE_IP[a]} outside=$OUTSIDE headers=28
+  (($1 == 4)) || host=${NODE_IP6[a]} outside=$OUTSIDE6 headers=48
+  a=$(box_address a "$1") b=$(box_address b "$1")
+  mtu=$(at a 'sed -n s/^MESH_MTU=//p /run/onlink/subnet.env')
+  claim "A's container reaches B's with its own address" seen_as a "$a" "$b"
+  claim "B's container reaches A's with its own address" seen_as b "$b" "$a"
+  claim "A's container reaches the outside with the host's address" seen_as a "$host" "$outside"
+  claim "it has the MTU $mtu" quiet at a "ip -n box link show eth0 | grep 'mtu $mtu '"
+  claim "a packet of that size passes unfragmented" reaches a "$b" -M 'do' -s $((mtu - headers))
+}
