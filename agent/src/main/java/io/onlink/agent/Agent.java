@@ -16,6 +16,7 @@ import io.onlink.mesh.Rejection;
 import io.onlink.mesh.ViewHash;
 import io.onlink.route.Change;
 import io.onlink.route.Dump;
+import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.route.ReconcileResult;
@@ -80,6 +81,7 @@ public final class Agent {
     // The state after the previous pass.
     private Status status = Status.STARTING;
     private PeerView view = PeerView.EMPTY;
+    private List<Hop> hops = List.of();
     private long viewHash;
     private boolean wasGood;
 
@@ -235,10 +237,12 @@ public final class Agent {
         Optional<Change.SetMtu> newMtu = Optional.empty();
         List<Rejection> rejections = List.of();
         try {
-            result = context.reconciler.reconcile(dump -> admit(dump, claims), this::mayDelete);
+            result = context.reconciler.reconcile(
+                    dump -> admit(dump, claims), this::mayDelete, context.paths, OptionalLong.of(start));
             newMtu = newMtu(result);
             repairs = adoptionEnds ? List.of() : repairs(result, newMtu);
             remember(result.view());
+            hops = result.hops();
             String reason = repairs.isEmpty() ? trigger : "drift";
             rejections = changeLog.pass(reason, result, context.clock.getAsLong());
             status = status(result, result.trouble());
@@ -300,7 +304,7 @@ public final class Agent {
         if (!gossip.complete()) {
             admitted = AdoptedRoutes.of(dump, claimedSubnets).withoutConflicts(admitted);
         }
-        admitted = PathMtus.withMtus(admitted, dump, context.pathMtus);
+
         List<Rejection> rejections = new ArrayList<>();
         admitted.rejections().forEach(rejection -> rejections.add(withAdvice(rejection)));
         gossip.malformed()
@@ -354,14 +358,22 @@ public final class Agent {
      * route that replaces a conflicting one is no repair, nor is an MTU that follows the underlay's.
      */
     private List<Change> repairs(ReconcileResult result, Optional<Change.SetMtu> newMtu) {
-        if (!wasGood || !result.view().equals(view)) {
+        if (!wasGood || !result.view().equals(view) || !result.hops().equals(hops)) {
             return List.of();
         }
         return result.applied().stream()
                 .filter(change -> !(change instanceof Change.AddRoute add
                         && conflicts.contains(add.route().dst())))
+                .filter(change -> !isRoutine(change))
                 .filter(change -> !newMtu.equals(Optional.of(change)))
                 .toList();
+    }
+
+    /** Unused links and ports are deleted some time after their last use, and udev sets the filter of each new link. */
+    private static boolean isRoutine(Change change) {
+        return change instanceof Change.DeleteLink
+                || change instanceof Change.SetLooseFilter
+                || (change instanceof Change.SetUdpPort port && !port.open());
     }
 
     /** The change of the tunnel's MTU, if the last pass wanted another value: then the underlay's MTU has changed. */
@@ -371,7 +383,7 @@ public final class Agent {
         return result.applied().stream()
                 .filter(Change.SetMtu.class::isInstance)
                 .map(Change.SetMtu.class::cast)
-                .filter(set -> before != 0 && set.mtu() != before)
+                .filter(set -> before != 0 && set.link().equals(settings.links().tunnel()) && set.mtu() != before)
                 .findFirst();
     }
 

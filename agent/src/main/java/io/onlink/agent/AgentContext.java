@@ -2,13 +2,11 @@ package io.onlink.agent;
 
 import io.onlink.gossip.Membership;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.NodeName;
+import io.onlink.route.PathFacts;
 import io.onlink.route.Reconciler;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,7 +25,7 @@ public final class AgentContext {
     List<Advertisement> cachedPeers = List.of();
     Duration cachedPeersMaxAge = Duration.ZERO;
     Consumer<List<Advertisement>> peerStore = peers -> {};
-    Function<NodeName, OptionalInt> pathMtus = PathMtus.TUNNEL_MTU;
+    PathFacts paths = PathFacts.NONE;
     String subnetAdvice = "choose another --subnet";
 
     /** The clock is monotonic and counts nanoseconds. */
@@ -73,9 +71,9 @@ public final class AgentContext {
         return this;
     }
 
-    /** Measured path MTU to a peer in bytes, 0 for the tunnel's MTU, empty while it is unknown. */
-    public AgentContext pathMtus(Function<NodeName, OptionalInt> mtus) {
-        pathMtus = mtus;
+    /** What decides about the carrier and the MTU of each peer. */
+    public AgentContext paths(PathFacts facts) {
+        paths = facts;
         return this;
     }
 }

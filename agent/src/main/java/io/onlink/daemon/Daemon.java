@@ -43,6 +43,7 @@ import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.MemoryCounts;
 import io.onlink.probe.Path;
 import io.onlink.probe.ProbeThread;
+import io.onlink.route.Carriers;
 import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
@@ -65,6 +66,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,6 +128,7 @@ public final class Daemon {
 
     // prepareHost()
     private PacketGuard guard;
+    private Carriers carriers = Carriers.PLAIN;
     private Node node;
     private Reconciler reconciler;
     private @Nullable HostWatch hostWatch;
@@ -314,6 +317,7 @@ public final class Daemon {
         page.pairs = encryption::pairs;
         page.rekey = encryption::rekey;
         boolean ipv6 = config.subnets().stream().anyMatch(subnet -> subnet.base() instanceof Ipv6);
+        carriers = host.carriers(links, guard.coversCarriers());
         node = new Node(
                 nodeSettings(config.subnets()),
                 kernel,
@@ -321,7 +325,7 @@ public final class Daemon {
                 nodeState,
                 PeerCacheFile.read(config.stateDir()),
                 new SecureRandom());
-        reconciler = node.reconciler();
+        reconciler = node.reconciler().with(carriers);
         host.setUp(reconciler, links);
         guard.replaceOthers();
 
@@ -362,13 +366,15 @@ public final class Daemon {
         PassMetrics passMetrics = new PassMetrics(metrics, config.tunnel());
         HistoryRecorder recorder = new HistoryRecorder(history, attribution);
         AgentContext context = node.context(membership, events, System::nanoTime)
-                .pathMtus(probing.mtuTo())
+                .paths(probing.facts(linux, nodeIp -> false))
                 .storePeers(peerCache::keep)
                 .reportTo(report -> {
                     page.update(report, config.tunnel());
                     page.workloads.update(report);
                     encryption.update(report);
                     monitor.watch(report.conflicts());
+                    monitor.watchRoutesTo(
+                            carriers.neighbourCandidates(report.status().view()));
                     passMetrics.count(report);
                     convergence.record(report);
                     recorder.record(report, System.nanoTime());
@@ -598,6 +604,7 @@ public final class Daemon {
                 config.viewMaxAge(),
                 config.nexthops() == Config.Nexthops.AUTO,
                 version.version(),
-                encryption.features());
+                Stream.concat(encryption.features().stream(), carriers.features().stream())
+                        .collect(Collectors.toSet()));
     }
 }

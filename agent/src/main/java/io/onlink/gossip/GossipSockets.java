@@ -6,10 +6,12 @@ import io.onlink.crypto.RejectReason;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -29,7 +31,7 @@ public final class GossipSockets implements GossipIo {
     private final GossipStats stats = new GossipStats();
     private final GossipCodec codec;
     final Transport transport;
-    private volatile BiFunction<Ipv4, Ipv4, CompletableFuture<Boolean>> tunnel =
+    private volatile BiFunction<Ipv4, List<Prefix>, CompletableFuture<Boolean>> tunnel =
             (nodeIp, address) -> new CompletableFuture<>();
     private volatile BiConsumer<Ipv4, EspReconciler.Received> keyMessages = (from, message) -> {};
     private @Nullable Receiver receiver;
@@ -49,7 +51,7 @@ public final class GossipSockets implements GossipIo {
     }
 
     /** Sets what asks a host for an answer through the tunnel, by node IP and tunnel address. Without it, none answers that way. */
-    public void tunnel(BiFunction<Ipv4, Ipv4, CompletableFuture<Boolean>> ask) {
+    public void tunnel(BiFunction<Ipv4, List<Prefix>, CompletableFuture<Boolean>> ask) {
         tunnel = ask;
     }
 
@@ -160,8 +162,8 @@ public final class GossipSockets implements GossipIo {
     }
 
     @Override
-    public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, Ipv4 tunnelAddress) {
-        CompletableFuture<Boolean> asked = tunnel.apply(nodeIp, tunnelAddress);
+    public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, List<Prefix> subnets) {
+        CompletableFuture<Boolean> asked = tunnel.apply(nodeIp, subnets);
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         var unusedHere = asked.thenAccept(answered -> execute(() -> answer.complete(answered)));
         var unusedThere = answer.whenComplete((answered, failure) -> asked.cancel(false));

@@ -97,8 +97,7 @@ final class ReachabilityCache {
                     io.schedule(() -> heardAnother = heardAt - began > 0, TimeUnit.MILLISECONDS.toNanos(HEARD_MILLIS));
             this.tunnel = peer.subnets().isEmpty()
                     ? new CompletableFuture<>()
-                    : io.askThroughTunnel(
-                            peer.nodeIp(), peer.subnets().get(0).base().v4());
+                    : io.askThroughTunnel(peer.nodeIp(), peer.subnets());
             this.underlay = io.connect(place.contact(), this::patience, this::answered);
             this.other = askAnother();
             var unusedTunnel = tunnel.thenAccept(answered -> {

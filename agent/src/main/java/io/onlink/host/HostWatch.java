@@ -231,7 +231,7 @@ public final class HostWatch {
     }
 
     private List<Prefix> subnets() {
-        return List.of(settings.subnet());
+        return settings.firstSubnets();
     }
 
     private static List<Prefix> firstOfEachFamily(List<Prefix> subnets) {
@@ -245,7 +245,7 @@ public final class HostWatch {
         return Stream.concat(result.desired().routes().stream(), result.dump().table().routes().stream())
                 .filter(route -> route.dst().equals(subnet))
                 .findFirst()
-                .map(route -> settings.tunnel());
+                .map(route -> route.via().linkOr(settings.tunnel()));
     }
 
     /** The link with this node's subnet: the configured bridge, or one that another program manages. */

@@ -1,6 +1,7 @@
 package io.onlink.linux;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.NetlinkSocket;
@@ -11,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A UDP socket bound to the tunnel link. It sends and receives through that link only.
+ * A UDP socket on the tunnel's IPv4 or IPv6 address. If it is bound to a link, it sends and receives through that only.
  *
  * <p>It never fragments and ignores the kernel's path MTU (IP_PMTUDISC_PROBE, ip(7)), because the prober measures that
  * MTU. It reports ICMP errors together with the destination they concern (IP_RECVERR).
@@ -25,8 +26,8 @@ public final class TunnelSocket implements AutoCloseable {
     /** Datagrams and errors read per call of {@link #receive}, so that a flood cannot block the calling thread. */
     private static final int MAX_BATCH = 256;
 
-    /** {@code sizeof(struct sockaddr_in)}. */
-    private static final int SOCKADDR_IN_BYTES = 16;
+    /** {@code sizeof(struct sockaddr_in6)}. The kernel accepts this length for IPv4 too. */
+    private static final int SOCKADDR_IN_BYTES = 28;
 
     /** {@code sizeof(struct msghdr)} and offsets in it, on 64-bit processors. */
     private static final int MSGHDR_BYTES = 56;
@@ -41,6 +42,7 @@ public final class TunnelSocket implements AutoCloseable {
 
     private static final int POLLFD_BYTES = 8;
 
+    private final Ip address;
     private final int fd;
     private final int wake;
     private final LibC.Block peerAddress = new LibC.Block(SOCKADDR_IN_BYTES);
@@ -50,24 +52,26 @@ public final class TunnelSocket implements AutoCloseable {
     private final LibC.Block message = new LibC.Block(MSGHDR_BYTES);
     private final LibC.Block fds = new LibC.Block(2 * POLLFD_BYTES);
     private final LibC.Block eventValue = new LibC.Block(Long.BYTES);
+    private final LibC.Block option = new LibC.Block(Uapi.IFNAMSIZ);
     private boolean closed;
 
     /** Receives datagrams and ICMP errors. */
     public interface Listener {
         /** Called for a datagram with its first bytes, at most {@value #HEAD_BYTES}, and its full length. */
-        void datagram(Ipv4 from, byte[] head, int length);
+        void datagram(Ip from, byte[] head, int length);
 
         /** Called when the destination host reports that no process listens on the port (ECONNREFUSED). */
-        void refused(Ipv4 to, int port);
+        void refused(Ip to, int port);
 
         /**
          * Called when a router or this host reports the largest packet that it can forward to the destination, in
          * bytes.
          */
-        void tooBig(Ipv4 to, int mtu);
+        void tooBig(Ip to, int mtu);
     }
 
-    private TunnelSocket(int fd, int wake, int maxLength) {
+    private TunnelSocket(Ip address, int fd, int wake, int maxLength) {
+        this.address = address;
         this.fd = fd;
         this.wake = wake;
         this.payload = new LibC.Block(Math.max(HEAD_BYTES, maxLength));
@@ -82,11 +86,11 @@ public final class TunnelSocket implements AutoCloseable {
     /**
      * The local end of the socket.
      *
-     * @param tunnel name of the tunnel link
+     * @param tunnel name of the tunnel link; empty for all links
      * @param address address of that link
      * @param port UDP port, for sending and receiving
      */
-    public record Place(String tunnel, Ipv4 address, int port) {}
+    public record Place(String tunnel, Ip address, int port) {}
 
     /**
      * Opens a socket in the calling thread's network namespace.
@@ -95,7 +99,7 @@ public final class TunnelSocket implements AutoCloseable {
      * @throws KernelException if the link or its address is missing, or the port is in use
      */
     public static TunnelSocket open(Place place, int maxLength) throws KernelException {
-        int fd = LibC.socket(Uapi.AF_INET, Uapi.SOCK_DGRAM | Uapi.SOCK_CLOEXEC, 0);
+        int fd = LibC.socket(Uapi.af(place.address().family()), Uapi.SOCK_DGRAM | Uapi.SOCK_CLOEXEC, 0);
         if (fd < 0) {
             throw NetlinkSocket.exception("open a UDP socket", fd);
         }
@@ -104,7 +108,7 @@ public final class TunnelSocket implements AutoCloseable {
             LibC.close(fd);
             throw NetlinkSocket.exception("create an eventfd", wake);
         }
-        TunnelSocket socket = new TunnelSocket(fd, wake, maxLength);
+        TunnelSocket socket = new TunnelSocket(place.address(), fd, wake, maxLength);
         try {
             socket.configure(place);
             return socket;
@@ -115,21 +119,50 @@ public final class TunnelSocket implements AutoCloseable {
     }
 
     private void configure(Place place) throws KernelException {
-        byte[] link = place.tunnel().getBytes(StandardCharsets.UTF_8);
-        LibC.Block value = new LibC.Block(Uapi.IFNAMSIZ);
-        value.buffer.put(link, 0, Math.min(link.length, Uapi.IFNAMSIZ - 1));
-        int bound = LibC.setsockopt(fd, Uapi.SOL_SOCKET, Uapi.SO_BINDTODEVICE, value, link.length);
+        int bound = bindToLink(fd, place.tunnel());
         if (bound < 0) {
             throw bindFailure(place.tunnel(), bound);
         }
-        value.buffer.putInt(0, Uapi.IP_PMTUDISC_PROBE);
-        check("forbid fragmentation", LibC.setsockopt(fd, Uapi.IPPROTO_IP, Uapi.IP_MTU_DISCOVER, value, Integer.BYTES));
-        value.buffer.putInt(0, 1);
-        check("enable ICMP errors", LibC.setsockopt(fd, Uapi.IPPROTO_IP, Uapi.IP_RECVERR, value, Integer.BYTES));
+        if (address.family() == Family.IPV4) {
+            check("forbid fragmentation", set(Uapi.IPPROTO_IP, Uapi.IP_MTU_DISCOVER, Uapi.IP_PMTUDISC_PROBE));
+            check("enable ICMP errors", set(Uapi.IPPROTO_IP, Uapi.IP_RECVERR, 1));
+        } else {
+            check("ignore the path MTU", set(Uapi.IPPROTO_IPV6, Uapi.IPV6_MTU_DISCOVER, Uapi.IP_PMTUDISC_PROBE));
+            check("forbid fragmentation", set(Uapi.IPPROTO_IPV6, Uapi.IPV6_DONTFRAG, 1));
+            check("enable ICMP errors", set(Uapi.IPPROTO_IPV6, Uapi.IPV6_RECVERR, 1));
+        }
         writeAddress(place.address(), place.port());
         check(
                 "bind UDP port " + place.port() + " of " + place.address(),
                 LibC.bind(fd, peerAddress, SOCKADDR_IN_BYTES));
+    }
+
+    private int set(int level, int name, int value) {
+        option.buffer.putInt(0, value);
+        return LibC.setsockopt(fd, level, name, option, Integer.BYTES);
+    }
+
+    private int bindToLink(int socket, String name) {
+        byte[] link = name.getBytes(StandardCharsets.UTF_8);
+        int length = Math.min(link.length, Uapi.IFNAMSIZ - 1);
+        option.buffer.put(0, link, 0, length);
+        return LibC.setsockopt(socket, Uapi.SOL_SOCKET, Uapi.SO_BINDTODEVICE, option, length);
+    }
+
+    /**
+     * Sends a datagram of at most {@value #HEAD_BYTES} bytes by the best route through a link, from this socket's address
+     * and any port. After any error it is lost.
+     */
+    public void sendThrough(String link, Ip to, int port, byte[] bytes) {
+        int socket = LibC.socket(Uapi.af(address.family()), Uapi.SOCK_DGRAM | Uapi.SOCK_CLOEXEC, 0);
+        if (socket < 0) {
+            return;
+        }
+        writeAddress(address, 0);
+        if (bindToLink(socket, link) >= 0 && LibC.bind(socket, peerAddress, SOCKADDR_IN_BYTES) >= 0) {
+            trySend(socket, to, port, bytes, bytes.length);
+        }
+        LibC.close(socket);
     }
 
     /**
@@ -144,11 +177,19 @@ public final class TunnelSocket implements AutoCloseable {
                 Errno.name(Errno.EPERM));
     }
 
-    private void writeAddress(Ipv4 to, int port) {
-        peerAddress.buffer.putShort(0, (short) Uapi.AF_INET);
-        peerAddress.buffer.order(ByteOrder.BIG_ENDIAN);
-        peerAddress.buffer.putShort(2, (short) port).putInt(4, to.bits());
-        peerAddress.buffer.order(ByteOrder.nativeOrder());
+    private void writeAddress(Ip to, int port) {
+        peerAddress
+                .buffer
+                .put(0, new byte[SOCKADDR_IN_BYTES])
+                .putShort(0, (short) Uapi.af(to.family()))
+                .put(2, (byte) (port >>> 8))
+                .put(3, (byte) port)
+                .put(addressOffset(), to.bytes());
+    }
+
+    /** Offset of {@code sin_addr} or {@code sin6_addr}. */
+    private int addressOffset() {
+        return address.family() == Family.IPV4 ? 4 : 8;
     }
 
     private int readPort() {
@@ -156,9 +197,10 @@ public final class TunnelSocket implements AutoCloseable {
         return ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? port : Short.reverseBytes((short) port) & 0xffff;
     }
 
-    private Ipv4 readAddress() {
-        int bits = peerAddress.buffer.getInt(4);
-        return new Ipv4(ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? bits : Integer.reverseBytes(bits));
+    private Ip readAddress() {
+        byte[] bytes = new byte[address.family().bits() / 8];
+        peerAddress.buffer.get(addressOffset(), bytes);
+        return Ip.of(bytes);
     }
 
     /**
@@ -167,11 +209,11 @@ public final class TunnelSocket implements AutoCloseable {
      *
      * @throws KernelException if the socket can no longer be used, because its link or address was deleted
      */
-    public void send(Ipv4 to, int port, byte[] head, int length) throws KernelException {
-        int sent = trySend(to, port, head, length);
+    public void send(Ip to, int port, byte[] head, int length) throws KernelException {
+        int sent = trySend(fd, to, port, head, length);
         if (sent < 0 && sent != -Errno.EAGAIN) {
             // An ICMP error for an earlier packet may be reported here. It is also in the error queue, so send again.
-            sent = trySend(to, port, head, length);
+            sent = trySend(fd, to, port, head, length);
         }
         if (sent == -Errno.ENODEV || sent == -Errno.EADDRNOTAVAIL || sent == -Errno.EINVAL) {
             throw NetlinkSocket.exception("send through the tunnel", sent);
@@ -192,14 +234,14 @@ public final class TunnelSocket implements AutoCloseable {
         check("find the tunnel link", LibC.getsockopt(fd, Uapi.SOL_SOCKET, Uapi.SO_BINDTODEVICE, link, length));
     }
 
-    private int trySend(Ipv4 to, int port, byte[] head, int length) {
+    private int trySend(int socket, Ip to, int port, byte[] head, int length) {
         writeAddress(to, port);
         payload.buffer.put(0, head);
         for (int i = head.length; i < HEAD_BYTES; i++) {
             payload.buffer.put(i, (byte) 0);
         }
         prepareMessage(length, 0);
-        return LibC.sendmsg(fd, message, Uapi.MSG_DONTWAIT);
+        return LibC.sendmsg(socket, message, Uapi.MSG_DONTWAIT);
     }
 
     private void prepareMessage(int length, int controlLength) {
@@ -261,11 +303,14 @@ public final class TunnelSocket implements AutoCloseable {
         if (length < 0) {
             return false;
         }
+        boolean ipv4 = address.family() == Family.IPV4;
         boolean report = message.buffer.getLong(MSG_CONTROLLEN) >= EXTENDED_ERROR + 16
-                && control.buffer.getInt(8) == Uapi.IPPROTO_IP
-                && control.buffer.getInt(12) == Uapi.IP_RECVERR;
+                && control.buffer.getInt(8) == (ipv4 ? Uapi.IPPROTO_IP : Uapi.IPPROTO_IPV6)
+                && control.buffer.getInt(12) == (ipv4 ? Uapi.IP_RECVERR : Uapi.IPV6_RECVERR);
         int origin = control.buffer.get(EXTENDED_ERROR + 4);
-        if (report && (origin == Uapi.SO_EE_ORIGIN_ICMP || origin == Uapi.SO_EE_ORIGIN_LOCAL)) {
+        if (report
+                && (origin == (ipv4 ? Uapi.SO_EE_ORIGIN_ICMP : Uapi.SO_EE_ORIGIN_ICMP6)
+                        || origin == Uapi.SO_EE_ORIGIN_LOCAL)) {
             int errno = control.buffer.getInt(EXTENDED_ERROR);
             if (errno == Errno.EMSGSIZE) {
                 listener.tooBig(readAddress(), control.buffer.getInt(EXTENDED_ERROR + 8));

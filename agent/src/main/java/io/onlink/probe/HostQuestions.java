@@ -1,6 +1,6 @@
 package io.onlink.probe;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +24,7 @@ final class HostQuestions {
     static final int UNUSED_PORT = 9;
 
     /** A probe to send. */
-    record Packet(Ipv4 to, int port) {}
+    record Packet(Ip to, int port) {}
 
     private static final class Question {
         final CompletableFuture<Boolean> answer = new CompletableFuture<>();
@@ -33,17 +33,21 @@ final class HostQuestions {
     }
 
     private final int agentPort;
-    private final Map<Ipv4, Question> questions = new HashMap<>();
+    private final Map<Ip, Question> questions = new HashMap<>();
 
     HostQuestions(int agentPort) {
         this.agentPort = agentPort;
     }
 
     /** Completes with true when the host answers. Cancelling it ends the question. */
-    CompletableFuture<Boolean> ask(Ipv4 tunnelAddress, long now) {
-        Question question = questions.computeIfAbsent(tunnelAddress, address -> new Question());
-        question.sent = 0;
+    CompletableFuture<Boolean> ask(Ip tunnelAddress, long now) {
+        Question question = new Question();
         question.nextAt = now;
+        // Each caller has its own result, so that cancelling an earlier question does not end this one.
+        Question earlier = questions.put(tunnelAddress, question);
+        if (earlier != null) {
+            var unused = question.answer.thenAccept(earlier.answer::complete);
+        }
         return question.answer;
     }
 
@@ -71,7 +75,7 @@ final class HostQuestions {
     }
 
     /** A packet or a refusal came from this address through the tunnel. */
-    void answered(Ipv4 address) {
+    void answered(Ip address) {
         Question question = questions.remove(address);
         if (question != null) {
             question.answer.complete(true);

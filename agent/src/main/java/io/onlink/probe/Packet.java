@@ -1,7 +1,8 @@
 package io.onlink.probe;
 
 import io.onlink.crypto.ProbeMac;
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -33,17 +34,19 @@ public record Packet(boolean reply, int size, int heard, long run, long number) 
     /** Bytes of a reply, and of the smallest probe. */
     public static final int MIN_LENGTH = FIELDS + ProbeMac.BYTES;
 
-    /** Bytes of the smallest probe's IP packet. */
+    /** Bytes of the smallest probe's IPv4 packet. The smallest IPv6 probe states this size too. */
     public static final int SMALL = MIN_LENGTH + HEADERS;
 
     private static final int MAGIC = 0x4f500100;
 
     /** Tunnel addresses of the sender and the receiver. */
-    public record Addresses(Ipv4 from, Ipv4 to) {}
+    public record Addresses(Ip from, Ip to) {}
 
     /** Length of the UDP payload in bytes. */
-    public int length() {
-        return reply ? MIN_LENGTH : Math.max(MIN_LENGTH, size - HEADERS);
+    public int length(Family family) {
+        return reply
+                ? MIN_LENGTH
+                : Math.max(MIN_LENGTH, size - HEADERS + Family.IPV4.headerBytes() - family.headerBytes());
     }
 
     /** The first {@value #MIN_LENGTH} bytes of the UDP payload; the rest are zeros. */
@@ -74,7 +77,8 @@ public record Packet(boolean reply, int size, int heard, long run, long number) 
         int kind = in.getInt() ^ MAGIC;
         int size = Short.toUnsignedInt(in.getShort());
         Packet packet = new Packet(kind == 2, size, Short.toUnsignedInt(in.getShort()), in.getLong(), in.getLong());
-        boolean whole = (kind == 1 && length == size - HEADERS) || (kind == 2 && length == MIN_LENGTH);
+        boolean whole = ((kind == 1 && size >= SMALL) || kind == 2)
+                && length == packet.length(addresses.to().family());
         return whole && mac.fits(authenticated(bytes, addresses), bytes, FIELDS)
                 ? Optional.of(packet)
                 : Optional.empty();
@@ -82,10 +86,10 @@ public record Packet(boolean reply, int size, int heard, long run, long number) 
 
     /** The input of the MAC. It includes the addresses, so that a packet cannot be replayed to another host. */
     private static byte[] authenticated(byte[] bytes, Addresses addresses) {
-        return ByteBuffer.allocate(FIELDS + 2 * Integer.BYTES)
+        return ByteBuffer.allocate(FIELDS + 2 * addresses.to().family().bits() / 8)
                 .put(bytes, 0, FIELDS)
-                .putInt(addresses.from().bits())
-                .putInt(addresses.to().bits())
+                .put(addresses.from().bytes())
+                .put(addresses.to().bytes())
                 .array();
     }
 }

@@ -1,6 +1,6 @@
 package io.onlink.probe;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -88,17 +88,20 @@ final class PathState {
         target = updated;
     }
 
-    Ipv4 address() {
+    Ip address() {
         return target.addresses().get(addressIndex);
     }
 
     /** A packet arrived from one of the peer's addresses: that is the address of its tunnel. */
-    void heardFrom(Ipv4 from) {
+    void heardFrom(Ip from) {
         addressIndex = Math.max(0, target.addresses().indexOf(from));
     }
 
-    /** The MTU of this host's tunnel has changed. */
+    /** Sets the largest packet that the carrier takes. */
     void tunnelMtu(int bytes) {
+        if (bytes == tunnelMtu) {
+            return;
+        }
         if (mtu == tunnelMtu || mtu > bytes) {
             mtu = bytes;
             mtuKnown = false;
@@ -392,7 +395,8 @@ final class PathState {
                 answered && target.routed() && !isSilent(),
                 roundTrip.nanos(),
                 losses.share(),
-                mtuKnown ? mtu : 0);
+                mtuKnown ? mtu : 0,
+                target.carrier().name());
     }
 
     private PathVerdict verdict(long now) {
@@ -418,7 +422,8 @@ final class PathState {
             case BLACK_HOLE -> "black hole above " + mtu + " bytes";
             case ONE_WAY, GUARD_DROPS -> outage.text(verdict, lastHeard, now);
             case PROTOCOL_4_DROPPED ->
-                "the agents can talk, but no tunnel packet arrives: do all firewalls allow IP protocol 4 (IPIP)?";
+                "the agents can talk, but no tunnel packet arrives: do all firewalls allow "
+                        + target.carrier().needs() + "?";
             case AGENT_SILENT -> "agent silent: it answers neither gossip nor probes";
             case ROUTE_MISSING -> "route missing";
             case NOT_PROBED ->

@@ -1,6 +1,6 @@
 package io.onlink.probe;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 
 /**
  * A probe to send.
@@ -11,4 +11,4 @@ import io.onlink.inet.Ipv4;
  * @param heard tenths of a second since this node last received something from the peer through the tunnel;
  *     {@link Packet#NEVER} if it has not, {@link Packet#GUARD_DROPS} if its packet guard drops the peer's packets
  */
-public record ProbeRequest(Ipv4 to, int size, long number, int heard) {}
+public record ProbeRequest(Ip to, int size, long number, int heard) {}

@@ -3,10 +3,13 @@ package io.onlink.probe;
 import io.onlink.crypto.Keyring;
 import io.onlink.crypto.ProbeMac;
 import io.onlink.guard.DroppedSource;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.KernelException;
+import io.onlink.route.Trial;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,7 @@ public final class ProbeThread implements AutoCloseable {
     public static final int PORT = 5116;
 
     private static final String MAC_PURPOSE = "probe";
+    private static final String TRIAL_PURPOSE = "trial";
     private static final long RETRY = TimeUnit.SECONDS.toNanos(1);
 
     /** How often to ask the packet guard what it drops, while a peer does not answer. */
@@ -42,7 +46,13 @@ public final class ProbeThread implements AutoCloseable {
     private final Prober prober = new Prober(new SecureRandom(), System.nanoTime());
     private final HostQuestions hostQuestions;
     private final Thread thread = new Thread(this::run, "onlink-probe");
+    private final Trials trials = new Trials(new SecureRandom(), System.nanoTime());
     private ProbeMac mac;
+    private ProbeMac trialMac;
+
+    /** Whether probes use other links than that of {@link #place}. The socket is then bound to none. */
+    private volatile boolean allLinks;
+
     private List<Target> targets = List.of();
     private int tunnelMtu;
     private Map<NodeName, Integer> routeMtus = Map.of();
@@ -60,16 +70,17 @@ public final class ProbeThread implements AutoCloseable {
     /**
      * What the probe thread needs from the rest of the agent. It calls them without the lock.
      *
-     * @param mtuChanged called when a path MTU has changed
+     * @param changed called when a path MTU or the result of a trial has changed, or a path is blocked
      * @param droppedSources what this host's packet guard has dropped lately
      * @param missesReplies tells a peer by gossip that its probes arrive here, because it does not receive the replies
      */
     public record Callbacks(
-            Runnable mtuChanged, Supplier<Set<DroppedSource>> droppedSources, Consumer<NodeName> missesReplies) {}
+            Runnable changed, Supplier<Set<DroppedSource>> droppedSources, Consumer<NodeName> missesReplies) {}
 
     private ProbeThread(TunnelSocket.Place place, Keyring keys, Callbacks callbacks) {
         this.place = place;
         this.mac = new ProbeMac(keys, MAC_PURPOSE);
+        this.trialMac = new ProbeMac(keys, TRIAL_PURPOSE);
         this.callbacks = callbacks;
         this.hostQuestions = new HostQuestions(place.port());
     }
@@ -84,6 +95,7 @@ public final class ProbeThread implements AutoCloseable {
 
     /** Replaces the keys. */
     public synchronized void keyring(Keyring keys) {
+        trialMac = new ProbeMac(keys, TRIAL_PURPOSE);
         mac = new ProbeMac(keys, MAC_PURPOSE);
     }
 
@@ -96,6 +108,8 @@ public final class ProbeThread implements AutoCloseable {
         targets = List.copyOf(peers);
         tunnelMtu = newMtu;
         prober.peers(targets, tunnelMtu, System.nanoTime());
+        trials.peers(targets, System.nanoTime());
+        routeMtus = prober.routeMtus();
         wake();
     }
 
@@ -103,6 +117,35 @@ public final class ProbeThread implements AutoCloseable {
     public synchronized OptionalInt mtuTo(NodeName peer) {
         Integer known = routeMtus.get(peer);
         return known == null ? OptionalInt.empty() : OptionalInt.of(known);
+    }
+
+    /** The same, if it was measured through that link. */
+    public synchronized OptionalInt mtuTo(NodeName peer, String link) {
+        return prober.link(peer).equals(Optional.of(link)) ? mtuTo(peer) : OptionalInt.empty();
+    }
+
+    /** Sets whether packets of peers use other links than the one given at the start. */
+    public synchronized void allLinks(boolean all) {
+        if (all != allLinks) {
+            allLinks = all;
+            wake();
+        }
+    }
+
+    /** The result of the trials of a carrier, by the id of its format. */
+    public synchronized Trial trial(NodeName peer, int carrier) {
+        return trials.result(peer, carrier);
+    }
+
+    /** Whether gossip hears the peer, but probes are lost in at least one direction. */
+    public synchronized boolean blocked(NodeName peer) {
+        return prober.path(peer, System.nanoTime())
+                .filter(ProbeThread::isBlocked)
+                .isPresent();
+    }
+
+    private static boolean isBlocked(Path path) {
+        return path.verdict() == PathVerdict.PROTOCOL_4_DROPPED || path.verdict() == PathVerdict.ONE_WAY;
     }
 
     /** The peer reports by gossip that our probes reach it. */
@@ -131,7 +174,7 @@ public final class ProbeThread implements AutoCloseable {
     public synchronized String text() {
         StringBuilder text = new StringBuilder(problemLine());
         paths().forEach(path -> text.append(path).append('\n'));
-        return text.isEmpty() ? "no other hosts yet\n" : text.toString();
+        return text.toString();
     }
 
     /** The lines for {@code onlink status}: the same, but only the paths that are not ok. */
@@ -150,10 +193,12 @@ public final class ProbeThread implements AutoCloseable {
     private void run() {
         boolean logged = false;
         while (!isClosed()) {
-            try (TunnelSocket open = TunnelSocket.open(place, Prober.MAX_SIZE)) {
+            boolean unbound = allLinks;
+            TunnelSocket.Place here = unbound ? new TunnelSocket.Place("", place.address(), place.port()) : place;
+            try (TunnelSocket open = TunnelSocket.open(here, Prober.MAX_SIZE)) {
                 socket(open);
                 logged = false;
-                while (!isClosed()) {
+                while (!isClosed() && unbound == allLinks) {
                     open.await(untilDue());
                     step(open);
                 }
@@ -194,28 +239,30 @@ public final class ProbeThread implements AutoCloseable {
         }
     }
 
-    /** Asks the host with this tunnel address for an answer through the tunnel; see {@link HostQuestions}. */
-    public synchronized CompletableFuture<Boolean> ask(Ipv4 nodeIp, Ipv4 tunnelAddress) {
-        boolean routed = targets.stream()
-                .anyMatch(target -> target.routed()
-                        && target.nodeIp().equals(nodeIp)
-                        && target.addresses().contains(tunnelAddress));
-        if (!routed) {
-            return new CompletableFuture<>();
-        }
-        CompletableFuture<Boolean> answer = hostQuestions.ask(tunnelAddress, System.nanoTime());
+    /**
+     * Asks a host for an answer through the tunnel; see {@link HostQuestions}.
+     *
+     * @return empty if none of these subnets is routed to that node IP
+     */
+    public synchronized Optional<CompletableFuture<Boolean>> ask(Ipv4 nodeIp, List<Prefix> subnets) {
+        long now = System.nanoTime();
         wake();
-        return answer;
+        return targets.stream()
+                .filter(target -> target.routed() && target.nodeIp().equals(nodeIp))
+                .filter(target -> subnets.stream().map(Prefix::tunnelAddress).anyMatch(target.addresses()::contains))
+                .findFirst()
+                .flatMap(target -> prober.path(target.name(), now))
+                .map(path -> hostQuestions.ask(path.address(), now));
     }
 
     private synchronized long untilDue() {
         long now = System.nanoTime();
-        return Math.min(prober.next() - now, hostQuestions.idle(now));
+        return Math.min(prober.next() - now, Math.min(hostQuestions.idle(now), trials.idle(now)));
     }
 
     /** Handles what has arrived and sends what is due. */
     private void step(TunnelSocket open) throws KernelException {
-        boolean mtuChanged;
+        boolean changed;
         List<NodeName> missingReplies;
         askGuard();
         synchronized (this) {
@@ -228,19 +275,22 @@ public final class ProbeThread implements AutoCloseable {
                 send(open, probe.to(), prober.packet(probe));
             }
             for (HostQuestions.Packet question : hostQuestions.due(System.nanoTime())) {
-                Ipv4 host = question.to();
+                Ip host = question.to();
                 send(open, host, question.port(), prober.hostQuestion(host, System.nanoTime()));
             }
-            prober.changes().forEach(ProbeThread::log);
+            trials.due(System.nanoTime()).forEach(trial -> send(open, trial));
+            List<Path> changes = prober.changes();
+            changes.forEach(ProbeThread::log);
             missingReplies = prober.missingReplies();
-            mtuChanged = prober.revision() != revision;
-            if (mtuChanged) {
+            changed = prober.revision() != revision;
+            if (changed) {
                 revision = prober.revision();
                 routeMtus = prober.routeMtus();
             }
+            changed |= trials.changed() || changes.stream().anyMatch(ProbeThread::isBlocked);
         }
-        if (mtuChanged) {
-            callbacks.mtuChanged().run();
+        if (changed) {
+            callbacks.changed().run();
         }
         missingReplies.forEach(callbacks.missesReplies());
     }
@@ -262,12 +312,20 @@ public final class ProbeThread implements AutoCloseable {
         return prober.hasSuspects();
     }
 
-    private void send(TunnelSocket open, Ipv4 to, Packet packet) throws KernelException {
+    private void send(TunnelSocket open, Ip to, Packet packet) throws KernelException {
         send(open, to, place.port(), packet);
     }
 
-    private void send(TunnelSocket open, Ipv4 to, int port, Packet packet) throws KernelException {
-        open.send(to, port, packet.encode(mac, new Packet.Addresses(place.address(), to)), packet.length());
+    private void send(TunnelSocket open, Ip to, int port, Packet packet) throws KernelException {
+        open.send(to, port, packet.encode(mac, new Packet.Addresses(place.address(), to)), packet.length(to.family()));
+    }
+
+    private void send(TunnelSocket open, Trials.Send trial) {
+        open.sendThrough(
+                trial.link(),
+                trial.to(),
+                place.port(),
+                trial.packet().encode(trialMac, new Packet.Addresses(place.address(), trial.to())));
     }
 
     private static void log(Path path) {
@@ -288,9 +346,14 @@ public final class ProbeThread implements AutoCloseable {
         }
 
         @Override
-        public void datagram(Ipv4 from, byte[] head, int length) {
+        public void datagram(Ip from, byte[] head, int length) {
             Packet.Addresses addresses = new Packet.Addresses(from, place.address());
             Optional<Packet> decoded = Packet.decode(mac, head, length, addresses);
+            if (decoded.isEmpty()) {
+                Packet.decode(trialMac, head, length, addresses)
+                        .flatMap(trial -> trials.received(from, trial, System.nanoTime()))
+                        .ifPresent(reply -> send(open, reply));
+            }
             decoded.ifPresent(packet -> hostQuestions.answered(from));
             decoded.flatMap(packet -> prober.received(from, packet, System.nanoTime()))
                     .ifPresent(reply -> {
@@ -303,7 +366,7 @@ public final class ProbeThread implements AutoCloseable {
         }
 
         @Override
-        public void refused(Ipv4 to, int port) {
+        public void refused(Ip to, int port) {
             hostQuestions.answered(to);
             if (port == place.port()) {
                 prober.portClosed(to, System.nanoTime());
@@ -311,7 +374,7 @@ public final class ProbeThread implements AutoCloseable {
         }
 
         @Override
-        public void tooBig(Ipv4 to, int bytes) {
+        public void tooBig(Ip to, int bytes) {
             prober.tooBig(to, bytes, System.nanoTime());
         }
     }

@@ -2,7 +2,7 @@ package io.onlink.probe;
 
 import io.onlink.crypto.TokenBucket;
 import io.onlink.guard.DroppedSource;
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import io.onlink.mesh.NodeName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,7 +57,7 @@ public final class Prober {
     private final TokenBucket probeTokens;
     private final TokenBucket replyTokens;
     private final Map<NodeName, PathState> byName = new LinkedHashMap<>();
-    private final Map<Ipv4, PathState> byAddress = new HashMap<>();
+    private final Map<Ip, PathState> byAddress = new HashMap<>();
     private final List<PathState> all = new ArrayList<>();
     private final Set<PathState> busy = new LinkedHashSet<>();
     private final Map<NodeName, Integer> routeMtus = new HashMap<>();
@@ -67,7 +67,6 @@ public final class Prober {
     /** Index in {@link #all} of the peer that had the last turn. */
     private int lastTurn;
 
-    private int tunnelMtu;
     private long probeNumber;
     private long nextTurnAt;
 
@@ -108,22 +107,24 @@ public final class Prober {
      */
     public void peers(Collection<Target> targets, int mtu, long now) {
         Map<NodeName, PathState> before = new HashMap<>(byName);
-        int newMtu = Math.min(mtu, MAX_SIZE);
-        boolean mtuChanged = newMtu != tunnelMtu;
-        tunnelMtu = newMtu;
+
         byName.clear();
         byAddress.clear();
         for (Target target : targets) {
             PathState known = before.remove(target.name());
+            int newMtu = Math.min(
+                    target.carrier().maxMtu() == 0 ? mtu : target.carrier().maxMtu(), MAX_SIZE);
+            if (known != null
+                    && !known.target().carrier().link().equals(target.carrier().link())) {
+                routeMtus.remove(target.name());
+            }
             PathState path;
             if (known == null || !target.hasSamePath(known.target())) {
                 path = new PathState(target, newMtu, now + START_DELAY + (long) (START_DELAY * random.nextDouble()));
             } else {
                 path = known;
                 path.target(target, now);
-                if (mtuChanged) {
-                    path.tunnelMtu(newMtu);
-                }
+                path.tunnelMtu(newMtu);
             }
             byName.put(target.name(), path);
             target.addresses().forEach(address -> byAddress.put(address, path));
@@ -245,14 +246,14 @@ public final class Prober {
     }
 
     /** A small probe that only asks whether the host answers. Its reply measures nothing. */
-    Packet hostQuestion(Ipv4 to, long now) {
+    Packet hostQuestion(Ip to, long now) {
         PathState path = byAddress.get(to);
         probeNumber++;
         return new Packet(false, Packet.SMALL, path == null ? Packet.NEVER : path.heardField(now), run, probeNumber);
     }
 
     /** Handles an authenticated packet, and returns the reply if it is a probe from a peer. */
-    public Optional<Packet> received(Ipv4 from, Packet packet, long now) {
+    public Optional<Packet> received(Ip from, Packet packet, long now) {
         PathState path = byAddress.get(from);
         if (path == null) {
             return Optional.empty();
@@ -302,8 +303,8 @@ public final class Prober {
 
     /** What this host's packet guard has dropped lately. Call it before {@link #tick}, with all there is. */
     public void dropped(Collection<DroppedSource> sources, long now) {
-        Map<Ipv4, DroppedSource> byInner = new HashMap<>();
-        Map<Ipv4, DroppedSource> byOuter = new HashMap<>();
+        Map<Ip, DroppedSource> byInner = new HashMap<>();
+        Map<Ip, DroppedSource> byOuter = new HashMap<>();
         for (DroppedSource source : sources) {
             byInner.put(source.inner(), source);
             byOuter.put(source.outer(), source);
@@ -329,7 +330,7 @@ public final class Prober {
     }
 
     /** The host of that address reports that the probe port is closed. */
-    public void portClosed(Ipv4 peer, long now) {
+    public void portClosed(Ip peer, long now) {
         PathState path = byAddress.get(peer);
         if (path != null) {
             path.portClosed(now);
@@ -339,13 +340,24 @@ public final class Prober {
     }
 
     /** A router or this host reports that packets to that address may have at most {@code mtu} bytes. */
-    public void tooBig(Ipv4 peer, int mtu, long now) {
+    public void tooBig(Ip peer, int mtu, long now) {
         PathState path = byAddress.get(peer);
         if (path != null) {
             path.tooBig(mtu, now);
             update(path, now);
             schedule(now);
         }
+    }
+
+    /** The path to one peer. */
+    Optional<Path> path(NodeName peer, long now) {
+        return Optional.ofNullable(byName.get(peer)).map(path -> path.path(now));
+    }
+
+    /** The link for which the path to a peer is measured. */
+    Optional<String> link(NodeName peer) {
+        return Optional.ofNullable(byName.get(peer))
+                .map(path -> path.target().carrier().link());
     }
 
     /** Every path, in the order of the peers given. */

@@ -1,5 +1,6 @@
 package io.onlink.route;
 
+import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.util.Optional;
@@ -20,10 +21,12 @@ public sealed interface Change {
         return this instanceof DeleteRoute || this instanceof DeleteNexthop ? "delete" : "";
     }
 
-    /** The destination of the route that is added or replaced; empty for all other changes. */
+    /** The destination of the route that is added or replaced; empty for standby routes and all other changes. */
     default Optional<Prefix> destination() {
         if (this instanceof AddRoute add) {
-            return Optional.of(add.route().dst());
+            return add.route().standby()
+                    ? Optional.empty()
+                    : Optional.of(add.route().dst());
         }
         return this instanceof ReplaceRoute replace
                 ? Optional.of(replace.after().dst())
@@ -175,6 +178,46 @@ public sealed interface Change {
         @Override
         public String toString() {
             return "sysctl -w net.ipv4.ip_forward=1";
+        }
+    }
+
+    /** Enables IPv6 forwarding. Links that accept router advertisements go on doing so, except the bridge. */
+    record EnableIpv6Forwarding(String bridge) implements Change {
+        @Override
+        public String toString() {
+            return "sysctl -w net.ipv6.conf.all.forwarding=1";
+        }
+    }
+
+    /** Creates a carrier's link, or changes one that exists. */
+    record WriteDevice(Device device, boolean exists) implements Change {
+        @Override
+        public String toString() {
+            return (exists ? "ip link set " : "ip link add ") + device;
+        }
+    }
+
+    /** Sets the options of the tunnel's outer headers. */
+    record SetHeader(String link, Header header) implements Change {
+        @Override
+        public String toString() {
+            return "ip tunnel change " + link + " " + header;
+        }
+    }
+
+    /** Lets a link receive packets whose way back is through another link. */
+    record SetLooseFilter(String link) implements Change {
+        @Override
+        public String toString() {
+            return "sysctl -w net.ipv4.conf." + link + ".rp_filter=2";
+        }
+    }
+
+    /** Opens or closes a UDP port on which the kernel decapsulates IPIP. */
+    record SetUdpPort(int port, boolean open) implements Change {
+        @Override
+        public String toString() {
+            return open ? "ip fou add port " + port + " ipproto 4" : "ip fou del port " + port;
         }
     }
 }

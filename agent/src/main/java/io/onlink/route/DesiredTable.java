@@ -22,6 +22,33 @@ public final class DesiredTable {
 
     private DesiredTable() {}
 
+    /**
+     * The routes of the carriers in use, and standby routes for the other candidates.
+     *
+     * @param nexthops whether routes through the tunnel use nexthop objects
+     */
+    static Table of(List<Hop> hops, Dump dump, boolean nexthops) {
+        List<Peer> tunnelled = new ArrayList<>();
+        List<Route> routes = new ArrayList<>();
+        for (Hop hop : hops) {
+            Peer peer = hop.peer();
+            for (Carrier.Way way : hop.ways()) {
+                boolean standby = !way.via().link().equals(hop.way().via().link());
+                if (!standby && way.via().isTunnel()) {
+                    tunnelled.add(peer);
+                } else {
+                    peer.subnets()
+                            .forEach(subnet -> routes.add(new Route(
+                                    subnet, peer.nodeIp(), 0, standby ? 0 : peer.mtu(), true, way.via(), standby)));
+                }
+            }
+        }
+        PeerView view = new PeerView(tunnelled, List.of());
+        Table tunnel = nexthops ? throughNexthops(view, dump) : plain(view);
+        routes.addAll(tunnel.routes());
+        return Table.of(routes, tunnel.nexthops());
+    }
+
     /** A plain route for each subnet of each peer, as an administrator would add it. */
     public static Table plain(PeerView view) {
         List<Route> routes = new ArrayList<>();

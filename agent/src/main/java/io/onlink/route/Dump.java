@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
  * @param nexthopObjects whether the kernel supports nexthop objects
  * @param gateways gateways of this host's default route, unless it leads through the tunnel
  * @param forwarding whether {@code net.ipv4.ip_forward} is on
+ * @param ipv6Forwarding whether {@code net.ipv6.conf.all.forwarding} is on
+ * @param udpPorts ports of ours on which the kernel decapsulates packets
  */
 public record Dump(
         List<Link> links,
@@ -24,11 +26,24 @@ public record Dump(
         Set<Long> foreignNexthops,
         boolean nexthopObjects,
         Set<Ipv4> gateways,
-        boolean forwarding) {
+        boolean forwarding,
+        boolean ipv6Forwarding,
+        Set<Integer> udpPorts) {
     public Dump {
         links = List.copyOf(links);
         foreignNexthops = Set.copyOf(foreignNexthops);
         gateways = Set.copyOf(gateways);
+    }
+
+    /** Without IPv6 forwarding and ports. */
+    public Dump(
+            List<Link> links,
+            Table table,
+            Set<Long> foreignNexthops,
+            boolean nexthopObjects,
+            Set<Ipv4> gateways,
+            boolean forwarding) {
+        this(links, table, foreignNexthops, nexthopObjects, gateways, forwarding, false, Set.of());
     }
 
     /** Without a default route. */
@@ -41,20 +56,26 @@ public record Dump(
         return links.stream().filter(link -> link.name().equals(name)).findFirst();
     }
 
-    /** The networks that this host is connected to, without those of some links. */
+    /** The networks that this host is connected to, without those of some links and of the carriers' links. */
     public Set<Prefix> networksWithout(Collection<String> names) {
         return links.stream()
-                .filter(link -> !names.contains(link.name()))
-                .flatMap(link -> link.addresses().stream())
+                .filter(link ->
+                        !names.contains(link.name()) && link.tunnel().device().isEmpty())
+                .flatMap(Link::allAddresses)
                 .map(Link.Address::prefix)
                 .collect(Collectors.toSet());
     }
 
-    /** All addresses of this host. */
+    /** All IPv4 addresses of this host. */
     public Set<Ipv4> addresses() {
         return links.stream()
                 .flatMap(link -> link.addresses().stream())
                 .map(Link.Address::local)
                 .collect(Collectors.toSet());
+    }
+
+    /** The links that an agent has created for carriers. */
+    public List<Device> devices() {
+        return links.stream().flatMap(link -> link.tunnel().device().stream()).toList();
     }
 }

@@ -10,7 +10,7 @@ package io.onlink.route;
 public record Failure(Change change, String errno, String reason) {
     /** Whether a foreign route to the same destination is the reason. */
     public boolean foreign() {
-        return change instanceof Change.AddRoute && errno.equals("EEXIST");
+        return change instanceof Change.AddRoute add && !add.route().standby() && errno.equals("EEXIST");
     }
 
     @Override

@@ -1,11 +1,16 @@
 package io.onlink.route;
 
+import io.onlink.config.CarrierSettings.Header;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ipv6;
 import io.onlink.inet.Prefix;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * A network interface with its IPv4 addresses.
+ * A network interface with its addresses.
  *
  * @param name such as tunl0
  * @param kind {@code IFLA_INFO_KIND}: ipip, bridge, veth, tun; empty for hardware
@@ -14,8 +19,35 @@ import java.util.List;
  * @param addresses its IPv4 addresses
  * @param local local address of an ipip link ({@code IFLA_IPTUN_LOCAL}); {@link Ipv4#ANY} if it has none
  * @param remote remote address of an ipip link ({@code IFLA_IPTUN_REMOTE}); {@link Ipv4#ANY} if it has none
+ * @param ipv6 its global and unique local IPv6 addresses
+ * @param tunnel details of a tunnel link
  */
-public record Link(String name, String kind, int mtu, boolean up, List<Address> addresses, Ipv4 local, Ipv4 remote) {
+public record Link(
+        String name,
+        String kind,
+        int mtu,
+        boolean up,
+        List<Address> addresses,
+        Ipv4 local,
+        Ipv4 remote,
+        List<Address> ipv6,
+        Tunnel tunnel) {
+    /**
+     * Details of a tunnel link.
+     *
+     * @param header options of its outer headers
+     * @param device present if an agent has created the link for a carrier
+     * @param loose whether such a link has {@code rp_filter} 2
+     */
+    public record Tunnel(Header header, Optional<Device> device, boolean loose) {
+        public static final Tunnel NONE = new Tunnel(Header.DEFAULT, Optional.empty(), false);
+    }
+
+    /** Without IPv6 addresses and details. */
+    public Link(String name, String kind, int mtu, boolean up, List<Address> addresses, Ipv4 local, Ipv4 remote) {
+        this(name, kind, mtu, up, addresses, local, remote, List.of(), Tunnel.NONE);
+    }
+
     /** Without a local and a remote tunnel address. */
     public Link(String name, String kind, int mtu, boolean up, List<Address> addresses) {
         this(name, kind, mtu, up, addresses, Ipv4.ANY, Ipv4.ANY);
@@ -23,34 +55,59 @@ public record Link(String name, String kind, int mtu, boolean up, List<Address> 
 
     public Link {
         addresses = List.copyOf(addresses);
+        ipv6 = List.copyOf(ipv6);
+    }
+
+    /** The addresses of both families. */
+    public Stream<Address> allAddresses() {
+        return Stream.concat(addresses.stream(), ipv6.stream());
+    }
+
+    /** The same link with these addresses of both families. */
+    public Link withAddresses(List<Address> all) {
+        return new Link(
+                name,
+                kind,
+                mtu,
+                up,
+                all.stream().filter(address -> address.ip instanceof Ipv4).toList(),
+                local,
+                remote,
+                all.stream().filter(address -> address.ip instanceof Ipv6).toList(),
+                tunnel);
     }
 
     /**
      * An address on a link.
      *
-     * @param local the address
-     * @param length prefix length, 0 to 32
+     * @param ip the address
+     * @param length prefix length in bits
      * @param maker whether an agent added it
      */
-    public record Address(Ipv4 local, int length, Maker maker) {
+    public record Address(Ip ip, int length, Maker maker) {
         /** An address that an agent has added or will add. */
-        public static Address ours(Ipv4 local, int length) {
-            return new Address(local, length, Maker.US);
+        public static Address ours(Ip ip, int length) {
+            return new Address(ip, length, Maker.US);
+        }
+
+        /** The address, for one of {@link Link#addresses}. */
+        public Ipv4 local() {
+            return ip.v4();
         }
 
         /** Whether address and prefix length are the same. */
         boolean same(Address other) {
-            return local.equals(other.local) && length == other.length;
+            return ip.equals(other.ip) && length == other.length;
         }
 
         /** The connected subnet. */
         public Prefix prefix() {
-            return Prefix.of(local, length);
+            return Prefix.of(ip, length);
         }
 
         @Override
         public String toString() {
-            return local + "/" + length;
+            return ip + "/" + length;
         }
     }
 
@@ -84,7 +141,7 @@ public record Link(String name, String kind, int mtu, boolean up, List<Address> 
 
     /** The addresses that an agent has added. */
     public List<Address> ownAddresses() {
-        return addresses.stream().filter(address -> address.maker == Maker.US).toList();
+        return allAddresses().filter(address -> address.maker == Maker.US).toList();
     }
 
     /** The addresses that another program has or may have added. */
@@ -111,6 +168,6 @@ public record Link(String name, String kind, int mtu, boolean up, List<Address> 
 
     /** Whether it has this address with this prefix length. */
     public boolean has(Address address) {
-        return addresses.stream().anyMatch(address::same);
+        return allAddresses().anyMatch(address::same);
     }
 }

@@ -1,5 +1,6 @@
 package io.onlink.route;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,14 +95,25 @@ public final class LinkPlan {
         if (want.forwarding() && !dump.forwarding()) {
             changes.add(new Change.EnableForwarding());
         }
+        if (want.forwarding()
+                && !dump.ipv6Forwarding()
+                && want.subnet(Family.IPV6).isPresent()) {
+            changes.add(new Change.EnableIpv6Forwarding(want.bridge()));
+        }
         if (!want.bridge().isEmpty()) {
-            Link.Address gateway = Link.Address.ours(
-                    want.subnet().firstHost().v4(), want.subnet().length());
-            link(dump, new Change.CreateLink(want.bridge(), "bridge", Ipv4.ANY), gateway, 0, changes);
+            List<Link.Address> gateways = want.firstSubnets().stream()
+                    .map(subnet -> Link.Address.ours(subnet.firstHost(), subnet.length()))
+                    .toList();
+            link(dump, new Change.CreateLink(want.bridge(), "bridge", Ipv4.ANY), gateways, 0, changes);
         }
         // The kernel allows one ipip link for each pair of local and remote address. tunl0 has the pair without any.
         Ipv4 local = want.tunnel().equals(FALLBACK) ? Ipv4.ANY : want.nodeIp();
-        link(dump, new Change.CreateLink(want.tunnel(), "ipip", local), want.tunnelAddress(), mtu(dump, want), changes);
+        link(
+                dump,
+                new Change.CreateLink(want.tunnel(), "ipip", local),
+                want.tunnelAddresses(),
+                mtu(dump, want),
+                changes);
         return changes;
     }
 
@@ -125,6 +137,7 @@ public final class LinkPlan {
         }
         return dump.links().stream()
                 .filter(link -> link.up() && !link.addresses().isEmpty() && !link.isHostOnly())
+                .filter(link -> link.tunnel().device().isEmpty())
                 .filter(link ->
                         !link.name().equals(want.tunnel()) && !link.name().equals(want.bridge()))
                 .mapToInt(Link::mtu)
@@ -157,21 +170,30 @@ public final class LinkPlan {
                 .orElse(address);
     }
 
-    private static void link(Dump dump, Change.CreateLink create, Link.Address address, int mtu, List<Change> changes) {
+    private static void link(
+            Dump dump, Change.CreateLink create, List<Link.Address> addresses, int mtu, List<Change> changes) {
         String name = create.name();
         Optional<Link> link = dump.link(name);
         if (link.isEmpty()) {
             changes.add(create);
         }
+        configure(name, link, addresses, mtu, changes);
+    }
+
+    /** Adds the changes that give a link these addresses and this MTU, 0 for any, and set it up. */
+    static void configure(
+            String name, Optional<Link> link, List<Link.Address> addresses, int mtu, List<Change> changes) {
         if (mtu != 0 && link.map(l -> l.mtu() != mtu).orElse(true)) {
             changes.add(new Change.SetMtu(name, mtu));
         }
-        if (!link.map(l -> l.has(address)).orElse(false)) {
-            changes.add(new Change.AddAddress(name, address));
+        for (Link.Address address : addresses) {
+            if (!link.map(l -> l.has(address)).orElse(false)) {
+                changes.add(new Change.AddAddress(name, address));
+            }
         }
         // Addresses of an earlier subnet. After the new one, because a link without any address loses its routes.
         link.map(Link::ownAddresses).orElse(List.of()).stream()
-                .filter(old -> !old.same(address))
+                .filter(old -> addresses.stream().noneMatch(old::same))
                 .forEach(old -> changes.add(new Change.DeleteAddress(name, old)));
         if (!link.map(Link::up).orElse(false)) {
             changes.add(new Change.SetUp(name));
@@ -181,7 +203,7 @@ public final class LinkPlan {
     /** Other links that receive IPIP packets. The packet guard cannot distinguish their packets from the tunnel's. */
     public static List<String> otherTunnels(Dump dump, String tunnel) {
         return dump.links().stream()
-                .filter(Link::takesIpip)
+                .filter(link -> link.takesIpip() && link.tunnel().device().isEmpty())
                 .map(Link::name)
                 .filter(name -> !name.equals(tunnel))
                 .toList();

@@ -4,6 +4,7 @@ import io.onlink.mesh.PeerView;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The result of one reconcile pass.
@@ -15,6 +16,8 @@ import java.util.stream.Collectors;
  * @param failures refused changes
  * @param settled whether the kernel is now as desired
  * @param tunnelUp whether the tunnel exists, is up and has its address
+ * @param hops the carrier of each peer and family
+ * @param workloadMtu the largest packet in bytes that every carrier in normal use takes; 0 without a tunnel
  */
 public record ReconcileResult(
         PeerView view,
@@ -23,7 +26,21 @@ public record ReconcileResult(
         List<Change> applied,
         List<Failure> failures,
         boolean settled,
-        boolean tunnelUp) {
+        boolean tunnelUp,
+        List<Hop> hops,
+        int workloadMtu) {
+    /** Without knowledge of carriers. */
+    public ReconcileResult(
+            PeerView view,
+            Dump dump,
+            Table desired,
+            List<Change> applied,
+            List<Failure> failures,
+            boolean settled,
+            boolean tunnelUp) {
+        this(view, dump, desired, applied, failures, settled, tunnelUp, List.of(), 0);
+    }
+
     public ReconcileResult {
         applied = List.copyOf(applied);
         failures = List.copyOf(failures);
@@ -47,8 +64,14 @@ public record ReconcileResult(
     /** Number of desired routes that are in the kernel now. */
     public int installed() {
         long refused = failures.stream()
-                .filter(f -> f.change() instanceof Change.AddRoute || f.change() instanceof Change.ReplaceRoute)
+                .filter(f -> f.change().destination().isPresent())
                 .count();
         return tunnelUp ? (int) Math.max(0, desired.routes().size() - refused) : 0;
+    }
+
+    /** The names of the links that encapsulate: the tunnel, and those of other carriers. */
+    public List<String> tunnelLinks(String tunnel) {
+        return Stream.concat(Stream.of(tunnel), dump.devices().stream().map(Device::name))
+                .toList();
     }
 }

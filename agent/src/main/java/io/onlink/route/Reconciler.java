@@ -1,13 +1,18 @@
 package io.onlink.route;
 
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.NodeName;
 import io.onlink.mesh.PeerView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Runs reconcile passes: reads the kernel's state, compares it with the desired one and applies the difference. */
 public final class Reconciler {
@@ -18,6 +23,8 @@ public final class Reconciler {
     private final TunnelSettings settings;
     private final int maxPlainPeers;
     private final TunnelFilter filter;
+    private final DevicePlan devicePlan = new DevicePlan();
+    private Carriers carriers = Carriers.PLAIN;
 
     /** Whether the mesh was larger than {@link #maxPlainPeers} at any time in this run. */
     private boolean largeMesh;
@@ -47,9 +54,21 @@ public final class Reconciler {
         this.filter = filter;
     }
 
+    /** Uses these carriers instead of the tunnel alone. Call it before the first pass. */
+    public Reconciler with(Carriers others) {
+        carriers = others;
+        return this;
+    }
+
     /** Whether the last pass repaired the packet guard after another program had changed it. */
     public boolean filterRepaired() {
         return filter.repaired();
+    }
+
+    /** Runs one pass without knowledge of paths. It deletes no links of carriers. */
+    public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
+            throws KernelException {
+        return reconcile(admit, mayDelete, PathFacts.NONE, OptionalLong.empty());
     }
 
     /**
@@ -57,9 +76,11 @@ public final class Reconciler {
      *
      * @param admit selects the peers to route to, given this host's addresses and links
      * @param mayDelete which of our routes may be deleted if no peer wants them
+     * @param now a monotonic time in nanoseconds; empty to keep unused links
      * @throws KernelException if the kernel could not be read or changed at all; the next pass can continue
      */
-    public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
+    public ReconcileResult reconcile(
+            Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete, PathFacts facts, OptionalLong now)
             throws KernelException {
         Dump dump = dump();
         List<Change> applied = new ArrayList<>();
@@ -71,25 +92,79 @@ public final class Reconciler {
             filter.ensure(dump.table().routes());
         }
         PeerView view = admit.apply(dump);
+        int tunnelMtu = dump.link(settings.tunnel()).map(Link::mtu).orElse(0);
+        CarrierChoice choice = new CarrierChoice(carriers, settings, facts, view, dump.table());
+        Set<Device> devices = choice.devices().keySet();
         boolean up = tunnelUp;
+        if (up) {
+            filter.carriers(guardRules(dump, devices, view), view, dump.table().routes());
+            dump = configureDevices(dump, choice, tunnelMtu, applied, failures);
+        }
+        List<Hop> hops = choice.hops(dump, tunnelMtu);
         // Never back to plain routes in the same run: a mesh near the limit would rewrite all its routes repeatedly.
         largeMesh |= view.peers().size() > maxPlainPeers;
-        Table desired = largeMesh && dump.nexthopObjects()
-                ? DesiredTable.throughNexthops(view, dump)
-                : DesiredTable.plain(view);
+        Table desired = DesiredTable.of(hops, dump, largeMesh && dump.nexthopObjects());
         if (up) {
             filter.widen(view, dump.table().routes());
             apply(RouteDiff.between(dump.table(), desired, mayDelete), applied, failures);
-            filter.narrow(view, remaining(dump.table(), desired, applied, failures));
+            List<Route> remaining = remaining(dump.table(), desired, applied, failures);
+            filter.narrow(view, remaining);
+            List<Change> deletions =
+                    now.isEmpty() ? List.of() : devicePlan.delete(dump, devices, remaining, now.getAsLong());
+            apply(deletions, applied, failures);
+            if (!applied.isEmpty()) {
+                filter.carriers(guardRules(deletions.isEmpty() ? dump : dump(), devices, view), view, remaining);
+            }
         }
         boolean settled = up && failures.isEmpty();
-        return new ReconcileResult(view, dump, desired, applied, failures, settled, up);
+        int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);
+        return new ReconcileResult(
+                withMtus(view, hops), dump, desired, applied, failures, settled, up, hops, workloadMtu);
+    }
+
+    /** Creates the links of carriers, then configures those that exist. Returns the kernel's state after that. */
+    private Dump configureDevices(
+            Dump before, CarrierChoice choice, int tunnelMtu, List<Change> applied, List<Failure> failures)
+            throws KernelException {
+        Dump dump = before;
+        Set<Change> tried = new HashSet<>();
+        while (true) {
+            List<Change> plan = new ArrayList<>(DevicePlan.create(dump, choice.devices(), settings, tunnelMtu));
+            plan.removeAll(tried);
+            if (!tried.addAll(plan)) {
+                return dump;
+            }
+            apply(plan, applied, failures);
+            dump = dump();
+        }
+    }
+
+    /** The guard's rules for the links and ports that exist or are wanted. */
+    private Set<GuardRule> guardRules(Dump dump, Set<Device> wanted, PeerView view) {
+        Map<String, Device> devices = new HashMap<>();
+        Stream.concat(dump.devices().stream(), wanted.stream()).forEach(device -> devices.put(device.name(), device));
+        Set<Integer> ports = new HashSet<>(dump.udpPorts());
+        ports.addAll(DevicePlan.ports(wanted));
+        Set<GuardRule> rules = new HashSet<>(carriers.guardRules().apply(devices.values(), ports));
+        carriers.list().forEach(carrier -> carrier.guardRule(view, dump.table()).ifPresent(rules::add));
+        return rules;
+    }
+
+    /** Gives each peer the MTU of its first routes. */
+    private static PeerView withMtus(PeerView view, List<Hop> hops) {
+        Map<NodeName, Integer> mtus = new HashMap<>();
+        hops.forEach(hop -> mtus.putIfAbsent(hop.peer().name(), hop.peer().mtu()));
+        return new PeerView(
+                view.peers().stream()
+                        .map(peer -> peer.withMtu(mtus.getOrDefault(peer.name(), 0)))
+                        .toList(),
+                view.rejections());
     }
 
     private Dump dump() throws KernelException {
         Dump dump = kernel.dump();
         tunnelUp = dump.link(settings.tunnel())
-                .filter(link -> link.up() && link.has(settings.tunnelAddress()))
+                .filter(link -> link.up() && settings.tunnelAddresses().stream().allMatch(link::has))
                 .isPresent();
         return dump;
     }
@@ -101,7 +176,13 @@ public final class Reconciler {
 
     /** Configures the tunnel and the bridge; false if there was nothing to change. */
     private boolean configureLinks(Dump dump, List<Change> applied, List<Failure> failures) throws KernelException {
-        List<Change> plan = LinkPlan.between(dump, settings);
+        List<Change> plan = new ArrayList<>(LinkPlan.between(dump, settings));
+        carriers.header()
+                .filter(header -> dump.link(settings.tunnel())
+                        .map(link -> link.kind().equals("ipip")
+                                && !link.tunnel().header().equals(header))
+                        .orElse(true))
+                .ifPresent(header -> plan.add(new Change.SetHeader(settings.tunnel(), header)));
         int up = plan.indexOf(new Change.SetUp(settings.tunnel()));
         if (up > 0) {
             // A new tunnel must be filtered before it is up.
@@ -113,8 +194,8 @@ public final class Reconciler {
     }
 
     /**
-     * Removes our routes, our nexthop objects and the tunnel's address, for {@code onlink leave}. The address stays if
-     * another program added it or has routes that depend on it. The links stay, because other programs may use them,
+     * Removes our routes, our nexthop objects, the carriers' links and the tunnel's address, for {@code onlink leave}. The address stays if
+     * another program added it or has routes that depend on it. Tunnel and bridge stay, because other programs may use them,
      * and so does the bridge's address: it is the default gateway of the workloads.
      *
      * @return the refused changes
@@ -122,6 +203,7 @@ public final class Reconciler {
     public List<Failure> withdraw() throws KernelException {
         Dump dump = kernel.dump();
         List<Change> changes = new ArrayList<>(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
+        changes.addAll(DevicePlan.deleteExcept(dump, Set.of()));
         dump.link(settings.tunnel())
                 .map(Link::ownAddresses)
                 .orElse(List.of())
@@ -132,6 +214,7 @@ public final class Reconciler {
         List<Route> remaining = remaining(dump.table(), Table.EMPTY, applied, failures);
         filter.ensure(remaining);
         filter.narrow(PeerView.EMPTY, remaining);
+        filter.carriers(guardRules(dump, Set.of(), PeerView.EMPTY), PeerView.EMPTY, remaining);
         return failures;
     }
 

@@ -1,10 +1,11 @@
 package io.onlink.route;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 
 /**
- * One of our routes: in the main table, through the tunnel, flag onlink, metric 0, tos 0.
+ * One of our routes: in the main table, with the default metric and tos 0.
  *
  * @param dst the destination. It is the route's key, because table, tos and metric are fixed
  * @param gateway the peer's node IP
@@ -12,15 +13,28 @@ import io.onlink.inet.Prefix;
  * @param mtu of the path in bytes, written as a locked MTU with the matching advmss ({@code RTAX_MTU},
  *     {@code RTAX_LOCK}, {@code RTAX_ADVMSS}); 0 for the tunnel's own
  * @param intact whether all other attributes are as we write them; always true for a desired route
+ * @param via its link and form
+ * @param standby whether it has the metric {@value #STANDBY_METRIC}, so that only probes that ask for its link use it
  */
-public record Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean intact) implements Comparable<Route> {
+public record Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean intact, Via via, boolean standby)
+        implements Comparable<Route> {
     /**
      * Marks our routes, nexthop objects and addresses ({@code rtm_protocol}); named "onlink" in {@code rt_protos.d}.
      */
     public static final int PROTOCOL = 114;
 
-    /** Bytes of an IPv4 and a TCP header without options: MTU minus maximum segment size (RFC 9293 section 3.7.1). */
-    public static final int SEGMENT_HEADERS = 40;
+    /** Above the default metric of both families: 0 and 1024. */
+    public static final int STANDBY_METRIC = 2000;
+
+    /** Bytes of an IP and a TCP header without options: MTU minus maximum segment size (RFC 9293 section 3.7.1). */
+    public static int segmentHeaders(Family family) {
+        return family.headerBytes() + 20;
+    }
+
+    /** A route through the tunnel. */
+    public Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean intact) {
+        this(dst, gateway, nexthop, mtu, intact, Via.TUNNEL, false);
+    }
 
     /** A route with the tunnel's own MTU. */
     public Route(Prefix dst, Ipv4 gateway, long nexthop, boolean intact) {
@@ -38,7 +52,7 @@ public record Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean int
     }
 
     public Route withMtu(int bytes) {
-        return new Route(dst, gateway, nexthop, bytes, intact);
+        return new Route(dst, gateway, nexthop, bytes, intact, via, standby);
     }
 
     @Override
@@ -46,14 +60,14 @@ public record Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean int
         return dst.compareTo(other.dst);
     }
 
-    /** As {@code ip route} prints it, without the device. */
+    /** As {@code ip route} prints it, without the tunnel's name. */
     @Override
     public String toString() {
-        return dst + (nexthop == 0 ? "" : " nhid " + nexthop) + " via " + gateway + metrics()
-                + (intact ? "" : " (altered)");
+        return dst + (nexthop == 0 ? "" : " nhid " + nexthop) + " " + via.text(gateway)
+                + (standby ? " metric " + STANDBY_METRIC : "") + metrics() + (intact ? "" : " (altered)");
     }
 
     private String metrics() {
-        return mtu == 0 ? "" : " mtu lock " + mtu + " advmss " + (mtu - SEGMENT_HEADERS);
+        return mtu == 0 ? "" : " mtu lock " + mtu + " advmss " + (mtu - segmentHeaders(dst.family()));
     }
 }

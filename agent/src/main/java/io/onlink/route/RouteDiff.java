@@ -3,9 +3,11 @@ package io.onlink.route;
 import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** The changes from the installed routes and nexthop objects to the desired ones. */
@@ -31,6 +33,12 @@ public final class RouteDiff {
                 changes.add(new Change.ReplaceNexthop(have, want));
             }
         }
+        Set<Route> unusedStandby = new LinkedHashSet<>(installed.standby());
+        for (Route want : desired.standby()) {
+            if (!unusedStandby.remove(want)) {
+                changes.add(new Change.AddRoute(want));
+            }
+        }
         for (Route route : addAndReplace(installed, desired, changes)) {
             if (mayDelete.test(route.dst())) {
                 changes.add(new Change.DeleteRoute(route));
@@ -38,6 +46,9 @@ public final class RouteDiff {
                 unusedNexthops.remove(route.nexthop());
             }
         }
+        unusedStandby.stream()
+                .filter(route -> mayDelete.test(route.dst()))
+                .forEach(route -> changes.add(new Change.DeleteRoute(route)));
         unusedNexthops.values().forEach(nexthop -> changes.add(new Change.DeleteNexthop(nexthop)));
         return changes;
     }

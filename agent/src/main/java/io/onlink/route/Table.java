@@ -2,24 +2,40 @@ package io.onlink.route;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Our part of the kernel's tables: the routes and nexthop objects of protocol {@value Route#PROTOCOL}.
  *
  * @param routes sorted by destination
  * @param nexthops sorted by id
+ * @param standby routes for probes of carriers that are not in use
  */
-public record Table(List<Route> routes, List<Nexthop> nexthops) {
+public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> standby) {
     public static final Table EMPTY = new Table(List.of(), List.of());
 
     public Table {
         routes = List.copyOf(routes);
         nexthops = List.copyOf(nexthops);
+        standby = List.copyOf(standby);
     }
 
-    /** Sorts both collections. */
+    /** Without standby routes. */
+    public Table(List<Route> routes, List<Nexthop> nexthops) {
+        this(routes, nexthops, List.of());
+    }
+
+    /** Sorts both collections, and sets the standby routes apart. */
     public static Table of(Collection<Route> routes, Collection<Nexthop> nexthops) {
         return new Table(
-                routes.stream().sorted().toList(), nexthops.stream().sorted().toList());
+                routes.stream().filter(route -> !route.standby()).sorted().toList(),
+                nexthops.stream().sorted().toList(),
+                routes.stream().filter(Route::standby).sorted().toList());
+    }
+
+    /** All routes that do not use the tunnel, standby routes too. */
+    public Stream<Route> besideTunnel() {
+        return Stream.concat(routes.stream(), standby.stream())
+                .filter(route -> !route.via().isTunnel());
     }
 }

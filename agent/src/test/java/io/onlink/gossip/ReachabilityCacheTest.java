@@ -6,6 +6,7 @@ import io.onlink.gossip.GossipIo.Answer;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Reachability;
@@ -80,7 +81,7 @@ class ReachabilityCacheTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, Ipv4 tunnelAddress) {
+        public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, List<Prefix> subnets) {
             tunnel = new CompletableFuture<>();
             return tunnel;
         }

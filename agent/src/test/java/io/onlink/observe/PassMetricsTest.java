@@ -3,8 +3,9 @@ package io.onlink.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.PassReport;
-import io.onlink.agent.PathMtus;
+import io.onlink.agent.ProbeTargets;
 import io.onlink.agent.Status;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
@@ -16,16 +17,20 @@ import io.onlink.mesh.PeerView;
 import io.onlink.mesh.ViewHash;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.probe.Target;
+import io.onlink.route.Carrier;
 import io.onlink.route.Change;
 import io.onlink.route.DesiredTable;
 import io.onlink.route.Failure;
 import io.onlink.route.FakeKernel;
+import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.LinkCounters;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
+import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.Via;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +157,7 @@ class PassMetricsTest {
         pass("event", "b 172.16.165.244 10.42.2.0/24");
         PeerView view = PeerView.of(Claims.atA(), Claims.of("b 172.16.165.7 10.42.2.0/24"));
         Prefix dst = Prefix.parse("10.42.2.0/24");
+        Carrier.Way way = new Carrier.Way(new SharedIpip(), Via.TUNNEL, Optional.empty());
         Change replace = new Change.ReplaceRoute(
                 Route.plain(dst, Ipv4.parse("172.16.165.244")), Route.plain(dst, Ipv4.parse("172.16.165.7")));
         ReconcileResult refused = new ReconcileResult(
@@ -161,11 +167,13 @@ class PassMetricsTest {
                 List.of(),
                 List.of(new Failure(replace, "EINVAL", "refused")),
                 false,
-                true);
+                true,
+                List.of(new Hop(view.peers().get(0), way, List.of(way), false, 1480)),
+                1480);
         PassReport report = report("event", view, refused, false);
         passMetrics.count(report);
         assertThat(shown("onlink_peer_route_installed")).isEmpty();
-        assertThat(PathMtus.targets(report, MembershipSnapshot.NONE))
+        assertThat(ProbeTargets.of(report, MembershipSnapshot.NONE, Family.IPV4, "tunl0"))
                 .extracting(Target::routed)
                 .containsExactly(false);
     }

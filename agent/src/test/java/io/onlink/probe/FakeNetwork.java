@@ -195,7 +195,7 @@ final class FakeNetwork {
             probers[node].dropped(dropped.getOrDefault(node, List.of()), now);
         }
         for (ProbeRequest probe : probers[node].tick(now)) {
-            send(node, probe.to().bits() >>> 8 & 255, probers[node].packet(probe), probe.size());
+            send(node, probe.to().v4().bits() >>> 8 & 255, probers[node].packet(probe), probe.size());
         }
         recordChanges(node);
     }

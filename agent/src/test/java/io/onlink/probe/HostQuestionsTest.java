@@ -33,4 +33,14 @@ class HostQuestionsTest {
         assertThat(answer).isCompletedWithValue(true);
         assertThat(questions.due(TimeUnit.SECONDS.toNanos(1))).isEmpty();
     }
+
+    @Test
+    void cancelledQuestionDoesNotEndTheNextOne() {
+        var first = questions.ask(B, 0);
+        var second = questions.ask(B, 0);
+        first.cancel(false);
+        assertThat(questions.due(0)).hasSize(1);
+        questions.answered(B);
+        assertThat(second).isCompletedWithValue(true);
+    }
 }

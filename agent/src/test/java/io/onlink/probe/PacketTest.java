@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
 import io.onlink.crypto.ProbeMac;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -27,9 +28,10 @@ class PacketTest {
 
     @Test
     void repliesAreShort() {
-        assertThat(PROBE.length()).isEqualTo(1452);
-        assertThat(REPLY.length()).isEqualTo(36);
-        assertThat(new Packet(false, Packet.SMALL, 0, 0, 0).length()).isEqualTo(36);
+        assertThat(PROBE.length(Family.IPV4)).isEqualTo(1452);
+        assertThat(PROBE.length(Family.IPV6)).isEqualTo(1432);
+        assertThat(REPLY.length(Family.IPV4)).isEqualTo(36);
+        assertThat(new Packet(false, Packet.SMALL, 0, 0, 0).length(Family.IPV4)).isEqualTo(36);
         assertThat(Packet.SMALL).isEqualTo(64);
     }
 

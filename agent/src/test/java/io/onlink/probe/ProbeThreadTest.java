@@ -105,11 +105,11 @@ class ProbeThreadTest {
     }
 
     @Test
-    void emptyMeshHasNoOtherHosts() throws Exception {
+    void emptyMeshHasNoPaths() throws Exception {
         Namespace.inside(() -> {
             ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(() -> {}, Set::of, peer -> {});
             try (ProbeThread probing = ProbeThread.start(PLACE, Keyring.INSECURE, callbacks)) {
-                awaitText(probing, "^no other hosts yet\n$");
+                awaitText(probing, "^$");
             }
         });
     }

@@ -2,6 +2,7 @@ package io.onlink.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
 import java.time.Duration;
@@ -114,7 +115,7 @@ class ProberTest {
         Map<Integer, Integer> probes = new TreeMap<>();
         for (long now = prober.next(); now < until.toNanos(); now = prober.next()) {
             for (ProbeRequest probe : prober.tick(now)) {
-                int node = probe.to().bits() >>> 8 & 255;
+                int node = probe.to().v4().bits() >>> 8 & 255;
                 probes.merge(node, 1, Integer::sum);
                 if (node <= 20) {
                     prober.received(probe.to(), reply(prober.packet(probe)), now + 1000);
@@ -283,7 +284,7 @@ class ProberTest {
         int replies = 0;
         for (int i = 0; i < 1000; i++) {
             Optional<Packet> reply = network.prober(1).received(FakeNetwork.address(2), probe, network.now);
-            assertThat(reply.map(Packet::length).orElse(36)).isEqualTo(36);
+            assertThat(reply.map(one -> one.length(Family.IPV4)).orElse(36)).isEqualTo(36);
             replies += reply.isPresent() ? 1 : 0;
         }
         assertThat(replies).isEqualTo(Prober.REPLY_RATE);

@@ -296,7 +296,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
      * Sends five packets, 250 ms apart. The peer's kernel answers each one that arrives, whether or not an agent runs.
      */
     @Override
-    public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, Ipv4 tunnelAddress) {
+    public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, List<Prefix> subnets) {
+        Ipv4 tunnelAddress = subnets.get(0).tunnelAddress().v4();
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         for (int attempt = 0; attempt < 5; attempt++) {
             runAfter(attempt * 250L * VirtualTime.MILLI, () -> {

@@ -1,16 +1,20 @@
 package io.onlink.daemon.preflight;
 
+import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.config.IoErrors;
 import io.onlink.config.StartupException;
 import io.onlink.host.NetworkdFiles;
 import io.onlink.host.restore.OriginalState;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.PeerView;
+import io.onlink.route.Carriers;
 import io.onlink.route.Change;
+import io.onlink.route.DevicePlan;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
@@ -21,7 +25,9 @@ import io.onlink.route.Links;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
+import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.carrier.Selection;
 import io.onlink.state.AtomicFiles;
 import io.onlink.state.PeerCacheFile;
 import java.io.IOException;
@@ -34,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,7 +86,7 @@ public final class HostSetup {
     public TunnelSettings links(Ipv4 nodeIp, List<Prefix> subnets) throws StartupException, KernelException {
         TunnelSettings links = new TunnelSettings(
                 config.tunnel(),
-                subnets.get(0),
+                subnets,
                 nodeIp,
                 config.mtu().orElse(0),
                 config.bridge().orElse(""),
@@ -102,6 +109,36 @@ public final class HostSetup {
         return links;
     }
 
+    /**
+     * The carriers that the settings select.
+     *
+     * @param guarded whether the packet guard can check other carriers than the tunnel, or is off
+     * @throws StartupException if this host cannot have them
+     */
+    public Carriers carriers(TunnelSettings links, boolean guarded) throws StartupException, KernelException {
+        CarrierSettings settings = config.carriers();
+        boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;
+        if (always && !linux.hasUdpPorts()) {
+            throw new StartupException(
+                    StartupException.UNAVAILABLE, "udp: always needs the kernel module fou; run 'modprobe fou'");
+        }
+        Carriers carriers = Selection.of(
+                settings, config.encrypt(), links, always || (guarded && config.probe() && linux.hasUdpPorts()));
+        if (guarded) {
+            return carriers;
+        }
+        if (!carriers.list().stream().allMatch(SharedIpip.class::isInstance)) {
+            throw new StartupException(
+                    StartupException.CONFIG,
+                    "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
+        }
+        // Nothing would check the packets of links that an earlier run has left.
+        for (Failure failure : kernel.apply(DevicePlan.deleteExcept(kernel.dump(), Set.of()))) {
+            throw new StartupException(StartupException.statusOf(failure.errno()), failure.toString());
+        }
+        return new Carriers(carriers.list(), carriers.header(), carriers.encrypts(), Carriers.PLAIN.guardRules());
+    }
+
     /** Rejects an alternative name: the kernel would change the link that has it, such as the underlay. */
     static void checkName(String setting, String name, Links links) throws StartupException, KernelException {
         Optional<String> real = name.isEmpty() ? Optional.empty() : links.realName(name);
@@ -119,8 +156,9 @@ public final class HostSetup {
      */
     static void checkSubnets(List<Prefix> subnets, Ipv4 nodeIp, Link underlay) throws StartupException {
         for (Prefix subnet : subnets) {
-            for (Link.Address address : underlay.addresses()) {
-                boolean network = address.length() < 32 || address.local().equals(nodeIp);
+            for (Link.Address address : underlay.allAddresses().toList()) {
+                boolean network = address.length() < address.ip().family().bits()
+                        || address.ip().equals(nodeIp);
                 if (network && address.prefix().overlaps(subnet)) {
                     throw new StartupException(
                             StartupException.CONFIG,
@@ -209,7 +247,10 @@ public final class HostSetup {
         for (Change change : result.applied()) {
             LOG.info("{} (startup)", change);
         }
-        if (result.tunnelUp()) {
+        // A node that also has IPv4 goes on without the link for IPv6, and reports the failure.
+        boolean isolated = links.subnet(Family.IPV4).isEmpty()
+                && result.failures().stream().anyMatch(failure -> failure.change() instanceof Change.WriteDevice);
+        if (result.tunnelUp() && !isolated) {
             result.dump()
                     .link(config.tunnel())
                     .filter(link -> !link.kind().equals("ipip"))

@@ -6,6 +6,7 @@ import io.onlink.linux.GuardBackend;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.route.Change;
+import io.onlink.route.DevicePlan;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
@@ -71,10 +72,16 @@ public class Cleanup {
     public int run() throws KernelException {
         Dump dump = kernel.dump();
         apply(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
+        apply(DevicePlan.deleteExcept(dump, Set.of()));
+        done.stream()
+                .filter(Change.DeleteLink.class::isInstance)
+                .forEach(change -> lines.add("removed: " + ((Change.DeleteLink) change).link()));
         // Without any trace of an agent, the tunnel belongs to another program.
         boolean agentRan = !done.isEmpty() || !original.isEmpty() || isGuardInstalled();
         for (Link link : dump.links()) {
-            release(link, agentRan && link.name().equals(tunnel));
+            if (link.tunnel().device().isEmpty()) {
+                release(link, agentRan && link.name().equals(tunnel));
+            }
         }
         restoreSysctls();
         if (failures.isEmpty() && removeEncryption()) {

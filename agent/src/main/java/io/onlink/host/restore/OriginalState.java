@@ -86,13 +86,14 @@ public final class OriginalState {
 
     /** The link with the owners of its addresses. Before Linux 5.18 the kernel does not know them, so the notes decide. */
     Link withOwners(Link link) {
-        List<Link.Address> addresses = link.addresses().stream()
-                .map(address ->
-                        address.maker() == Link.Maker.UNKNOWN && notes.containsKey(address(link.name(), address))
-                                ? Link.Address.ours(address.local(), address.length())
-                                : address)
+        List<Link.Address> addresses = link.allAddresses()
+                .map(address -> address.maker() == Link.Maker.UNKNOWN
+                                && (link.tunnel().device().isPresent()
+                                        || notes.containsKey(address(link.name(), address)))
+                        ? Link.Address.ours(address.ip(), address.length())
+                        : address)
                 .toList();
-        return new Link(link.name(), link.kind(), link.mtu(), link.up(), addresses, link.local(), link.remote());
+        return link.withAddresses(addresses);
     }
 
     private static String address(String link, Link.Address address) {

@@ -1,8 +1,10 @@
 package io.onlink.host.restore;
 
 import io.onlink.config.IoErrors;
+import io.onlink.linux.rtnetlink.Ipv6Forwarding;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.route.Change;
+import io.onlink.route.Device;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
@@ -47,7 +49,9 @@ public final class RecordingKernel implements Kernel {
                 dump.foreignNexthops(),
                 dump.nexthopObjects(),
                 dump.gateways(),
-                dump.forwarding());
+                dump.forwarding(),
+                dump.ipv6Forwarding(),
+                dump.udpPorts());
     }
 
     @Override
@@ -55,7 +59,9 @@ public final class RecordingKernel implements Kernel {
         for (Change change : changes) {
             if (change instanceof Change.EnableForwarding) {
                 noteForwarding();
-            } else if (change instanceof Change.AddAddress add) {
+            } else if (change instanceof Change.EnableIpv6Forwarding enable) {
+                noteIpv6Forwarding(enable.bridge());
+            } else if (change instanceof Change.AddAddress add && !add.link().startsWith(Device.PREFIX)) {
                 original.noteAddress(add.link(), add.address());
             }
         }
@@ -87,6 +93,16 @@ public final class RecordingKernel implements Kernel {
         String redirects = "conf/all/accept_redirects";
         ProcFiles.read(redirects).ifPresent(value -> original.noteSysctl(redirects, value));
         original.noteSysctl("ip_forward", 0);
+    }
+
+    private void noteIpv6Forwarding(String bridge) {
+        try {
+            for (String name : Ipv6Forwarding.sysctls(bridge).keySet()) {
+                ProcFiles.read(name).ifPresent(value -> original.noteSysctl(name, value));
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot read the IPv6 settings of the links: {}", IoErrors.text(e));
+        }
     }
 
     @Override

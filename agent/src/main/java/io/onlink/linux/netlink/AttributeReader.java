@@ -1,5 +1,7 @@
 package io.onlink.linux.netlink;
 
+import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -133,6 +135,22 @@ public final class AttributeReader {
     public Ipv4 address() throws NetlinkException {
         int bits = u32();
         return new Ipv4(buffer.order() == ByteOrder.BIG_ENDIAN ? bits : Integer.reverseBytes(bits));
+    }
+
+    /** The value as an address of that family. */
+    public Ip address(Family family) throws NetlinkException {
+        if (family == Family.IPV4) {
+            return address();
+        }
+        if (length != 16) {
+            throw new NetlinkException("an IPv6 address of " + length + " bytes");
+        }
+        return Ip.of(bytes());
+    }
+
+    /** The value as 16 bits in network byte order. */
+    public int be16() throws NetlinkException {
+        return u8At(0) << 8 | u8At(1);
     }
 
     /** Whether the value has the length of an IPv4 address. IPv6 addresses have 16 bytes. */

@@ -1,6 +1,6 @@
 package io.onlink.linux.netlink;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ip;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -103,9 +103,23 @@ public final class MessageWriter {
     }
 
     /** Writes an attribute with an IPv4 address. */
-    public MessageWriter address(int type, Ipv4 address) {
-        int bits = address.bits();
-        return u32(type, buffer.order() == ByteOrder.BIG_ENDIAN ? bits : Integer.reverseBytes(bits));
+    public MessageWriter address(int type, Ip address) {
+        return bytes(type, address.bytes());
+    }
+
+    /** Writes a 16-bit attribute in the host's byte order. */
+    public MessageWriter u16(int type, int value) {
+        return bytes(
+                type,
+                ByteBuffer.allocate(2)
+                        .order(buffer.order())
+                        .putShort((short) value)
+                        .array());
+    }
+
+    /** Writes a 16-bit attribute in network byte order. */
+    public MessageWriter be16(int type, int value) {
+        return bytes(type, new byte[] {(byte) (value >>> 8), (byte) value});
     }
 
     /** Writes a 32-bit field in network byte order. */

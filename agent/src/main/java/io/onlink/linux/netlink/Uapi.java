@@ -1,5 +1,7 @@
 package io.onlink.linux.netlink;
 
+import io.onlink.inet.Family;
+
 /** Constants of the kernel's user-space API. Each group names its header below {@code include/uapi/linux}. */
 public final class Uapi {
     // netlink.h
@@ -55,6 +57,11 @@ public final class Uapi {
     public static final int IP_PMTUDISC_DONT = 0;
     public static final int IP_PMTUDISC_PROBE = 3;
     public static final int IP_RECVERR = 11;
+    public static final int IPPROTO_IPV6 = 41;
+    public static final int IPV6_MTU_DISCOVER = 23;
+    public static final int IPV6_RECVERR = 25;
+    public static final int IPV6_DONTFRAG = 62;
+    public static final int SO_EE_ORIGIN_ICMP6 = 3;
     public static final int SO_EE_ORIGIN_LOCAL = 1;
     public static final int SO_EE_ORIGIN_ICMP = 2;
 
@@ -75,6 +82,8 @@ public final class Uapi {
     public static final int RTNLGRP_LINK = 1;
     public static final int RTNLGRP_IPV4_IFADDR = 5;
     public static final int RTNLGRP_IPV4_ROUTE = 7;
+    public static final int RTNLGRP_IPV6_IFADDR = 9;
+    public static final int RTNLGRP_IPV6_ROUTE = 11;
     public static final int RTNLGRP_IPV4_NETCONF = 24;
     public static final int RTNLGRP_NEXTHOP = 32;
     public static final int RT_TABLE_MAIN = 254;
@@ -116,18 +125,25 @@ public final class Uapi {
     public static final int IFLA_IPTUN_LOCAL = 2;
     public static final int IFLA_IPTUN_REMOTE = 3;
     public static final int IFLA_IPTUN_PMTUDISC = 10;
+    public static final int IFLA_ADDRESS = 1;
     public static final int IFLA_IFNAME = 3;
     public static final int IFLA_MTU = 4;
     public static final int IFLA_LINK = 5;
     public static final int IFLA_MASTER = 10;
     public static final int IFLA_LINKINFO = 18;
     public static final int IFLA_INFO_KIND = 1;
+    public static final int IFLA_AF_SPEC = 26;
+    public static final int IFLA_GROUP = 27;
     public static final int IFLA_EXT_MASK = 29;
     public static final int IFLA_LINK_NETNSID = 37;
     public static final int IFLA_VXLAN_LINK = 3;
     public static final int IFA_ADDRESS = 1;
     public static final int IFA_LOCAL = 2;
     /** Origin of an address. Since Linux 5.18; older kernels ignore it. */
+    public static final int IFA_FLAGS = 8;
+
+    public static final int IFA_F_NODAD = 0x02;
+    public static final int IFA_F_NOPREFIXROUTE = 0x200;
     public static final int IFA_PROTO = 11;
 
     public static final int IFA_F_SECONDARY = 1;
@@ -139,4 +155,14 @@ public final class Uapi {
     public static final int IFNAMSIZ = 16;
 
     private Uapi() {}
+
+    /** {@link #AF_INET} or {@link #AF_INET6}. */
+    public static int af(Family family) {
+        return family == Family.IPV4 ? AF_INET : AF_INET6;
+    }
+
+    /** IPv6 for {@link #AF_INET6}, otherwise IPv4. */
+    public static Family family(int af) {
+        return af == AF_INET6 ? Family.IPV6 : Family.IPV4;
+    }
 }

@@ -8,6 +8,7 @@ import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
+import io.onlink.route.Route;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds IPv6 addresses and routes that other programs have added to a link. Agents add none; the kernel adds a
+ * Finds IPv6 addresses and routes that other programs have added to a link. The kernel itself adds a
  * link-local address and its routes.
  */
 final class Ipv6Use {
@@ -53,7 +54,7 @@ final class Ipv6Use {
         // Before Linux 5.18 the kernel does not mark its link-local addresses, so they all count as the kernel's.
         boolean hasIfaProto = addresses.stream().anyMatch(address -> address.protocol != 0);
         Optional<String> address = addresses.stream()
-                .filter(one -> one.index == link)
+                .filter(one -> one.index == link && one.protocol != Route.PROTOCOL)
                 .filter(one -> !one.linkLocal || (hasIfaProto && one.protocol != Uapi.IFAPROT_KERNEL_LL))
                 .findFirst()
                 .map(one -> "address " + one.text);
@@ -69,13 +70,15 @@ final class Ipv6Use {
                 .u32(0)
                 .u32(Uapi.RTA_OIF, link);
         return values(connection.dump(Uapi.RTM_NEWROUTE, Ipv6Use::ipv6Route), "routes").stream()
-                .filter(ipv6Route -> ipv6Route.protocol != Uapi.RTPROT_KERNEL && ipv6Route.mayLeaveBy(link))
+                .filter(ipv6Route -> ipv6Route.protocol != Uapi.RTPROT_KERNEL
+                        && ipv6Route.protocol != Route.PROTOCOL
+                        && ipv6Route.mayLeaveBy(link))
                 .findFirst()
                 .map(ipv6Route -> "route " + ipv6Route.text + " (protocol " + ipv6Route.protocol + ")");
     }
 
     /** A kernel without IPv6 rejects the request or returns IPv4 entries, which the decoders ignore. */
-    private static <T> List<T> values(NetlinkConnection.Answer<T> answer, String what) throws KernelException {
+    static <T> List<T> values(NetlinkConnection.Answer<T> answer, String what) throws KernelException {
         NetlinkError error = answer.error();
         if (error != null && error.errno() != Errno.EOPNOTSUPP) {
             throw error.toException("list the IPv6 " + what);

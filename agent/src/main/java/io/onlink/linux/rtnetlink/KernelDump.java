@@ -1,9 +1,12 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.linux.netlink.Errno;
+import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
+import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.Dump;
 import io.onlink.route.KernelException;
@@ -11,6 +14,7 @@ import io.onlink.route.Link;
 import io.onlink.route.Nexthop;
 import io.onlink.route.Route;
 import io.onlink.route.Table;
+import io.onlink.route.Via;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The kernel's state as the agent's model ({@link Dump}), plus the details needed to delete altered routes.
@@ -29,8 +34,10 @@ import java.util.stream.Collectors;
  * @param altered the kernel's routes for each altered route of the model. There can be several, for example with
  *     different metrics
  * @param groups for each nexthop object that is in a foreign nexthop group: the ID of that group
+ * @param indexes the index of each link, by name
  */
-record KernelDump(Dump dump, Map<Route, Deque<RouteMessage>> altered, Map<Long, Long> groups) {
+record KernelDump(
+        Dump dump, Map<Route, Deque<RouteMessage>> altered, Map<Long, Long> groups, Map<String, Integer> indexes) {
     /** An address that is never assigned (TEST-NET-2, RFC 5737), so only a default route leads to it. */
     private static final Ipv4 UNASSIGNED = Ipv4.parse("198.51.100.1");
 
@@ -39,20 +46,24 @@ record KernelDump(Dump dump, Map<Route, Deque<RouteMessage>> altered, Map<Long, 
 
     /** The state before the first dump. */
     static final KernelDump NONE =
-            new KernelDump(new Dump(List.of(), Table.EMPTY, Set.of(), false, false), Map.of(), Map.of());
+            new KernelDump(new Dump(List.of(), Table.EMPTY, Set.of(), false, false), Map.of(), Map.of(), Map.of());
 
     /**
      * Dumps links and addresses, then nexthop objects, then routes. In this order every nexthop object that our routes
      * refer to is in the dump.
      */
-    static KernelDump take(NetlinkConnection connection, String tunnel) throws KernelException {
+    static KernelDump take(NetlinkConnection connection, String tunnel, Set<Integer> udpPorts) throws KernelException {
         List<LinkMessage> links = links(connection);
-        int oif = links.stream()
-                .filter(link -> link.name().equals(tunnel))
-                .mapToInt(LinkMessage::index)
-                .findFirst()
-                .orElse(0);
-        List<Link> withAddresses = withAddresses(links, addresses(connection));
+        Map<String, Integer> indexes = new HashMap<>();
+        Map<Integer, LinkMessage> byIndex = new HashMap<>();
+        for (LinkMessage link : links) {
+            indexes.put(link.name(), link.index());
+            byIndex.put(link.index(), link);
+        }
+        int oif = indexes.getOrDefault(tunnel, 0);
+        List<AddressMessage> addresses = new ArrayList<>(addresses(connection));
+        addresses.addAll(ipv6Addresses(connection));
+        List<Link> withAddresses = withAddresses(links, addresses);
 
         NexthopMessage.requestDump(connection.request());
         NetlinkConnection.Answer<NexthopMessage> nexthops =
@@ -72,8 +83,12 @@ record KernelDump(Dump dump, Map<Route, Deque<RouteMessage>> altered, Map<Long, 
 
         List<Route> routes = new ArrayList<>();
         Map<Route, Deque<RouteMessage>> altered = new HashMap<>();
-        for (RouteMessage message : routes(connection)) {
-            Route route = toRoute(message, ours, oif);
+        List<RouteMessage> messages = new ArrayList<>(routes(connection, Family.IPV4));
+        messages.addAll(routes(connection, Family.IPV6));
+        for (RouteMessage message : messages) {
+            LinkMessage link = message.oif() == oif ? null : byIndex.get(message.oif());
+            Route other = link == null ? null : besideTunnel(message, link);
+            Route route = other == null ? toRoute(message, ours, oif) : other;
             routes.add(route);
             if (!route.intact()) {
                 altered.computeIfAbsent(route, any -> new ArrayDeque<>()).add(message);
@@ -87,9 +102,12 @@ record KernelDump(Dump dump, Map<Route, Deque<RouteMessage>> altered, Map<Long, 
                         foreignNexthops,
                         nexthopObjects,
                         gateways(connection, oif),
-                        ProcFiles.forwarding()),
+                        ProcFiles.forwarding(),
+                        Ipv6Forwarding.isOn(),
+                        udpPorts),
                 altered,
-                groups);
+                groups,
+                indexes);
     }
 
     /**
@@ -120,12 +138,30 @@ record KernelDump(Dump dump, Map<Route, Deque<RouteMessage>> altered, Map<Long, 
     }
 
     static List<AddressMessage> addresses(NetlinkConnection connection) throws KernelException {
-        AddressMessage.requestDump(connection.request());
+        AddressMessage.requestDump(connection.request(), Family.IPV4);
         NetlinkConnection.Answer<AddressMessage> addresses = connection.dump(Uapi.RTM_NEWADDR, AddressMessage::decode);
         if (addresses.error() != null) {
             throw addresses.error().toException("list the addresses");
         }
         return addresses.values();
+    }
+
+    private static List<AddressMessage> ipv6Addresses(NetlinkConnection connection) throws KernelException {
+        AddressMessage.requestDump(connection.request(), Family.IPV6);
+        return Ipv6Use.values(
+                        connection.dump(
+                                Uapi.RTM_NEWADDR,
+                                message -> is(Family.IPV6, message) ? AddressMessage.decode(message) : null),
+                        "addresses")
+                .stream()
+                .filter(address -> address.local().isUnicast())
+                .toList();
+    }
+
+    /** A kernel without IPv6 answers a request for it with the entries of all other families. */
+    private static boolean is(Family family, MessageReader message) throws NetlinkException {
+        message.requirePayload(1);
+        return message.u8(0) == Uapi.af(family);
     }
 
     private static List<Link> withAddresses(List<LinkMessage> links, List<AddressMessage> addresses) {
@@ -137,13 +173,16 @@ record KernelDump(Dump dump, Map<Route, Deque<RouteMessage>> altered, Map<Long, 
         }
         return links.stream()
                 .map(link -> new Link(
-                        link.name(),
-                        link.kind(),
-                        link.mtu(),
-                        link.up(),
-                        byIndex.getOrDefault(link.index(), List.of()),
-                        link.local(),
-                        link.remote()))
+                                link.name(),
+                                link.kind(),
+                                link.mtu(),
+                                link.up(),
+                                List.of(),
+                                link.local(),
+                                link.remote(),
+                                List.of(),
+                                link.tunnel())
+                        .withAddresses(byIndex.getOrDefault(link.index(), List.of())))
                 .toList();
     }
 
@@ -159,13 +198,17 @@ record KernelDump(Dump dump, Map<Route, Deque<RouteMessage>> altered, Map<Long, 
         throw error.toException("list the nexthop objects");
     }
 
-    private static List<RouteMessage> routes(NetlinkConnection connection) throws KernelException {
-        RouteMessage.requestDump(connection.request(), Route.PROTOCOL);
+    private static List<RouteMessage> routes(NetlinkConnection connection, Family family) throws KernelException {
+        RouteMessage.requestDump(connection.request(), Route.PROTOCOL, family);
         NetlinkConnection.Answer<RouteMessage> routes = connection.dump(
-                Uapi.RTM_NEWROUTE, message -> OwnershipMark.isManaged(message) ? RouteMessage.decode(message) : null);
+                Uapi.RTM_NEWROUTE,
+                message ->
+                        OwnershipMark.isManaged(message) && is(family, message) ? RouteMessage.decode(message) : null);
         NetlinkError error = routes.error();
         // ENOENT: a new network namespace has no main table until a route is added.
-        if (error != null && error.errno() != Errno.ENOENT) {
+        if (error != null
+                && error.errno() != Errno.ENOENT
+                && (family == Family.IPV4 || error.errno() != Errno.EOPNOTSUPP)) {
             throw error.toException("list the routes");
         }
         return routes.values();
@@ -183,11 +226,36 @@ record KernelDump(Dump dump, Map<Route, Deque<RouteMessage>> altered, Map<Long, 
             intact = nexthop != null && nexthop.intact();
             gateway = nexthop == null ? gateway : nexthop.gateway();
         }
+        intact &= message.isPlain() && message.source() == null && message.encap() == null;
         return new Route(
                 message.dst(),
                 gateway == null ? Ipv4.ANY : gateway,
                 message.nexthop(),
                 message.mtu(),
-                intact && message.isPlain());
+                intact,
+                Via.TUNNEL,
+                intact && message.metric() == Route.STANDBY_METRIC);
+    }
+
+    /** The route through another link than the tunnel; null unless it has a form that the agent writes. */
+    private static @Nullable Route besideTunnel(RouteMessage message, LinkMessage link) {
+        RouteEncap encap = message.encap();
+        Ipv4 source = message.source();
+        Ipv4 nodeIp = message.gateway();
+        Via via;
+        if (!message.isPlain() || message.nexthop() != 0 || (message.flags() & Uapi.RTNH_F_ONLINK) != 0) {
+            return null;
+        } else if (nodeIp != null && source != null && encap == null) {
+            via = Via.gateway(link.name(), source);
+        } else if (nodeIp != null || source != null || link.tunnel().device().isEmpty()) {
+            return null;
+        } else if (encap != null) {
+            via = new Via(link.name(), Via.Form.ENCAP, encap.source(), encap.header());
+            nodeIp = encap.destination();
+        } else {
+            via = Via.peerLink(link.name());
+            nodeIp = link.remote();
+        }
+        return new Route(message.dst(), nodeIp, 0, message.mtu(), true, via, message.metric() == Route.STANDBY_METRIC);
     }
 }

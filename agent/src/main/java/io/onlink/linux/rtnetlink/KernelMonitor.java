@@ -1,5 +1,7 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.inet.Ip;
+import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
@@ -8,6 +10,7 @@ import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -52,6 +55,8 @@ public final class KernelMonitor implements AutoCloseable {
 
     /** Destinations where a foreign route conflicts with one of ours. */
     private volatile Set<Prefix> watched = Set.of();
+
+    private volatile List<Ipv4> nodeIps = List.of();
 
     /** Called on the monitor's thread. Implementations must return quickly. */
     public interface Listener {
@@ -159,6 +164,8 @@ public final class KernelMonitor implements AutoCloseable {
         }
         // IPv4 forwarding of a link was switched. Since Linux 3.8.
         socket.option(Uapi.SOL_NETLINK, Uapi.NETLINK_ADD_MEMBERSHIP, Uapi.RTNLGRP_IPV4_NETCONF);
+        socket.option(Uapi.SOL_NETLINK, Uapi.NETLINK_ADD_MEMBERSHIP, Uapi.RTNLGRP_IPV6_IFADDR);
+        socket.option(Uapi.SOL_NETLINK, Uapi.NETLINK_ADD_MEMBERSHIP, Uapi.RTNLGRP_IPV6_ROUTE);
         // Nexthop objects exist since Linux 5.3.
         socket.option(Uapi.SOL_NETLINK, Uapi.NETLINK_ADD_MEMBERSHIP, Uapi.RTNLGRP_NEXTHOP);
         return socket;
@@ -272,24 +279,39 @@ public final class KernelMonitor implements AutoCloseable {
 
     private boolean isRelevant(MessageReader message) throws NetlinkException {
         return switch (message.type()) {
-            case Uapi.RTM_NEWLINK,
-                    Uapi.RTM_DELLINK,
-                    Uapi.RTM_NEWADDR,
-                    Uapi.RTM_DELADDR,
-                    Uapi.RTM_NEWNETCONF,
-                    Uapi.RTM_NEWNEXTHOP,
-                    Uapi.RTM_DELNEXTHOP -> true;
+            case Uapi.RTM_NEWLINK, Uapi.RTM_DELLINK, Uapi.RTM_NEWNETCONF, Uapi.RTM_NEWNEXTHOP, Uapi.RTM_DELNEXTHOP ->
+                true;
+            case Uapi.RTM_NEWADDR, Uapi.RTM_DELADDR -> isRelevantAddress(message);
             // If another program replaces our route, the kernel announces only the new route, with that program's
             // protocol.
             case Uapi.RTM_NEWROUTE ->
                 OwnershipMark.isManaged(message)
                         || RouteMessage.isDefault(message)
+                        || leadsToNodeIp(message)
                         || (RouteMessage.isMain(message) && (message.flags() & Uapi.NLM_F_REPLACE) != 0);
             // A new default route changes the gateway, which no peer may claim.
             case Uapi.RTM_DELROUTE ->
-                OwnershipMark.isManaged(message) || RouteMessage.isDefault(message) || removesWatchedRoute(message);
+                OwnershipMark.isManaged(message)
+                        || RouteMessage.isDefault(message)
+                        || removesWatchedRoute(message)
+                        || leadsToNodeIp(message);
             default -> false;
         };
+    }
+
+    /** Each router advertisement renews IPv6 addresses, so only their removal counts. */
+    private static boolean isRelevantAddress(MessageReader message) throws NetlinkException {
+        Ip address = AddressMessage.decode(message).local();
+        return address instanceof Ipv4 || (message.type() == Uapi.RTM_DELADDR && address.isUnicast());
+    }
+
+    /** Also reports all changes of routes to these addresses. Can be called from any thread. */
+    public void watchRoutesTo(List<Ipv4> addresses) {
+        nodeIps = List.copyOf(addresses);
+    }
+
+    private boolean leadsToNodeIp(MessageReader message) throws NetlinkException {
+        return !nodeIps.isEmpty() && nodeIps.stream().anyMatch(RouteMessage.destination(message)::contains);
     }
 
     private boolean removesWatchedRoute(MessageReader message) throws NetlinkException {

@@ -1,8 +1,11 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ipv6;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
+import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkSocket;
@@ -12,6 +15,7 @@ import io.onlink.route.Failure;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,13 +42,23 @@ final class LinkChanges {
         if (change instanceof Change.EnableForwarding) {
             return ProcFiles.enableForwarding(change);
         }
+        if (change instanceof Change.EnableIpv6Forwarding enable) {
+            return Ipv6Forwarding.enable(enable);
+        }
         NetlinkError error = null;
         if (change instanceof Change.CreateLink create) {
             error = create(create);
+        } else if (change instanceof Change.WriteDevice write) {
+            error = write(write);
+        } else if (change instanceof Change.SetHeader set) {
+            error = TunnelHeader.set(set.link(), set.header());
+        } else if (change instanceof Change.SetLooseFilter set) {
+            LinkMessage.writeLoose(connection.request(), set.link());
+            error = execute();
         } else if (change instanceof Change.AddAddress add) {
             error = changeAddress(Uapi.RTM_NEWADDR, add.link(), add.address(), Errno.EEXIST);
         } else if (change instanceof Change.DeleteAddress delete) {
-            error = findDependent(delete);
+            error = delete.address().ip() instanceof Ipv4 ? findDependent(delete) : null;
             if (error == null) {
                 error = changeAddress(Uapi.RTM_DELADDR, delete.link(), delete.address(), Errno.EADDRNOTAVAIL);
             }
@@ -105,6 +119,10 @@ final class LinkChanges {
         }
         AddressMessage.write(connection.request(), type, address, index.getAsInt());
         NetlinkError error = execute();
+        if (error != null && error.errno() == Errno.EACCES && address.ip() instanceof Ipv6) {
+            return new NetlinkError(
+                    Errno.EOPNOTSUPP, "IPv6 is disabled on " + link + "; set net.ipv6.conf.all.disable_ipv6 to 0");
+        }
         return error != null && error.errno() == ignoredErrno ? null : error;
     }
 
@@ -136,7 +154,7 @@ final class LinkChanges {
                             + ProcFiles.sysctl(promotionSwitch(delete.link())) + " to 1");
         }
         boolean last = here.stream().allMatch(other -> other.matches(delete.address()));
-        Set<Ipv4> sources =
+        Set<Ip> sources =
                 lostSources(addresses, address -> address.index() == oif && address.matches(delete.address()));
         return findForeignRoute(
                         0,
@@ -153,8 +171,8 @@ final class LinkChanges {
      * The addresses that the host loses if the matching ones are deleted. An address that another link has too is not
      * lost.
      */
-    private static Set<Ipv4> lostSources(List<AddressMessage> addresses, Predicate<AddressMessage> going) {
-        Set<Ipv4> lostSources = new HashSet<>();
+    private static Set<Ip> lostSources(List<AddressMessage> addresses, Predicate<AddressMessage> going) {
+        Set<Ip> lostSources = new HashSet<>();
         addresses.stream().filter(going).forEach(address -> lostSources.add(address.local()));
         addresses.stream().filter(going.negate()).forEach(address -> lostSources.remove(address.local()));
         return lostSources;
@@ -197,7 +215,7 @@ final class LinkChanges {
         int oif = index.getAsInt();
         Optional<RouteMessage> route = findForeignRoute(oif, found -> found.leavesBy(oif) || found.leavesByObject());
         if (route.isEmpty()) {
-            Set<Ipv4> sources = lostSources(KernelDump.addresses(connection), address -> address.index() == oif);
+            Set<Ip> sources = lostSources(KernelDump.addresses(connection), address -> address.index() == oif);
             route = sources.isEmpty() ? route : findForeignRoute(0, found -> sources.contains(found.source()));
         }
         Optional<String> use = route.map(found -> "route " + text(found));
@@ -262,7 +280,15 @@ final class LinkChanges {
         if (index(name).isPresent()) {
             return null;
         }
-        LinkMessage.writeCreate(connection.request(), name, kind, create.local());
+        MessageWriter request = connection.request();
+        LinkMessage.writeCreate(request, name, kind, create.local());
+        if (kind.equals("bridge")) {
+            // Without an address of its own, a bridge takes the lowest of its ports, which changes with the workloads.
+            byte[] mac = new byte[6];
+            new SecureRandom().nextBytes(mac);
+            mac[0] = 0x02; // unicast, locally administered
+            request.bytes(Uapi.IFLA_ADDRESS, mac);
+        }
         NetlinkError error = execute();
         if (error == null || (error.errno() == Errno.EEXIST && index(name).isPresent())) {
             return null;
@@ -273,6 +299,23 @@ final class LinkChanges {
             return new NetlinkError(error.errno(), text);
         }
         return error;
+    }
+
+    private @Nullable NetlinkError write(Change.WriteDevice write) throws KernelException {
+        LinkMessage.writeDevice(connection.request(), write.device(), write.exists());
+        NetlinkError error = execute();
+        if (error == null) {
+            return null;
+        }
+        return switch (error.errno()) {
+            case Errno.EOPNOTSUPP ->
+                new NetlinkError(
+                        error.errno(),
+                        "this kernel has no " + write.device().kind() + " links; install the kernel's extra modules");
+            case Errno.EEXIST ->
+                new NetlinkError(error.errno(), "another link has this name or these endpoints; see 'ip -d link'");
+            default -> error;
+        };
     }
 
     /**

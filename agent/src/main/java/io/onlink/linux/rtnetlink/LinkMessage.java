@@ -6,6 +6,10 @@ import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
+import io.onlink.route.Device;
+import io.onlink.route.Link;
+import io.onlink.route.Route;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +20,18 @@ import org.jspecify.annotations.Nullable;
  * @param kind IFLA_INFO_KIND, such as ipip or bridge; empty for hardware
  * @param mtu IFLA_MTU in bytes
  * @param up IFF_UP
- * @param local IFLA_IPTUN_LOCAL of an ipip link, otherwise 0.0.0.0
- * @param remote IFLA_IPTUN_REMOTE of an ipip link, otherwise 0.0.0.0
+ * @param local local address of a tunnel link, otherwise 0.0.0.0
+ * @param remote remote address of a tunnel link, otherwise 0.0.0.0
+ * @param tunnel from IFLA_INFO_DATA, IFLA_GROUP and IFLA_AF_SPEC
  */
-public record LinkMessage(int index, String name, String kind, int mtu, boolean up, Ipv4 local, Ipv4 remote) {
+public record LinkMessage(
+        int index, String name, String kind, int mtu, boolean up, Ipv4 local, Ipv4 remote, Link.Tunnel tunnel) {
+    private static final int IFLA_INET_CONF = 1;
+
+    /** {@code include/uapi/linux/ip.h}. */
+    private static final int IPV4_DEVCONF_RP_FILTER = 8;
+
+    private static final int RP_FILTER_LOOSE = 2;
     private static final int IFINFOMSG_BYTES = 16;
 
     /** Longest link kind accepted, in bytes ({@code MODULE_NAME_LEN}). */
@@ -30,51 +42,85 @@ public record LinkMessage(int index, String name, String kind, int mtu, boolean 
         String name = "";
         Kind kind = Kind.NONE;
         int mtu = 0;
+        boolean marked = false;
+        AttributeReader families = null;
         while (attributes.next()) {
             switch (attributes.type()) {
                 case Uapi.IFLA_IFNAME -> name = attributes.text(Uapi.IFNAMSIZ - 1);
                 case Uapi.IFLA_MTU -> mtu = attributes.u32();
-                case Uapi.IFLA_LINKINFO -> kind = kind(attributes.nest());
+                case Uapi.IFLA_LINKINFO -> kind = kind(name, attributes.nest());
+                case Uapi.IFLA_GROUP -> marked = attributes.u32() == Route.PROTOCOL;
+                case Uapi.IFLA_AF_SPEC -> families = attributes.nest();
                 default -> {
                     // A link has about sixty more attributes.
                 }
             }
         }
         boolean up = (message.u32(8) & Uapi.IFF_UP) != 0;
-        return new LinkMessage(message.u32(4), name, kind.name, mtu, up, kind.local, kind.remote);
+        Device data = kind.data;
+        if (data == null) {
+            return new LinkMessage(message.u32(4), name, kind.name, mtu, up, Ipv4.ANY, Ipv4.ANY, Link.Tunnel.NONE);
+        }
+        boolean ours = marked && name.startsWith(Device.PREFIX);
+        Link.Tunnel tunnel = new Link.Tunnel(
+                data.header(),
+                ours ? Optional.of(data) : Optional.empty(),
+                ours && families != null && isLoose(families));
+        return new LinkMessage(message.u32(4), name, kind.name, mtu, up, data.local(), data.remote(), tunnel);
     }
 
-    /** The contents of IFLA_LINKINFO. */
-    private record Kind(String name, Ipv4 local, Ipv4 remote) {
-        static final Kind NONE = new Kind("", Ipv4.ANY, Ipv4.ANY);
+    /** The contents of IFLA_LINKINFO; data only for a tunnel. */
+    private record Kind(String name, @Nullable Device data) {
+        static final Kind NONE = new Kind("", null);
     }
 
-    /** Relies on the kernel's order: IFLA_INFO_KIND comes before IFLA_INFO_DATA. */
-    private static Kind kind(AttributeReader attributes) throws NetlinkException {
+    /** Relies on the kernel's order: IFLA_IFNAME, IFLA_INFO_KIND, IFLA_INFO_DATA. */
+    private static Kind kind(String link, AttributeReader attributes) throws NetlinkException {
         Kind kind = Kind.NONE;
         while (attributes.next()) {
             if (attributes.type() == Uapi.IFLA_INFO_KIND) {
-                kind = new Kind(attributes.text(MAX_KIND_BYTES), Ipv4.ANY, Ipv4.ANY);
-            } else if (attributes.type() == Uapi.IFLA_INFO_DATA && kind.name.equals("ipip")) {
-                kind = ipipAddresses(attributes.nest());
+                kind = new Kind(attributes.text(MAX_KIND_BYTES), null);
+            } else if (attributes.type() == Uapi.IFLA_INFO_DATA) {
+                kind = new Kind(kind.name, TunnelData.read(link, kind.name, attributes.nest()));
             }
         }
         return kind;
     }
 
-    private static Kind ipipAddresses(AttributeReader attributes) throws NetlinkException {
-        Ipv4 local = Ipv4.ANY;
-        Ipv4 remote = Ipv4.ANY;
-        while (attributes.next()) {
-            switch (attributes.type()) {
-                case Uapi.IFLA_IPTUN_LOCAL -> local = attributes.address();
-                case Uapi.IFLA_IPTUN_REMOTE -> remote = attributes.address();
-                default -> {
-                    // TTL, TOS and the like do not matter for the mesh.
+    /** The kernel sends IFLA_INET_CONF as an array that starts with setting 1. */
+    private static boolean isLoose(AttributeReader families) throws NetlinkException {
+        while (families.next()) {
+            AttributeReader inet = families.nest();
+            while (families.type() == Uapi.AF_INET && inet.next()) {
+                if (inet.type() == IFLA_INET_CONF) {
+                    return inet.u32At((IPV4_DEVCONF_RP_FILTER - 1) * Integer.BYTES) == RP_FILTER_LOOSE;
                 }
             }
         }
-        return new Kind("ipip", local, remote);
+        return false;
+    }
+
+    /** Sets {@code rp_filter} to 2. This also works in a container, where /proc/sys is read-only. */
+    static void writeLoose(MessageWriter writer, String name) {
+        start(writer, Uapi.RTM_NEWLINK, 0, 0)
+                .text(Uapi.IFLA_IFNAME, name)
+                .nest(
+                        Uapi.IFLA_AF_SPEC,
+                        families -> families.nest(
+                                Uapi.AF_INET,
+                                inet -> inet.nest(
+                                        IFLA_INET_CONF, conf -> conf.u32(IPV4_DEVCONF_RP_FILTER, RP_FILTER_LOOSE))));
+    }
+
+    /** Creates or changes a carrier's link, in the link group that marks it as ours. */
+    static void writeDevice(MessageWriter writer, Device device, boolean exists) {
+        start(writer, Uapi.RTM_NEWLINK, exists ? 0 : Uapi.NLM_F_CREATE | Uapi.NLM_F_EXCL, 0)
+                .text(Uapi.IFLA_IFNAME, device.name())
+                .u32(Uapi.IFLA_GROUP, Route.PROTOCOL)
+                .nest(
+                        Uapi.IFLA_LINKINFO,
+                        info -> info.text(Uapi.IFLA_INFO_KIND, device.kind())
+                                .nest(Uapi.IFLA_INFO_DATA, data -> TunnelData.write(data, device)));
     }
 
     public static void requestDump(MessageWriter writer) {

@@ -1,5 +1,6 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.Errno;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and changes routes, nexthop objects, links and addresses of the network namespace in which it was opened. Not
@@ -31,6 +33,7 @@ public final class LinuxKernel implements Kernel, Links {
     private final String tunnel;
     private final NetlinkConnection connection;
     private final LinkChanges links;
+    private final @Nullable UdpPorts udpPorts = UdpPorts.open();
     private KernelDump last = KernelDump.NONE;
 
     private LinuxKernel(String tunnel, NetlinkConnection connection) {
@@ -60,7 +63,7 @@ public final class LinuxKernel implements Kernel, Links {
 
     @Override
     public Dump dump() throws KernelException {
-        last = KernelDump.take(connection, tunnel);
+        last = KernelDump.take(connection, tunnel, udpPorts == null ? Set.of() : udpPorts.ours());
         return last.dump();
     }
 
@@ -76,6 +79,14 @@ public final class LinuxKernel implements Kernel, Links {
             if (end > next) {
                 applyRoutes(changes.subList(next, end), failures);
                 next = end;
+            } else if (changes.get(next) instanceof Change.SetUdpPort set) {
+                NetlinkError error = udpPorts == null
+                        ? new NetlinkError(Errno.EOPNOTSUPP, "run 'modprobe fou' and restart the agent")
+                        : udpPorts.set(set.port(), set.open());
+                if (error != null) {
+                    failures.add(error.toFailure(set));
+                }
+                next++;
             } else {
                 links.apply(changes.get(next)).ifPresent(failures::add);
                 next++;
@@ -130,10 +141,12 @@ public final class LinuxKernel implements Kernel, Links {
         for (String link : without) {
             links.index(link).ifPresent(excluded::add);
         }
-        RouteMessage.requestDumpOfAll(connection.request(), 0);
+        last.dump().devices().forEach(device -> excluded.add(last.indexes().getOrDefault(device.name(), 0)));
+        RouteMessage.requestDumpOfAllFamilies(connection.request());
         NetlinkConnection.Answer<RouteMessage> routes = connection.dump(
                 Uapi.RTM_NEWROUTE,
-                message -> RouteMessage.isMain(message) && !RouteMessage.isDefault(message)
+                message -> RouteMessage.isMain(message)
+                                && RouteMessage.destination(message).length() > 0
                         ? RouteMessage.decode(message)
                         : null);
         if (routes.error() != null) {
@@ -161,7 +174,7 @@ public final class LinuxKernel implements Kernel, Links {
     }
 
     /** The name of the link that packets to a destination use. Empty if the host has no route to it. */
-    public Optional<String> linkTo(Ipv4 dst) throws KernelException {
+    public Optional<String> linkTo(Ip dst) throws KernelException {
         Optional<RouteMessage> route = route(dst);
         return route.isEmpty() ? Optional.empty() : links.name(route.get().oif());
     }
@@ -171,11 +184,11 @@ public final class LinuxKernel implements Kernel, Links {
         return route(address).map(RouteMessage::gateway).isPresent() ? Optional.empty() : linkTo(address);
     }
 
-    private Optional<RouteMessage> route(Ipv4 dst) throws KernelException {
+    private Optional<RouteMessage> route(Ip dst) throws KernelException {
         List<RouteMessage> found = new ArrayList<>();
         RouteMessage.requestLookup(connection.request(), dst);
         NetlinkError error = connection
-                .execute(message -> found.add(RouteMessage.decode(message)))
+                .execute(message -> found.add(RouteMessage.decode(message)), RouteMessage::isUnreachable)
                 .get(0);
         return error == null ? found.stream().findFirst() : Optional.empty();
     }
@@ -183,6 +196,11 @@ public final class LinuxKernel implements Kernel, Links {
     @Override
     public LinkCounters counters(String link) {
         return ProcFiles.counters(link);
+    }
+
+    /** Whether the kernel could decapsulate IPIP in UDP when this connection was opened. */
+    public boolean hasUdpPorts() {
+        return udpPorts != null;
     }
 
     /** Counters of requests and errors. Can be read from any thread. */
@@ -198,5 +216,8 @@ public final class LinuxKernel implements Kernel, Links {
     @Override
     public void close() {
         connection.close();
+        if (udpPorts != null) {
+            udpPorts.close();
+        }
     }
 }

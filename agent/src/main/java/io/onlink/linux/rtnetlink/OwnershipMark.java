@@ -9,14 +9,14 @@ import io.onlink.route.Route;
 /**
  * Tells the agent's routes, nexthop objects and addresses from those of other programs.
  *
- * <p>The agent marks everything it adds with protocol 114 ({@link Route#PROTOCOL}), so a later run recognizes it. Links
- * cannot be marked; {@code host.restore} records which ones an agent has created.
+ * <p>The agent marks everything it adds with protocol 114 ({@link Route#PROTOCOL}), so a later run recognizes it. {@code
+ * route.Device} has the mark of the carriers' links. For tunnel and bridge, {@code host.restore} records which ones an agent has created.
  */
 public final class OwnershipMark {
     private OwnershipMark() {}
 
     /**
-     * Whether the agent manages the route that the message is about: an IPv4 route of the main table with the mark. Marked
+     * Whether the agent manages the route that the message is about: a route of the main table with the mark. Marked
      * routes in other tables are not managed, because no agent writes there. Reads only the fixed header.
      */
     public static boolean isManaged(MessageReader route) throws NetlinkException {

@@ -32,6 +32,9 @@ public final class ProcFiles {
     /** Relative to {@link #IPV4}. */
     private static final String CONNTRACK = "../netfilter/nf_conntrack_";
 
+    /** Start of the name of a sysctl below {@code net.ipv6}. */
+    static final String IPV6 = "../ipv6/";
+
     /** Longest sysctl value that is read, in bytes. */
     private static final int MAX_VALUE_BYTES = 64;
 
@@ -61,7 +64,8 @@ public final class ProcFiles {
 
     /** The name for sysctl(8). A dot in a link's name becomes a slash: {@code net.ipv4.conf.eth0/7.rp_filter}. */
     public static String sysctl(String name) {
-        return "net.ipv4." + name.replace('/', '\0').replace('.', '/').replace('\0', '.');
+        String path = name.startsWith(IPV6) ? "ipv6/" + name.substring(IPV6.length()) : "ipv4/" + name;
+        return "net." + path.replace('/', '\0').replace('.', '/').replace('\0', '.');
     }
 
     /** The links that have IPv4 sysctls, also {@code all} and {@code default}. */

@@ -1,5 +1,6 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.inet.Family;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
@@ -33,6 +34,7 @@ final class RouteChanges {
     private final NetlinkConnection connection;
     private final Map<Route, Deque<RouteMessage>> altered;
     private final Map<Long, Long> groups;
+    private final Map<String, Integer> indexes;
     private final int oif;
     private final List<Failure> failures;
 
@@ -56,6 +58,7 @@ final class RouteChanges {
         this.connection = connection;
         this.altered = last.altered();
         this.groups = last.groups();
+        this.indexes = last.indexes();
         this.oif = oif;
         this.failures = failures;
     }
@@ -103,7 +106,7 @@ final class RouteChanges {
             if (error != null && !isAlreadyGone(change, error.errno())) {
                 failures.add(error.toFailure(change));
             }
-            if (change instanceof Change.ReplaceRoute replace) {
+            if (change instanceof Change.ReplaceRoute replace && isAppended(replace)) {
                 // EEXIST: the new route exists already.
                 if (error == null || error.errno() == Errno.EEXIST) {
                     replaced.add(replace);
@@ -192,10 +195,9 @@ final class RouteChanges {
 
     private void write(MessageWriter to, Change change) {
         if (change instanceof Change.AddRoute add) {
-            writeRoute(to, ADD, add.route());
+            writeRoute(to, add.route().standby() ? APPEND : ADD, add.route());
         } else if (change instanceof Change.ReplaceRoute replace) {
-            // NLM_F_REPLACE would replace the first route with that destination, which may be a foreign one.
-            writeRoute(to, APPEND, replace.after());
+            writeRoute(to, isAppended(replace) ? APPEND : REPLACE, replace.after());
         } else if (change instanceof Change.DeleteRoute delete) {
             kernelRoute(delete.route()).writeDelete(to);
         } else if (change instanceof Change.AddNexthop add) {
@@ -207,9 +209,22 @@ final class RouteChanges {
         }
     }
 
+    /**
+     * NLM_F_REPLACE replaces the first route with that destination and metric, which may be a foreign one. IPv6 has no
+     * other way: it refuses to append a route that differs only in its MTU.
+     */
+    private static boolean isAppended(Change.ReplaceRoute replace) {
+        return replace.after().dst().family() == Family.IPV4;
+    }
+
+    /** The index of the route's link. Without the link it is one that the kernel refuses. */
+    private int linkOf(Route route) {
+        return route.via().isTunnel() ? oif : indexes.getOrDefault(route.via().link(), Integer.MAX_VALUE);
+    }
+
     private void writeRoute(MessageWriter to, int flags, Route route) {
         if (route.nexthop() == 0) {
-            RouteMessage.writePlain(to, flags, route, oif);
+            RouteMessage.writePlain(to, flags, route, linkOf(route));
         } else {
             RouteMessage.writeThrough(to, flags, route);
         }
@@ -222,7 +237,7 @@ final class RouteChanges {
     private RouteMessage kernelRoute(Route route) {
         Deque<RouteMessage> found = altered.get(route);
         if (found == null || found.isEmpty()) {
-            return RouteMessage.of(route, oif);
+            return RouteMessage.of(route, linkOf(route));
         }
         RouteMessage first = found.removeFirst();
         found.addLast(first);

@@ -1,6 +1,9 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Ipv6;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
@@ -10,12 +13,13 @@ import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.Route;
+import io.onlink.route.Via;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An IPv4 route ({@code struct rtmsg}, rtnetlink(7)).
+ * A route ({@code struct rtmsg}, rtnetlink(7)).
  *
  * @param dst RTA_DST and rtm_dst_len. Destination, tos, metric and table are the route's key
  * @param tos rtm_tos
@@ -31,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * @param nexthop RTA_NH_ID, 0 if the route uses no nexthop object
  * @param source RTA_PREFSRC, null if missing
  * @param mtu RTAX_MTU in bytes if RTA_METRICS has the values that the agent writes; otherwise 0
- * @param special whether the route has something that the agent never writes: several paths, other metrics, a realm or
- *     an encapsulation
+ * @param special whether the route has something that the agent never writes: several paths, other metrics, a realm, an
+ *     IPv6 gateway or source, or another encapsulation
+ * @param encap null if missing
  */
 public record RouteMessage(
         Prefix dst,
@@ -49,7 +54,8 @@ public record RouteMessage(
         long nexthop,
         @Nullable Ipv4 source,
         int mtu,
-        boolean special) {
+        boolean special,
+        @Nullable RouteEncap encap) {
     private static final int RTMSG_BYTES = 12;
 
     /** {@code offsetof(struct rtmsg, rtm_protocol)}. */
@@ -63,20 +69,25 @@ public record RouteMessage(
 
     private static final int OTHER_METRICS = -1;
 
+    /** {@code IP6_RT_PRIO_USER}: the metric of an IPv6 route that is added without one. */
+    private static final int IPV6_METRIC = 1024;
+
     /** Whether the message is about an IPv4 default route of the main table. Reads only the fixed header. */
     static boolean isDefault(MessageReader message) throws NetlinkException {
-        return isMain(message) && message.u8(1) == 0;
+        return isMain(message) && message.u8(0) == Uapi.AF_INET && message.u8(1) == 0;
     }
 
-    /** Whether the message is about an IPv4 route of the main table. Reads only the fixed header. */
+    /** Whether the message is about an IPv4 or IPv6 route of the main table. Reads only the fixed header. */
     static boolean isMain(MessageReader message) throws NetlinkException {
         message.requirePayload(RTMSG_BYTES);
-        return message.u8(0) == Uapi.AF_INET && message.u8(4) == Uapi.RT_TABLE_MAIN;
+        return (message.u8(0) == Uapi.AF_INET || message.u8(0) == Uapi.AF_INET6) && message.u8(4) == Uapi.RT_TABLE_MAIN;
     }
 
     public static RouteMessage decode(MessageReader message) throws NetlinkException {
         AttributeReader attributes = message.attributes(RTMSG_BYTES);
-        Ipv4 dst = Ipv4.ANY;
+        Family family = Uapi.family(message.u8(0));
+        AttributeReader encapData = null;
+        int encapType = 0;
         Ipv4 gateway = null;
         Ipv4 source = null;
         int oif = 0;
@@ -87,8 +98,12 @@ public record RouteMessage(
         int mtu = 0;
         boolean special = false;
         while (attributes.next()) {
+            if (family == Family.IPV6
+                    && (attributes.type() == Uapi.RTA_GATEWAY || attributes.type() == Uapi.RTA_PREFSRC)) {
+                special = true;
+                continue;
+            }
             switch (attributes.type()) {
-                case Uapi.RTA_DST -> dst = attributes.address();
                 case Uapi.RTA_GATEWAY -> gateway = attributes.address();
                 case Uapi.RTA_PREFSRC -> source = attributes.address();
                 case Uapi.RTA_OIF -> oif = attributes.u32();
@@ -96,21 +111,25 @@ public record RouteMessage(
                 case Uapi.RTA_NH_ID -> nexthop = Integer.toUnsignedLong(attributes.u32());
                 case Uapi.RTA_TABLE -> table = Integer.toUnsignedLong(attributes.u32());
                 case Uapi.RTA_METRICS -> {
-                    mtu = mtu(attributes.nest());
+                    mtu = mtu(attributes.nest(), family);
                     special |= mtu == OTHER_METRICS;
                 }
                 case Uapi.RTA_MULTIPATH -> {
                     paths = paths(attributes);
                     special = true;
                 }
-                case Uapi.RTA_FLOW, Uapi.RTA_VIA, Uapi.RTA_ENCAP, Uapi.RTA_ENCAP_TYPE -> special = true;
+                case Uapi.RTA_FLOW, Uapi.RTA_VIA -> special = true;
+                case Uapi.RTA_ENCAP -> encapData = attributes.nest();
+                case Uapi.RTA_ENCAP_TYPE -> encapType = attributes.u16At(0);
                 default -> {
                     // Other attributes are neither part of the key nor written by the agent.
                 }
             }
         }
+        RouteEncap encap =
+                encapData != null && encapType == RouteEncap.LWTUNNEL_ENCAP_IP ? RouteEncap.read(encapData) : null;
         return new RouteMessage(
-                prefix(dst, message.u8(1)),
+                destination(message),
                 message.u8(3),
                 table,
                 message.u8(PROTOCOL_OFFSET),
@@ -124,7 +143,8 @@ public record RouteMessage(
                 nexthop,
                 source,
                 Math.max(0, mtu),
-                special);
+                special || (encapData != null && encap == null),
+                encap);
     }
 
     /**
@@ -161,14 +181,14 @@ public record RouteMessage(
         AttributeReader attributes = message.attributes(RTMSG_BYTES);
         while (attributes.next()) {
             if (attributes.type() == Uapi.RTA_DST) {
-                return prefix(attributes.address(), message.u8(1));
+                return prefix(attributes.address(Uapi.family(message.u8(0))), message.u8(1));
             }
         }
-        return prefix(Ipv4.ANY, message.u8(1));
+        return prefix(message.u8(0) == Uapi.AF_INET6 ? Ipv6.ANY : Ipv4.ANY, message.u8(1));
     }
 
     /** RTAX_MTU if the metrics are as the agent writes them, 0 if there are none, otherwise {@link #OTHER_METRICS}. */
-    private static int mtu(AttributeReader metrics) throws NetlinkException {
+    private static int mtu(AttributeReader metrics, Family family) throws NetlinkException {
         int mtu = 0;
         int advmss = 0;
         int lock = 0;
@@ -181,21 +201,23 @@ public record RouteMessage(
                 default -> others = true;
             }
         }
-        boolean ours = mtu > 0 && advmss == mtu - Route.SEGMENT_HEADERS && lock == LOCK_MTU && !others;
+        boolean ours = mtu > 0 && advmss == mtu - Route.segmentHeaders(family) && lock == LOCK_MTU && !others;
         boolean none = mtu == 0 && advmss == 0 && lock == 0 && !others;
         return ours || none ? mtu : OTHER_METRICS;
     }
 
-    private static Prefix prefix(Ipv4 dst, int length) throws NetlinkException {
-        if (length > 32 || !Prefix.of(dst, length).base().equals(dst)) {
+    private static Prefix prefix(Ip dst, int length) throws NetlinkException {
+        if (length > dst.family().bits() || !Prefix.of(dst, length).base().equals(dst)) {
             throw new NetlinkException("a route to " + dst + "/" + length + ", which is no prefix");
         }
         return Prefix.of(dst, length);
     }
 
-    /** The route as the kernel returns it after the agent has written it. {@code oif} is the tunnel's index. */
+    /** The route as the kernel returns it after the agent has written it. {@code oif} is the index of its link. */
     public static RouteMessage of(Route route, int oif) {
         boolean plain = route.nexthop() == 0;
+        Via via = route.via();
+        boolean neighbour = via.form() == Via.Form.GATEWAY;
         return new RouteMessage(
                 route.dst(),
                 0,
@@ -203,33 +225,37 @@ public record RouteMessage(
                 Route.PROTOCOL,
                 Uapi.RT_SCOPE_UNIVERSE,
                 Uapi.RTN_UNICAST,
-                plain ? Uapi.RTNH_F_ONLINK : 0,
-                plain ? route.gateway() : null,
+                plain && via.isTunnel() ? Uapi.RTNH_F_ONLINK : 0,
+                plain && (via.isTunnel() || neighbour) ? route.gateway() : null,
                 plain ? oif : 0,
                 Set.of(),
-                0,
+                route.standby() ? Route.STANDBY_METRIC : defaultMetric(route.dst()),
                 route.nexthop(),
-                null,
+                neighbour ? via.source() : null,
                 route.mtu(),
-                false);
+                false,
+                via.form() == Via.Form.ENCAP ? new RouteEncap(via.source(), route.gateway(), via.header()) : null);
     }
 
-    /** Whether the route is as the agent writes it, apart from gateway, link and onlink flag. */
+    private static int defaultMetric(Prefix dst) {
+        return dst.family() == Family.IPV4 ? 0 : IPV6_METRIC;
+    }
+
+    /** Whether the route is as the agent writes it, apart from what {@link Via} describes. */
     boolean isPlain() {
-        return metric == 0
+        return (metric == defaultMetric(dst) || (metric == Route.STANDBY_METRIC && nexthop == 0))
                 && tos == 0
                 && scope == Uapi.RT_SCOPE_UNIVERSE
                 && type == Uapi.RTN_UNICAST
-                && source == null
                 && !special;
     }
 
     /**
      * Requests the main table's routes with that protocol. Kernels before 4.20 ignore the filter and return all routes.
      */
-    public static void requestDump(MessageWriter writer, int protocol) {
+    public static void requestDump(MessageWriter writer, int protocol, Family family) {
         writer.start(Uapi.RTM_GETROUTE, Uapi.NLM_F_DUMP)
-                .bytes(Uapi.AF_INET, 0, 0, 0)
+                .bytes(Uapi.af(family), 0, 0, 0)
                 .bytes(Uapi.RT_TABLE_MAIN, protocol, 0, 0)
                 .u32(0);
     }
@@ -245,10 +271,15 @@ public record RouteMessage(
         }
     }
 
+    /** Requests all routes of all families. */
+    static void requestDumpOfAllFamilies(MessageWriter writer) {
+        writer.start(Uapi.RTM_GETROUTE, Uapi.NLM_F_DUMP).u32(0).u32(0).u32(0);
+    }
+
     /** Requests the route that the kernel would use for a destination ({@code ip route get}). */
-    static void requestLookup(MessageWriter writer, Ipv4 dst) {
+    static void requestLookup(MessageWriter writer, Ip dst) {
         writer.start(Uapi.RTM_GETROUTE, 0)
-                .bytes(Uapi.AF_INET, 32, 0, 0)
+                .bytes(Uapi.af(dst.family()), dst.family().bits(), 0, 0)
                 .bytes(0, 0, 0, 0)
                 .u32(0)
                 .address(Uapi.RTA_DST, dst);
@@ -262,49 +293,61 @@ public record RouteMessage(
         };
     }
 
-    /** Writes a route with a gateway and the onlink flag. */
+    /** Writes a route without a nexthop object. */
     public static void writePlain(MessageWriter writer, int flags, Route route, int oif) {
-        start(writer, flags, route.dst(), Uapi.RTNH_F_ONLINK)
-                .address(Uapi.RTA_GATEWAY, route.gateway())
-                .u32(Uapi.RTA_OIF, oif);
-        writeMetrics(writer, route.mtu());
+        RouteMessage message = of(route, oif);
+        start(writer, flags, route.dst(), message.flags);
+        if (message.gateway != null) {
+            writer.address(Uapi.RTA_GATEWAY, message.gateway);
+        }
+        writer.u32(Uapi.RTA_OIF, oif);
+        if (message.source != null) {
+            writer.address(Uapi.RTA_PREFSRC, message.source);
+        }
+        if (message.encap != null) {
+            message.encap.write(writer);
+        }
+        if (message.metric != 0) {
+            writer.u32(Uapi.RTA_PRIORITY, (int) message.metric);
+        }
+        writeMetrics(writer, route.dst(), route.mtu());
     }
 
     /** Writes a route through a nexthop object, which determines gateway, link and onlink flag. */
     public static void writeThrough(MessageWriter writer, int flags, Route route) {
         start(writer, flags, route.dst(), 0).u32(Uapi.RTA_NH_ID, (int) route.nexthop());
-        writeMetrics(writer, route.mtu());
+        writeMetrics(writer, route.dst(), route.mtu());
     }
 
-    private static void writeMetrics(MessageWriter writer, int mtu) {
+    private static void writeMetrics(MessageWriter writer, Prefix dst, int mtu) {
         if (mtu != 0) {
             writer.nest(
                     Uapi.RTA_METRICS,
                     metrics -> metrics.u32(Uapi.RTAX_LOCK, LOCK_MTU)
                             .u32(Uapi.RTAX_MTU, mtu)
-                            .u32(Uapi.RTAX_ADVMSS, mtu - Route.SEGMENT_HEADERS));
+                            .u32(Uapi.RTAX_ADVMSS, mtu - Route.segmentHeaders(dst.family())));
         }
     }
 
     private static MessageWriter start(MessageWriter writer, int flags, Prefix dst, int routeFlags) {
         return writer.start(Uapi.RTM_NEWROUTE, flags)
-                .bytes(Uapi.AF_INET, dst.length(), 0, 0)
+                .bytes(Uapi.af(dst.family()), dst.length(), 0, 0)
                 .bytes(Uapi.RT_TABLE_MAIN, Route.PROTOCOL, Uapi.RT_SCOPE_UNIVERSE, Uapi.RTN_UNICAST)
                 .u32(routeFlags)
-                .address(Uapi.RTA_DST, dst.base().v4());
+                .address(Uapi.RTA_DST, dst.base());
     }
 
     /** Writes the deletion of exactly this route. It matches no other route to the same destination. */
     public void writeDelete(MessageWriter writer) {
         writer.start(Uapi.RTM_DELROUTE, 0)
-                .bytes(Uapi.AF_INET, dst.length(), 0, tos)
+                .bytes(Uapi.af(dst.family()), dst.length(), 0, tos)
                 .bytes(Uapi.RT_TABLE_MAIN, protocol, scope, type)
                 .u32(0)
-                .address(Uapi.RTA_DST, dst.base().v4());
+                .address(Uapi.RTA_DST, dst.base());
         if (metric != 0) {
             writer.u32(Uapi.RTA_PRIORITY, (int) metric);
         }
-        writeMetrics(writer, mtu);
+        writeMetrics(writer, dst, mtu);
         if (nexthop != 0) {
             writer.u32(Uapi.RTA_NH_ID, (int) nexthop);
             return;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.Seeded;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.AddressMessage;
@@ -12,6 +13,7 @@ import io.onlink.linux.rtnetlink.NexthopMessage;
 import io.onlink.linux.rtnetlink.OwnershipMark;
 import io.onlink.linux.rtnetlink.RouteMessage;
 import io.onlink.route.FakeKernel;
+import io.onlink.route.Link;
 import io.onlink.route.Nexthop;
 import io.onlink.route.Route;
 import java.nio.ByteBuffer;
@@ -142,7 +144,7 @@ class RoundTripTest {
         assertThat(message.sequence()).isEqualTo(2);
         writer.clear();
         assertThat(writer.length()).isZero();
-        RouteMessage.requestDump(writer, Route.PROTOCOL);
+        RouteMessage.requestDump(writer, Route.PROTOCOL, Family.IPV4);
         assertThat(writer.sequence()).isEqualTo(3);
         assertThat(writer.count()).isOne();
     }
@@ -155,7 +157,7 @@ class RoundTripTest {
         MessageReader message = Fixture.read(Arrays.copyOf(buffer.array(), writer.length()));
         assertThat(message.next()).isTrue();
         assertThat(LinkMessage.decode(message))
-                .isEqualTo(new LinkMessage(0, name, "ipip", 0, false, Ipv4.ANY, Ipv4.ANY));
+                .isEqualTo(new LinkMessage(0, name, "ipip", 0, false, Ipv4.ANY, Ipv4.ANY, Link.Tunnel.NONE));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.onlink.route.Failure;
 import io.onlink.route.KernelException;
 import io.onlink.route.Route;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -74,9 +75,9 @@ class ForeignRoutesTest {
             try (Counted before = new Counted(NetlinkConnection.connect());
                     Counted after = new Counted(NetlinkConnection.connect())) {
                 run("ip route add 10.42.2.0/24 via 172.16.0.2 dev tunl1 onlink proto 114");
-                KernelDump few = KernelDump.take(new NetlinkConnection(() -> before), Namespace.TUNNEL);
+                KernelDump few = KernelDump.take(new NetlinkConnection(() -> before), Namespace.TUNNEL, Set.of());
                 addForeign();
-                KernelDump many = KernelDump.take(new NetlinkConnection(() -> after), Namespace.TUNNEL);
+                KernelDump many = KernelDump.take(new NetlinkConnection(() -> after), Namespace.TUNNEL, Set.of());
                 assertThat(few.dump().table().routes()).containsExactly(OURS);
                 assertThat(many.dump().table()).isEqualTo(few.dump().table());
                 assertThat(after.bytes).isEqualTo(before.bytes);

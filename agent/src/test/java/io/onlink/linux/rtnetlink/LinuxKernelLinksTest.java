@@ -39,8 +39,12 @@ class LinuxKernelLinksTest {
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 assertThat(kernel.dump().link("tunl1")).hasValueSatisfying(link -> {
                     assertThat(link)
-                            .hasToString("Link[name=tunl1, kind=veth, mtu=1500, up=false, addresses=[10.42.1.0/32],"
-                                    + " local=0.0.0.0, remote=0.0.0.0]");
+                            .isEqualTo(new Link(
+                                    "tunl1",
+                                    "veth",
+                                    1500,
+                                    false,
+                                    List.of(Link.Address.ours(Ipv4.parse("10.42.1.0"), 32))));
                     assertThat(link.addresses().get(0).maker()).isNotEqualTo(Link.Maker.US);
                 });
                 assertThat(kernel.apply(List.of(

@@ -1,0 +1,173 @@
+package io.onlink.probe;
+
+import io.onlink.crypto.TokenBucket;
+import io.onlink.inet.Ip;
+import io.onlink.mesh.NodeName;
+import io.onlink.route.Trial;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Probes every candidate carrier of the peers that have several, and answers such probes by the same carrier.
+ *
+ * <p>A trial is a small {@link Packet} with the id of the carrier's format in the field {@code heard}. Each carrier gets
+ * one a second, or fewer so that there are {@value #RATE} a second in total. Not thread-safe; times are in nanoseconds.
+ */
+final class Trials {
+    static final int RATE = 20;
+
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    /** Results in a row for {@link Trial#PASSES} and {@link Trial#FAILS}, and for {@link Trial#STABLE}. */
+    private static final int DECISIVE = 3;
+
+    private static final int STABLE = 10;
+
+    /** A packet to send through a link. */
+    record Send(String link, Ip to, Packet packet) {}
+
+    private record Key(NodeName peer, int carrier) {}
+
+    private static final class State {
+        Target target;
+        long dueAt;
+        long number;
+        boolean waiting;
+
+        /** Answers in a row, or, below zero, losses in a row. */
+        int streak;
+
+        /** The peer's tunnel address, once a packet has come from it. */
+        @Nullable
+        Ip address;
+
+        State(Target target, long dueAt, long number) {
+            this.target = target;
+            this.dueAt = dueAt;
+            this.number = number;
+        }
+
+        Trial result() {
+            if (streak >= DECISIVE) {
+                return streak >= STABLE ? Trial.STABLE : Trial.PASSES;
+            }
+            return streak <= -DECISIVE ? Trial.FAILS : Trial.UNKNOWN;
+        }
+    }
+
+    private final RandomGenerator random;
+    private final TokenBucket replies;
+    private final Map<Key, State> states = new LinkedHashMap<>();
+    private final Map<Ip, Target> byAddress = new HashMap<>();
+    private boolean changed;
+
+    Trials(RandomGenerator random, long now) {
+        this.random = random;
+        this.replies = new TokenBucket(Prober.REPLY_RATE, Prober.REPLY_RATE, now);
+    }
+
+    /** Replaces the peers. A carrier keeps its result while the peer keeps its addresses. */
+    void peers(List<Target> targets, long now) {
+        Map<Key, State> before = new HashMap<>(states);
+        states.clear();
+        byAddress.clear();
+        long dueAt = now;
+        for (Target target : targets) {
+            target.addresses().forEach(address -> byAddress.put(address, target));
+            Set<Integer> carriers = target.carrier().links().keySet();
+            for (int carrier : carriers.size() > 1 ? carriers : Set.<Integer>of()) {
+                Key key = new Key(target.name(), carrier);
+                State state = before.get(key);
+                if (state == null
+                        || !state.target.nodeIp().equals(target.nodeIp())
+                        || !state.target.addresses().equals(target.addresses())) {
+                    dueAt += SECOND / RATE;
+                    state = new State(target, dueAt, random.nextLong());
+                }
+                state.target = target;
+                states.put(key, state);
+            }
+        }
+    }
+
+    /** The trials to send now. A trial is lost if it has no reply when the next one is due. */
+    List<Send> due(long now) {
+        List<Send> due = new ArrayList<>();
+        states.forEach((key, state) -> {
+            if (state.dueAt - now > 0) {
+                return;
+            }
+            if (state.waiting) {
+                count(state, Math.max(-DECISIVE, Math.min(0, state.streak) - 1));
+            }
+            state.waiting = true;
+            state.number++;
+            state.dueAt = now + Math.max(SECOND, states.size() * SECOND / RATE);
+            List<Ip> addresses = state.target.addresses();
+            Ip to = state.address != null
+                    ? state.address
+                    : addresses.get(Math.floorMod(state.number, addresses.size()));
+            due.add(new Send(
+                    state.target.carrier().links().getOrDefault(key.carrier, ""),
+                    to,
+                    new Packet(false, Packet.SMALL, key.carrier, 0, state.number)));
+        });
+        return due;
+    }
+
+    /** Handles an authenticated packet. Returns the reply to a trial, if this node has that carrier for the peer. */
+    Optional<Send> received(Ip from, Packet packet, long now) {
+        Target target = byAddress.get(from);
+        String link = target == null ? null : target.carrier().links().get(packet.heard());
+        if (target == null || link == null) {
+            return Optional.empty();
+        }
+        State state = states.get(new Key(target.name(), packet.heard()));
+        if (state != null) {
+            state.address = from;
+            if (packet.reply() && state.waiting && packet.number() == state.number) {
+                state.waiting = false;
+                count(state, Math.min(STABLE, Math.max(0, state.streak) + 1));
+            }
+        }
+        return packet.reply() || !replies.take(now)
+                ? Optional.empty()
+                : Optional.of(
+                        new Send(link, from, new Packet(true, packet.size(), packet.heard(), 0, packet.number())));
+    }
+
+    private void count(State state, int streak) {
+        Trial before = state.result();
+        state.streak = streak;
+        changed |= state.result() != before;
+    }
+
+    Trial result(NodeName peer, int carrier) {
+        State state = states.get(new Key(peer, carrier));
+        return state == null ? Trial.UNKNOWN : state.result();
+    }
+
+    /** Whether a result has changed since the last call. */
+    boolean changed() {
+        boolean was = changed;
+        changed = false;
+        return was;
+    }
+
+    /** Time until {@link #due} gives something; {@link Long#MAX_VALUE} if no peer has several carriers. */
+    long idle(long now) {
+        long idle = Long.MAX_VALUE;
+        for (State state : states.values()) {
+            idle = Math.min(idle, state.dueAt - now);
+        }
+        return idle;
+    }
+}

@@ -1,0 +1,123 @@
+package io.onlink.route;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.PeerView;
+import io.onlink.route.Carrier.Way;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses the carrier for each peer and family, in one pass.
+ *
+ * <p>A peer moves to a better carrier when probes pass through it. It moves to a worse one when probes fail through the
+ * present one and pass through that one. In all other cases it stays where the installed routes have it.
+ */
+final class CarrierChoice {
+    private final TunnelSettings settings;
+    private final PathFacts facts;
+    private final List<Candidates> candidates = new ArrayList<>();
+    private final Map<Device, Carrier> devices = new LinkedHashMap<>();
+
+    private record Candidates(Peer peer, Family family, List<Way> ways) {}
+
+    /** Finds the candidates. A family that this node or the peer lacks has none. */
+    CarrierChoice(Carriers carriers, TunnelSettings settings, PathFacts facts, PeerView view, Table installed) {
+        this.settings = settings;
+        this.facts = facts;
+        carriers.list().forEach(carrier -> carrier.sharedDevice().ifPresent(device -> devices.put(device, carrier)));
+        Set<String> routedLinks =
+                installed.besideTunnel().map(route -> route.via().link()).collect(Collectors.toSet());
+        for (Prefix own : settings.firstSubnets()) {
+            Family family = own.family();
+            List<Carrier> able = carriers.list().stream()
+                    .filter(carrier -> carrier.format().families().contains(family))
+                    .toList();
+            for (Peer peer : view.peers()) {
+                List<Prefix> subnets = family.among(peer.subnets());
+                if (!subnets.isEmpty() && !able.isEmpty()) {
+                    List<Way> ways = new ArrayList<>();
+                    able.forEach(carrier -> carrier.to(peer, facts, routedLinks).ifPresent(ways::add));
+                    ways.forEach(way -> way.device().ifPresent(device -> devices.put(device, way.carrier())));
+                    candidates.add(new Candidates(peer.withSubnets(subnets), family, ways));
+                }
+            }
+        }
+    }
+
+    /** The links that the candidates need. */
+    Map<Device, Carrier> devices() {
+        return devices;
+    }
+
+    /** Chooses among the candidates whose links are ready. */
+    List<Hop> hops(Dump dump, int tunnelMtu) {
+        Map<String, Link> links = new HashMap<>();
+        dump.links().forEach(link -> links.put(link.name(), link));
+        Map<Prefix, Route> routes = new HashMap<>();
+        dump.table().routes().stream().filter(Route::intact).forEach(route -> routes.put(route.dst(), route));
+        List<Hop> hops = new ArrayList<>();
+        for (Candidates one : candidates) {
+            Peer peer = one.peer;
+            Optional<Route> installed = peer.subnets().stream()
+                    .map(routes::get)
+                    .filter(route -> route != null && route.gateway().equals(peer.nodeIp()))
+                    .findFirst();
+            List<Way> ways = ready(one.ways, links);
+            Way way = ways.size() == 1
+                    ? ways.get(0)
+                    : choose(one, ways, installed.map(route -> route.via().link()));
+            String name = way.via().linkOr(settings.tunnel());
+            Link link = links.get(name);
+            boolean encrypted = way.carrier().format().overhead() > 0 && facts.encrypted(peer.nodeIp());
+            int linkMtu = link == null ? 0 : link.mtu();
+            int max =
+                    Math.min(linkMtu, Math.max(one.family.minMtu(), Carriers.mtu(way.carrier(), tunnelMtu, encrypted)));
+            int measured = facts.mtu(peer, one.family, name)
+                    .orElseGet(() -> installed
+                            .filter(route -> route.via().equals(way.via()))
+                            .map(Route::mtu)
+                            .orElse(0));
+            int mtu = measured == 0 ? max : Math.min(max, Math.max(one.family.minMtu(), measured));
+            hops.add(new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max));
+        }
+        return hops;
+    }
+
+    /** The ways whose links exist as desired, and only the first for each format. */
+    private static List<Way> ready(List<Way> ways, Map<String, Link> links) {
+        Map<Integer, Way> byFormat = new LinkedHashMap<>();
+        for (Way way : ways) {
+            Link link = links.get(way.via().link());
+            if (way.device().isEmpty()
+                    || (link != null && link.up() && link.tunnel().device().equals(way.device()))) {
+                byFormat.putIfAbsent(way.carrier().format().id(), way);
+            }
+        }
+        return List.copyOf(byFormat.values());
+    }
+
+    private Way choose(Candidates to, List<Way> ways, Optional<String> installedLink) {
+        Way present = ways.stream()
+                .filter(way -> installedLink.equals(Optional.of(way.via().link())))
+                .findFirst()
+                .or(() ->
+                        ways.stream().filter(way -> !way.carrier().needsTrial()).findFirst())
+                .orElseThrow();
+        for (Way way : ways) {
+            Trial trial = facts.trial(
+                    to.peer.name(), to.family, way.carrier().format().id());
+            if (way.equals(present) ? trial != Trial.FAILS : trial.passes()) {
+                return way;
+            }
+        }
+        return present;
+    }
+}

@@ -1,0 +1,60 @@
+package io.onlink.route;
+
+import io.onlink.config.CarrierSettings.Header;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.NodeName;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32;
+
+/**
+ * A tunnel link that a carrier needs, besides the tunnel. The agent recognizes such links by {@link #PREFIX} and the
+ * link group {@value Route#PROTOCOL}.
+ *
+ * @param name at most 15 characters
+ * @param kind as for {@code ip link add type}
+ * @param local this host's node IP; {@link Ipv4#ANY} if each route has both addresses ({@code external})
+ * @param remote the peer's node IP, or {@link Ipv4#ANY} likewise
+ * @param key 1 to 2^32-1; 0 for none
+ * @param udpPort the port if it sends in UDP, otherwise 0
+ */
+public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key, int udpPort, Header header) {
+    /** Start of all names. */
+    public static final String PREFIX = "ol-";
+
+    /** 36^5: a hash has five letters and digits. */
+    private static final long HASHES = 60_466_176;
+
+    /**
+     * The name of a peer's link, such as {@code ol-g-web1}. A node name of more than ten characters, or with a dot,
+     * becomes the last four characters of its first label and a hash: {@code ol-g-er17-0k3xq}.
+     */
+    public static String name(char carrier, NodeName peer) {
+        String name = peer.text();
+        if (name.length() > 10 || name.contains(".")) {
+            CRC32 hash = new CRC32();
+            hash.update(name.getBytes(StandardCharsets.US_ASCII));
+            String label = name.split("\\.", -1)[0];
+            name = label.substring(Math.max(0, label.length() - 4)) + "-"
+                    + Long.toString(HASHES + hash.getValue() % HASHES, 36).substring(1);
+        }
+        return PREFIX + carrier + "-" + name;
+    }
+
+    /** Whether it sends to all peers, and receives from any host. */
+    public boolean isShared() {
+        return remote.equals(Ipv4.ANY);
+    }
+
+    /** What the kernel finds a link by. Two links cannot have the same. */
+    String endpoints() {
+        return kind + " " + local + " " + remote + " " + key;
+    }
+
+    /** The words of {@code ip link add}. */
+    @Override
+    public String toString() {
+        return name + " type " + kind + (isShared() ? " external" : " local " + local + " remote " + remote)
+                + (key == 0 ? "" : " key " + key) + (udpPort == 0 ? "" : " encap fou encap-dport " + udpPort)
+                + (header.equals(Header.DEFAULT) ? "" : " " + header);
+    }
+}

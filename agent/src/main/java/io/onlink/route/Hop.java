@@ -1,0 +1,30 @@
+package io.onlink.route;
+
+import io.onlink.inet.Family;
+import io.onlink.mesh.Peer;
+import java.util.List;
+
+/**
+ * How packets of one family go to one peer.
+ *
+ * @param peer with its subnets of that family, and the MTU of their routes
+ * @param way the one in use
+ * @param ways all candidates, the best one first
+ * @param encrypted whether ESP protects the packets
+ * @param maxMtu the largest packet in bytes that the way takes if the underlay passes full packets
+ */
+public record Hop(Peer peer, Carrier.Way way, List<Carrier.Way> ways, boolean encrypted, int maxMtu) {
+    public Family family() {
+        return peer.subnets().get(0).family();
+    }
+
+    /** The carrier for people, such as {@code ipip} or {@code gre+esp}. */
+    public String carrier() {
+        return way.carrier().format().name() + (encrypted ? "+esp" : "");
+    }
+
+    /** What the underlay must allow, for people. */
+    public String needs() {
+        return encrypted ? "IP protocol 50 (ESP)" : way.carrier().format().needs();
+    }
+}

@@ -1,0 +1,38 @@
+package io.onlink.route;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** What is known about the paths to peers. The defaults know nothing. */
+public interface PathFacts {
+    PathFacts NONE = new PathFacts() {};
+
+    /** The measured path MTU through a link in bytes: 0 for all that the carrier allows, empty while it is unknown. */
+    default OptionalInt mtu(Peer peer, Family family, String link) {
+        return OptionalInt.of(peer.mtu());
+    }
+
+    /** The result of probes through the carrier with this {@link Carrier.Format#id}. */
+    default Trial trial(NodeName peer, Family family, int carrier) {
+        return Trial.UNKNOWN;
+    }
+
+    /** Whether gossip hears the peer, but the carrier in use drops packets in at least one direction. */
+    default boolean blocked(NodeName peer, Family family) {
+        return false;
+    }
+
+    /** Whether packets to this node IP are encrypted, or are about to be. */
+    default boolean encrypted(Ipv4 nodeIp) {
+        return false;
+    }
+
+    /** The link on which this node IP is a neighbour; empty if it is behind a router. */
+    default Optional<String> neighbourOn(Ipv4 nodeIp) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,27 @@
+package io.onlink.route;
+
+import io.onlink.inet.Family;
+import io.onlink.mesh.Peer;
+import java.util.Optional;
+import java.util.Set;
+
+/** IPIP (RFC 2003) through the tunnel that all peers share. Every agent receives it. */
+public final class SharedIpip implements Carrier {
+    public static final Format FORMAT =
+            new Format(1, "ipip", LinkPlan.OVERHEAD, Set.of(Family.IPV4), "IP protocol 4 (IPIP)");
+
+    @Override
+    public Format format() {
+        return FORMAT;
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        return Optional.of(new Way(this, Via.TUNNEL, Optional.empty()));
+    }
+
+    @Override
+    public boolean needsTrial() {
+        return false;
+    }
+}

@@ -1,0 +1,63 @@
+package io.onlink.route.carrier;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.PeerView;
+import io.onlink.route.Carrier;
+import io.onlink.route.GuardRule;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Table;
+import io.onlink.route.Via;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Plain routes to peers on the same link. They cannot be encrypted.
+ *
+ * @param source the tunnel's address. The host's own connections keep it when the peer moves to another carrier
+ * @param encrypts whether this node encrypts with peers that do
+ */
+record Direct(Ipv4 source, boolean encrypts) implements Carrier {
+    private static final Format FORMAT = new Format(2, "direct", 0, Set.of(Family.IPV4), "packets between the subnets");
+
+    @Override
+    public Format format() {
+        return FORMAT;
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return Set.of(Feature.DIRECT);
+    }
+
+    @Override
+    public boolean needsNeighbour() {
+        return true;
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        if (!peer.features().contains(Feature.DIRECT)
+                || (encrypts && peer.features().contains(Feature.ENCRYPT))) {
+            return Optional.empty();
+        }
+        return facts.neighbourOn(peer.nodeIp()).map(link -> new Way(this, Via.gateway(link, source), Optional.empty()));
+    }
+
+    /** Allows all peers with this carrier, wherever they are: a peer may see a change of the topology first. */
+    @Override
+    public Optional<GuardRule> guardRule(PeerView view, Table installed) {
+        Set<Ipv4> senders = new HashSet<>();
+        view.peers().stream()
+                .filter(peer -> peer.features().contains(Feature.DIRECT))
+                .forEach(peer -> senders.add(peer.nodeIp()));
+        installed
+                .besideTunnel()
+                .filter(route -> route.via().form() == Via.Form.GATEWAY)
+                .forEach(route -> senders.add(route.gateway()));
+        return Optional.of(new GuardRule.WithoutTunnel(senders));
+    }
+}

@@ -1,0 +1,63 @@
+package io.onlink.route.carrier;
+
+import io.onlink.config.CarrierSettings.Header;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.Peer;
+import io.onlink.route.Carrier;
+import io.onlink.route.Device;
+import io.onlink.route.GuardRule;
+import io.onlink.route.Outer;
+import io.onlink.route.PathFacts;
+import io.onlink.route.SharedIpip;
+import io.onlink.route.Trial;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * IPIP in UDP (ip-fou(8)) through a link for each peer. A shared link would receive all plain IPIP too.
+ *
+ * @param always whether this node asks for it on all paths
+ * @param fallback whether it serves blocked paths. If not, it serves pairs in which a node asks for it always
+ */
+record Fou(Ipv4 nodeIp, Header header, boolean always, boolean fallback) implements Carrier {
+    private static final Format FORMAT = new Format(3, "udp", 28, Set.of(Family.IPV4), Outer.FOU.toString());
+
+    @Override
+    public Format format() {
+        return FORMAT;
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return always ? Set.of(Feature.UDP, Feature.UDP_ALWAYS) : Set.of(Feature.UDP);
+    }
+
+    @Override
+    public boolean isFallback() {
+        return !always;
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        if (!peer.features().contains(Feature.UDP)) {
+            return Optional.empty();
+        }
+        Device device =
+                new Device(Device.name('u', peer.name()), "ipip", nodeIp, peer.nodeIp(), 0, Outer.FOU.port(), header);
+        boolean wanted = fallback
+                ? facts.blocked(peer.name(), Family.IPV4)
+                        || (routedLinks.contains(device.name())
+                                && facts.trial(peer.name(), Family.IPV4, SharedIpip.FORMAT.id()) != Trial.STABLE)
+                : always || peer.features().contains(Feature.UDP_ALWAYS);
+        return wanted ? Optional.of(Way.through(this, device)) : Optional.empty();
+    }
+
+    /** An open port receives from any host. */
+    static Optional<GuardRule> guard(Set<Integer> udpPorts) {
+        return udpPorts.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new GuardRule.Shared(Outer.FOU, FORMAT.overhead(), Family.IPV4, ""));
+    }
+}

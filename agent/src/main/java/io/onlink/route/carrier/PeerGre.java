@@ -1,0 +1,37 @@
+package io.onlink.route.carrier;
+
+import io.onlink.config.CarrierSettings.Header;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.Peer;
+import io.onlink.route.Carrier;
+import io.onlink.route.Device;
+import io.onlink.route.PathFacts;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * GRE (RFC 2784) through a link for each peer, with the key of RFC 2890 unless that is 0.
+ *
+ * <p>With and without a key are two formats with different links, so that a pair can move between them without loss.
+ */
+record PeerGre(Ipv4 nodeIp, long key, Header header) implements Carrier {
+    @Override
+    public Format format() {
+        return new Format(
+                key == 0 ? 5 : 8, "gre", key == 0 ? 24 : 28, Set.of(Family.IPV4, Family.IPV6), "IP protocol 47 (GRE)");
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return Set.of(Feature.GRE);
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        Device device = new Device(
+                Device.name(key == 0 ? 'g' : 'k', peer.name()), "gre", nodeIp, peer.nodeIp(), key, 0, header);
+        return peer.features().contains(Feature.GRE) ? Optional.of(Way.through(this, device)) : Optional.empty();
+    }
+}

@@ -1,0 +1,30 @@
+package io.onlink.route.carrier;
+
+import io.onlink.config.CarrierSettings.Header;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Peer;
+import io.onlink.route.Carrier;
+import io.onlink.route.Device;
+import io.onlink.route.PathFacts;
+import io.onlink.route.SharedIpip;
+import java.util.Optional;
+import java.util.Set;
+
+/** IPIP through a link for each peer. The packets are those of the shared tunnel, so every agent receives them. */
+record PeerIpip(Ipv4 nodeIp, Header header) implements Carrier {
+    @Override
+    public Format format() {
+        return SharedIpip.FORMAT;
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        return Optional.of(Way.through(
+                this, new Device(Device.name('i', peer.name()), "ipip", nodeIp, peer.nodeIp(), 0, 0, header)));
+    }
+
+    @Override
+    public boolean needsTrial() {
+        return false;
+    }
+}

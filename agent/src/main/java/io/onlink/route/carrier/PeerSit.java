@@ -1,0 +1,33 @@
+package io.onlink.route.carrier;
+
+import io.onlink.config.CarrierSettings.Header;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.Peer;
+import io.onlink.route.Carrier;
+import io.onlink.route.Device;
+import io.onlink.route.PathFacts;
+import java.util.Optional;
+import java.util.Set;
+
+/** IPv6 in IPv4 (RFC 4213 section 3) through a link for each peer. */
+record PeerSit(Ipv4 nodeIp, Header header) implements Carrier {
+    private static final Format FORMAT = new Format(6, "sit", 20, Set.of(Family.IPV6), "IP protocol 41");
+
+    @Override
+    public Format format() {
+        return FORMAT;
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return Set.of(Feature.SIT);
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        Device device = new Device(Device.name('s', peer.name()), "sit", nodeIp, peer.nodeIp(), 0, 0, header);
+        return peer.features().contains(Feature.SIT) ? Optional.of(Way.through(this, device)) : Optional.empty();
+    }
+}

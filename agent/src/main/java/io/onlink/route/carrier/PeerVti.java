@@ -1,0 +1,40 @@
+package io.onlink.route.carrier;
+
+import io.onlink.config.CarrierSettings.Header;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.Peer;
+import io.onlink.route.Carrier;
+import io.onlink.route.Device;
+import io.onlink.route.PathFacts;
+import java.util.Optional;
+import java.util.Set;
+
+/** ESP in tunnel mode through a link for each peer. Its key, the peer's node IP, selects the pair's IPsec states. */
+record PeerVti(Ipv4 nodeIp) implements Carrier {
+    private static final Format FORMAT = new Format(7, "vti", 20, Set.of(Family.IPV4), "IP protocol 50 (ESP)");
+
+    @Override
+    public Format format() {
+        return FORMAT;
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return Set.of(Feature.VTI);
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        Device device = new Device(
+                Device.name('v', peer.name()),
+                "vti",
+                nodeIp,
+                peer.nodeIp(),
+                Integer.toUnsignedLong(peer.nodeIp().bits()),
+                0,
+                Header.DEFAULT);
+        return peer.features().contains(Feature.VTI) ? Optional.of(Way.through(this, device)) : Optional.empty();
+    }
+}

@@ -1,0 +1,50 @@
+package io.onlink.route.carrier;
+
+import io.onlink.config.CarrierSettings.Header;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Peer;
+import io.onlink.route.Carrier;
+import io.onlink.route.Device;
+import io.onlink.route.GuardRule;
+import io.onlink.route.Outer;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Via;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+
+/** IPv6 in GRE (RFC 7676) through one link, with the node IPs in each route. Every node with IPv6 receives it. */
+record SharedGre(Ipv4 nodeIp, Header header) implements Carrier {
+    private static final Device DEVICE =
+            new Device(Device.PREFIX + "gre6", "gre", Ipv4.ANY, Ipv4.ANY, 0, 0, Header.DEFAULT);
+    private static final Format FORMAT = new Format(4, "gre6", 24, Set.of(Family.IPV6), "IP protocol 47 (GRE)");
+
+    @Override
+    public Format format() {
+        return FORMAT;
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        return Optional.of(new Way(this, new Via(DEVICE.name(), Via.Form.ENCAP, nodeIp, header), Optional.empty()));
+    }
+
+    @Override
+    public boolean needsTrial() {
+        return false;
+    }
+
+    @Override
+    public Optional<Device> sharedDevice() {
+        return Optional.of(DEVICE);
+    }
+
+    /** The link receives GRE from any host. */
+    static Optional<GuardRule> guard(Collection<Device> devices) {
+        return devices.stream()
+                .filter(Device::isShared)
+                .findFirst()
+                .map(device -> new GuardRule.Shared(Outer.GRE, FORMAT.overhead(), Family.IPV6, device.name()));
+    }
+}
