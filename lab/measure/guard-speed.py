@@ -1,0 +1,123 @@
+"""The measurement of lab/measure/guard-speed. Arguments: ROUNDS SECONDS COMMAND_THAT_INSTALLS_GUARDS...
+
+Each case has its own pair of hosts. A round measures all cases briefly, in random order, and divides by the case without a
+guard, so that slow changes of the machine's speed cancel out. A second case without a guard shows the remaining noise.
+
+Small packets have 64 bytes inside the tunnel. One sendmmsg(2) sends 1,024 of them, because a system call of User-Mode Linux
+costs more than a packet. They count when they reach the receiver's UDP socket, whose full buffer discards them.
+"""
+
+import ctypes
+import os
+import random
+import socket
+import statistics
+import struct
+import subprocess
+import sys
+import time
+
+CASES = ["none", "none:again"] + [f"{b}:{n}" for b in ("nftables", "tc") for n in (3, 300, 3000)] + ["tc:300:alike"]
+RECEIVER = ("10.42.1.1", 7777)
+BATCH = 1024
+CLONE_NEWNET = 0x40000000
+LIBC = ctypes.CDLL(None, use_errno=True)
+
+
+def checked(result):
+    if result < 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+    return result
+
+
+def enter(namespace):
+    with open(f"/run/netns/{namespace}") as file:
+        checked(LIBC.setns(file.fileno(), CLONE_NEWNET))
+
+
+def ip(*commands):
+    subprocess.run(["ip", "-batch", "-"], input="\n".join(commands) + "\n", text=True, check=True)
+
+
+def set_up_host(own, peer):
+    ip(f"address add 10.99.0.{own}/24 dev eth0", "link set eth0 up", "link set lo up",
+       f"address add 10.42.{own}.1/32 dev tunl0", "link set tunl0 up",
+       f"route add 10.42.{peer}.0/24 via 10.99.0.{peer} dev tunl0 onlink")
+
+
+class Pair:
+    """A receiver and a sender, connected by UDP and TCP through a tunnel."""
+
+    def __init__(self, receiver, sender):
+        self.receiver = receiver
+        enter(receiver)
+        ip(f"link add eth0 type veth peer name eth0 netns {sender}")
+        set_up_host(1, 2)
+        self.sink = socket.socket(type=socket.SOCK_DGRAM)
+        self.sink.bind(RECEIVER)
+        with socket.create_server(RECEIVER) as server:
+            enter(sender)
+            set_up_host(2, 1)
+            self.udp = socket.socket(type=socket.SOCK_DGRAM)
+            self.udp.connect(RECEIVER)
+            self.tcp_out = socket.create_connection(RECEIVER, timeout=30)
+            self.tcp_in = server.accept()[0]
+        self.tcp_in.settimeout(30)
+
+    def discarded(self):
+        enter(self.receiver)
+        with open("/proc/thread-self/net/udp") as sockets:
+            return int(sockets.read().split()[-1])
+
+    def small(self, seconds):
+        """Thousand packets per second."""
+        payload = ctypes.create_string_buffer(64 - 28)
+        iovec = ctypes.create_string_buffer(struct.pack("PN", ctypes.addressof(payload), len(payload)))
+        mmsghdr = struct.pack("PIPNPNi0PI0P", 0, 0, ctypes.addressof(iovec), 1, 0, 0, 0, 0)
+        messages = ctypes.create_string_buffer(mmsghdr * BATCH)
+        before, start = self.discarded(), time.monotonic()
+        while (elapsed := time.monotonic() - start) < seconds:
+            checked(LIBC.sendmmsg(self.udp.fileno(), messages, BATCH, 0))
+        return (self.discarded() - before) / elapsed / 1e3
+
+    def bulk(self, seconds):
+        """Mbit/s."""
+        block = bytearray(1 << 20)
+        sent, received, start = 0, 0, time.monotonic()
+        while (elapsed := time.monotonic() - start) < seconds:
+            sent += self.tcp_out.send(block)
+            while received < sent:
+                received += self.tcp_in.recv_into(block)
+        return received * 8 / elapsed / 1e6
+
+
+def report(title, measure, pairs, rounds, seconds):
+    order = random.Random(1)
+    rates = {case: [] for case in CASES}
+    for pair in pairs.values():
+        measure(pair, seconds)  # warm-up
+    for _ in range(rounds):
+        for case in order.sample(CASES, len(CASES)):
+            rates[case].append(measure(pairs[case], seconds))
+    print(f"\n{title}\n{'guard:peers':16}{'median':>8}   ratio to none (quartiles)")
+    for case in CASES:
+        ratios = sorted(rate / base for rate, base in zip(rates[case], rates["none"]))
+        low, middle, high = (ratios[rounds * quarter // 4] for quarter in (1, 2, 3))
+        print(f"{case:16}{statistics.median(rates[case]):8.0f}   {middle:.2f} ({low:.2f} to {high:.2f})", flush=True)
+
+
+def main():
+    rounds, seconds, install = int(sys.argv[1]), float(sys.argv[2]), sys.argv[3:]
+    hosts = {case: (f"onlink-speed-{i}a", f"onlink-speed-{i}b") for i, case in enumerate(CASES)}
+    namespaces = [name for both in hosts.values() for name in both]
+    ip(*(f"netns add {name}" for name in namespaces))
+    try:
+        pairs = {case: Pair(*hosts[case]) for case in CASES}
+        subprocess.run(install + [f"{hosts[case][0]}:{case}" for case in CASES if not case.startswith("none")], check=True)
+        report("Small packets, thousand per second", Pair.small, pairs, rounds, seconds)
+        report("Bulk TCP, Mbit/s", Pair.bulk, pairs, rounds, seconds)
+    finally:
+        ip(*(f"netns delete {name}" for name in namespaces))
+
+
+main()
