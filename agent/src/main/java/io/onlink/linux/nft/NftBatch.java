@@ -11,6 +11,7 @@ import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.Uapi;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +24,7 @@ import java.util.function.BiConsumer;
 /** Writes one nf_tables transaction. The kernel applies all of it or nothing. */
 final class NftBatch {
     /** Elements per message. An attribute, such as the list of elements, can have at most 64 KiB. */
-    private static final int ELEMENTS_PER_MESSAGE = 800;
+    private static final int ELEMENTS_PER_MESSAGE = 500;
 
     /** Bytes for everything except peers and prefixes. */
     static final int FIXED_BYTES = 16 * 1024;
@@ -74,6 +75,18 @@ final class NftBatch {
         return FIXED_BYTES
                 + (elements + content.chains().size() + content.rules().size()) * OBJECT_BYTES
                 + expressions * EXPRESSION_BYTES;
+    }
+
+    /** Upper limit for the length of {@link #refill}, in bytes. Other programs may have added long names. */
+    static long estimateBytes(NftTable.Installed installed, NftTable content) {
+        long bytes = estimateBytes(content);
+        for (String chain : without(installed.chains(), content.chains())) {
+            bytes += OBJECT_BYTES + chain.length();
+        }
+        for (Set<NftElement> set : installed.sets().values()) {
+            bytes += 2L * (OBJECT_BYTES + NftRule.MAX_NAME_BYTES) + (long) set.size() * OBJECT_BYTES;
+        }
+        return bytes;
     }
 
     private static long estimateBytes(long pairs, long peers, Collection<Prefix> own) {
@@ -131,10 +144,7 @@ final class NftBatch {
     /** Writes the complete table, with these initial values of its counters. Replaces an existing one. */
     void rewrite(NftTable content, GuardCounts counts) {
         recreate(content.sets().keySet(), counts.dropped());
-        content.baseChains().forEach(chain -> chain.write(start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE)));
-        for (String chain : content.chains()) {
-            start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE).text(NftUapi.NFTA_CHAIN_NAME, chain);
-        }
+        addChains(content, Set.of());
         content.rules().forEach(this::rule);
         content.sets()
                 .forEach((set, all) -> elements(
@@ -166,10 +176,66 @@ final class NftBatch {
                             NftUapi.NFTA_OBJ_DATA,
                             data -> NftElement.writeCounter(data, dropped.getOrDefault(reason, 0L), 0));
         }
-        for (NftSet set : sets) {
-            setId++;
-            set.write(start(NftUapi.NFT_MSG_NEWSET, Uapi.NLM_F_CREATE), setId);
+        sets.forEach(this::addSet);
+    }
+
+    private void addSet(NftSet set) {
+        setId++;
+        set.write(start(NftUapi.NFT_MSG_NEWSET, Uapi.NLM_F_CREATE), setId);
+    }
+
+    private void addChains(NftTable content, Set<String> existing) {
+        for (NftLayout.Chain chain : content.baseChains()) {
+            if (!existing.contains(chain.name())) {
+                chain.write(start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE));
+            }
         }
+        for (String chain : without(content.chains(), existing)) {
+            start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE).text(NftUapi.NFTA_CHAIN_NAME, chain);
+        }
+    }
+
+    /**
+     * Replaces all rules, and keeps the chains, sets and elements that are still needed. A rewrite would lose packets:
+     * during the commit, the rules of a deleted table still run, but its maps are already empty.
+     */
+    void refill(NftTable.Installed installed, NftTable content) {
+        start(NftUapi.NFT_MSG_DELRULE, 0);
+        addChains(content, installed.chains());
+        List<String> sets = content.sets().keySet().stream().map(NftSet::name).toList();
+        for (String set : without(installed.sets().keySet(), sets)) {
+            // Older kernels release the chains of a deleted map only after the commit.
+            start(NftUapi.NFT_MSG_DELSETELEM, 0).text(NftUapi.NFTA_SET_ELEM_LIST_SET, set);
+            start(NftUapi.NFT_MSG_DELSET, 0).text(NftUapi.NFTA_SET_NAME, set);
+        }
+        content.sets().forEach((set, wanted) -> {
+            if (!installed.sets().containsKey(set.name())) {
+                addSet(set);
+            }
+            changeElements(set, installed.sets().getOrDefault(set.name(), Set.of()), wanted);
+        });
+        List<String> chains = new ArrayList<>(content.chains());
+        content.baseChains().forEach(chain -> chains.add(chain.name()));
+        for (String chain : without(installed.chains(), chains)) {
+            start(NftUapi.NFT_MSG_DELCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, chain);
+        }
+        content.rules().forEach(this::rule);
+    }
+
+    private void changeElements(NftSet set, Set<NftElement> found, List<NftElement> wanted) {
+        if (set.kind() != NftSet.Kind.PREFIXES) {
+            elements(NftUapi.NFT_MSG_DELSETELEM, set, without(found, wanted), NftElement::writeKey);
+            elements(NftUapi.NFT_MSG_NEWSETELEM, set, without(wanted, found), NftElement::write);
+        } else if (!found.equals(new HashSet<>(wanted))) {
+            // The two ends of an interval cannot change separately.
+            start(NftUapi.NFT_MSG_DELSETELEM, 0).text(NftUapi.NFTA_SET_ELEM_LIST_SET, set.name());
+            elements(NftUapi.NFT_MSG_NEWSETELEM, set, wanted, NftElement::write);
+        }
+    }
+
+    private static <T> List<T> without(Collection<T> all, Collection<T> others) {
+        Set<T> excluded = new HashSet<>(others);
+        return all.stream().filter(one -> !excluded.contains(one)).toList();
     }
 
     /** Changes the peers' chains and the sets. Deletions come first, because a new element may overlap an old one. */

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Translates the carriers' rules to the table that {@code nft list table inet onlink} shows. As in {@link NftLayout},
@@ -61,6 +62,8 @@ final class NftCarrierLayout {
     private static final NftSet LINKS = new NftSet("links", Kind.PLAIN, NftSet.Key.LINK);
     private static final NftSet LINK_CHAINS = new NftSet("link_chains", Kind.CHAINS, NftSet.Key.LINK);
     private static final InputLink LINK_NAME = new InputLink(LinkProperty.NAME);
+
+    private static final Pattern SPECIAL = Pattern.compile("[^A-Za-z0-9._-]");
 
     /** The tc class 5114:0. The lowest four bits of all tags are 0, because they select the band of a queue. */
     private static final int TAG_ALLOWED = 0x5114_0000;
@@ -202,8 +205,7 @@ final class NftCarrierLayout {
         }
         Map<String, String> chainByLink = new TreeMap<>();
         sources.forEach((name, allowed) -> {
-            // Numbered, because nft cannot read every link name as part of a chain's name.
-            String chain = addChain("link-" + chainByLink.size());
+            String chain = addChain("link-" + escaped(name));
             chainByLink.put(name, chain);
             for (Prefix subnet : allowed) {
                 add(
@@ -214,6 +216,11 @@ final class NftCarrierLayout {
             }
         });
         return chainByLink;
+    }
+
+    /** The name with only such characters as nft can read in the name of a chain. */
+    private static String escaped(String link) {
+        return SPECIAL.matcher(link).replaceAll(found -> "/" + found.group().codePointAt(0) + "/");
     }
 
     private void checkTag() {

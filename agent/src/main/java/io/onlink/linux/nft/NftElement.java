@@ -92,6 +92,11 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
         list.nest(NftUapi.NFTA_LIST_ELEM, element::writeAttributes);
     }
 
+    /** Writes what identifies an element that is no end of an interval. */
+    static void writeKey(MessageWriter list, NftElement element) {
+        write(list, new NftElement(element.key, "", false, 0, 0));
+    }
+
     private void writeAttributes(MessageWriter element) {
         if (end) {
             element.be32(NftUapi.NFTA_SET_ELEM_FLAGS, NftUapi.NFT_SET_ELEM_INTERVAL_END);

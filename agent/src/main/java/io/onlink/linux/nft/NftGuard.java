@@ -63,6 +63,7 @@ public final class NftGuard implements Guard {
     private final NftLayout layout;
     private final NetlinkConnection connection;
     private final NftReader reader;
+    private final NftReader carrierReader;
 
     /** A separate connection for {@link #counts} and {@link #droppedSources}, which other threads call. */
     private final NetlinkConnection countsConnection;
@@ -86,6 +87,7 @@ public final class NftGuard implements Guard {
         this.layout = NftLayout.of(tunnel);
         this.connection = connection;
         this.reader = new NftReader(connection, NftUapi.NFPROTO_IPV4, TABLE, false);
+        this.carrierReader = new NftReader(connection, NftUapi.NFPROTO_INET, TABLE, false);
         this.countsConnection = countsConnection;
     }
 
@@ -204,31 +206,25 @@ public final class NftGuard implements Guard {
     }
 
     private boolean readsAs(CarrierTable table) throws KernelException {
-        NftReader carriers = new NftReader(connection, NftUapi.NFPROTO_INET, TABLE, false);
-        return table.rules().isEmpty() ? !carriers.exists() : carriers.has(NftCarrierLayout.of(tunnel, table));
+        return table.rules().isEmpty()
+                ? !carrierReader.exists()
+                : carrierReader.has(NftCarrierLayout.of(tunnel, table));
     }
 
     /** Synchronized, so that {@link #counts} never reports more than the new table starts with. */
     @Override
     public synchronized void replaceCarriers(CarrierTable table) throws KernelException {
         int before = reader.generation();
-        GuardCounts counts = carrierCounts(true);
         if (table.rules().isEmpty()) {
-            transact(
-                    "remove the table inet " + TABLE,
-                    NftBatch.FIXED_BYTES,
-                    NftUapi.NFPROTO_INET,
-                    TABLE,
-                    NftBatch::delete);
+            GuardCounts counts = carrierCounts(true);
+            changeCarriers(NftBatch.FIXED_BYTES, NftBatch::delete);
             removedCounts = counts;
         } else {
             NftTable content = NftCarrierLayout.of(tunnel, table);
-            transact(
-                    "write the packet guard's table inet " + TABLE,
-                    NftBatch.estimateBytes(content),
-                    NftUapi.NFPROTO_INET,
-                    TABLE,
-                    batch -> batch.rewrite(content, counts));
+            if (!refill(content, cachedCarriers != null && cachedCarriers.generation() == before)) {
+                GuardCounts counts = carrierCounts(true);
+                changeCarriers(NftBatch.estimateBytes(content), batch -> batch.rewrite(content, counts));
+            }
             removedCounts = GuardCounts.NONE;
         }
         int generation = reader.generation();
@@ -236,6 +232,30 @@ public final class NftGuard implements Guard {
         if (cached != null && generation == cached.generation() + 1) {
             cached = new Cached(generation, cached.reading());
         }
+    }
+
+    /**
+     * Changes the carriers' table in place. Returns false if it is missing, or if another program has changed it in a way
+     * that only a rewrite repairs.
+     *
+     * @param intact whether the table is known to be as an agent wrote it
+     */
+    private boolean refill(NftTable content, boolean intact) throws KernelException {
+        if (!carrierReader.exists()) {
+            return false;
+        }
+        NftTable.Installed installed = carrierReader.installed();
+        try {
+            changeCarriers(NftBatch.estimateBytes(installed, content), batch -> batch.refill(installed, content));
+        } catch (KernelException refused) {
+            // If the old table is not the cause, the rewrite fails with the same error.
+            return false;
+        }
+        return intact || carrierReader.has(content);
+    }
+
+    private void changeCarriers(long bytes, Consumer<NftBatch> change) throws KernelException {
+        transact("update the packet guard's table inet " + TABLE, bytes, NftUapi.NFPROTO_INET, TABLE, change);
     }
 
     @Override

@@ -167,13 +167,49 @@ final class NftReader {
             }
         }
         for (Map.Entry<NftSet, List<NftElement>> set : content.sets().entrySet()) {
-            Set<NftElement> found = new HashSet<>();
-            elements(set.getKey().name()).forEach(element -> found.add(element.withCounter(0, 0)));
-            if (!found.equals(new HashSet<>(set.getValue()))) {
+            if (!withoutCounters(set.getKey().name()).equals(new HashSet<>(set.getValue()))) {
                 return false;
             }
         }
         return hasRules(content.rules());
+    }
+
+    NftTable.Installed installed() throws KernelException {
+        Map<String, Set<NftElement>> sets = new HashMap<>();
+        for (String set : names(NftUapi.NFT_MSG_GETSET, NftUapi.NFT_MSG_NEWSET, NftUapi.NFTA_SET_NAME)) {
+            sets.put(set, withoutCounters(set));
+        }
+        return new NftTable.Installed(
+                names(NftUapi.NFT_MSG_GETCHAIN, NftUapi.NFT_MSG_NEWCHAIN, NftUapi.NFTA_CHAIN_NAME), sets);
+    }
+
+    /** The names of the table's chains or sets. The kernel may also send those of other tables. */
+    private Set<String> names(int request, int answer, int nameAttribute) throws KernelException {
+        connection
+                .request()
+                .start(request, Uapi.NLM_F_DUMP)
+                .bytes(family, 0, 0, 0)
+                .text(NftUapi.NFTA_TABLE, table);
+        NetlinkConnection.Answer<String> names = dump(answer, message -> {
+            String of = "";
+            String name = "";
+            AttributeReader attributes = message.attributes(NFGENMSG_BYTES);
+            while (attributes.next()) {
+                if (attributes.type() == NftUapi.NFTA_TABLE) {
+                    of = attributes.text(NftRule.MAX_NAME_BYTES);
+                } else if (attributes.type() == nameAttribute) {
+                    name = attributes.text(NftRule.MAX_NAME_BYTES);
+                }
+            }
+            return of.equals(table) ? name : null;
+        });
+        return new HashSet<>(values(names));
+    }
+
+    private Set<NftElement> withoutCounters(String set) throws KernelException {
+        Set<NftElement> found = new HashSet<>();
+        elements(set).forEach(element -> found.add(element.withCounter(0, 0)));
+        return found;
     }
 
     private boolean hasRules(List<NftRule> wanted) throws KernelException {

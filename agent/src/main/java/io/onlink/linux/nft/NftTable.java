@@ -2,6 +2,7 @@ package io.onlink.linux.nft;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The complete content of a table, which also has a counter for each drop reason.
@@ -15,4 +16,12 @@ record NftTable(
         List<NftLayout.Chain> baseChains,
         List<String> chains,
         Map<NftSet, List<NftElement>> sets,
-        List<NftRule> rules) {}
+        List<NftRule> rules) {
+    /**
+     * What a table in the kernel has besides rules and counters.
+     *
+     * @param chains names of all chains
+     * @param sets the elements by the name of their set
+     */
+    record Installed(Set<String> chains, Map<String, Set<NftElement>> sets) {}
+}

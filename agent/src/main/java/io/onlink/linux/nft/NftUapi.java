@@ -20,6 +20,7 @@ public final class NftUapi {
     static final int NFT_MSG_DELRULE = 0xa08;
     static final int NFT_MSG_NEWSET = 0xa09;
     static final int NFT_MSG_GETSET = 0xa0a;
+    static final int NFT_MSG_DELSET = 0xa0b;
     static final int NFT_MSG_NEWSETELEM = 0xa0c;
     static final int NFT_MSG_GETSETELEM = 0xa0d;
     static final int NFT_MSG_DELSETELEM = 0xa0e;

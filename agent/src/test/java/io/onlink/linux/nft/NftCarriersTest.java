@@ -19,8 +19,11 @@ import io.onlink.route.Outer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,7 +87,9 @@ class NftCarriersTest {
     @Test
     void savedRulesetLoadsAgain() throws Exception {
         inside(guard -> {
-            for (GuardRule rule : RULES) {
+            Set<GuardRule> rules = new HashSet<>(RULES);
+            rules.add(new GuardRule.PeerLink("ol-g-long~1", Ipv4.parse("10.99.0.2")));
+            for (GuardRule rule : rules) {
                 for (GuardTable addresses : List.of(ALL.addresses(), GuardTable.EMPTY)) {
                     guard.replaceCarriers(new CarrierTable(Set.of(rule), addresses));
                     String saved = Namespace.run("nft list ruleset");
@@ -109,7 +114,8 @@ class NftCarriersTest {
                     "add table inet onlink { flags dormant; }",
                     "flush chain inet onlink check-source",
                     "insert rule inet onlink inner accept",
-                    "add rule inet onlink link-0 accept",
+                    "add rule inet onlink link-ol-g-b ip saddr { 10.1.1.1, 10.2.2.2 } accept",
+                    "add counter inet onlink extra",
                     "add chain inet onlink extra",
                     "add chain inet onlink inner { policy drop; }",
                     "add element inet onlink own6 { fd99::/64 }",
@@ -130,15 +136,47 @@ class NftCarriersTest {
     void restartDoesNotRewriteTheTable() throws Exception {
         inside(guard -> {
             pass(ipv6Only(guard), RULES);
-            String withHandles = Namespace.run("nft -a list table inet onlink")
-                    .lines()
-                    .findFirst()
-                    .orElseThrow();
+            String withHandles = Namespace.run("nft -a list chain inet onlink inner");
             try (NftGuard next = NftGuard.open("tunl0")) {
                 pass(ipv6Only(next), RULES);
             }
-            assertThat(Namespace.run("nft -a list table inet onlink")).startsWith(withHandles);
+            assertThat(Namespace.run("nft -a list chain inet onlink inner")).isEqualTo(withHandles);
         });
+    }
+
+    @Test
+    void everyChangeKeepsTheTable() throws Exception {
+        List<GuardTable> meshes = List.of(
+                ALL.addresses(),
+                GuardTable.EMPTY,
+                table(
+                        "10.42.0.0/23",
+                        "10.99.0.2 . 10.42.2.0/25",
+                        "10.99.0.3 . 10.42.2.0/23",
+                        "10.99.0.3 . fd42:2::/64"));
+        List<GuardRule> rules = new ArrayList<>(RULES);
+        rules.sort(Comparator.comparing(GuardRule::toString));
+        Random random = new Random(21);
+        inside(guard -> {
+            guard.replaceCarriers(ALL);
+            for (int i = 0; i < 40; i++) {
+                Collections.shuffle(rules, random);
+                CarrierTable next = new CarrierTable(
+                        Set.copyOf(rules.subList(0, 1 + random.nextInt(rules.size()))),
+                        meshes.get(random.nextInt(meshes.size())));
+                String before = tableHandle();
+                guard.replaceCarriers(next);
+                assertThat(nextRunFinds(next)).as("%s", next).isTrue();
+                assertThat(tableHandle()).as("%s", next).isEqualTo(before);
+            }
+        });
+    }
+
+    private static String tableHandle() throws Exception {
+        return Namespace.run("nft -a list table inet onlink")
+                .lines()
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -174,8 +212,11 @@ class NftCarriersTest {
         CarrierTable many =
                 new CarrierTable(rules, GuardTable.of(pairs, ALL.addresses().own()));
         inside(guard -> {
+            guard.replaceCarriers(ALL);
             guard.replaceCarriers(many);
             assertThat(nextRunFinds(many)).isTrue();
+            guard.replaceCarriers(ALL);
+            assertThat(nextRunFinds(ALL)).isTrue();
         });
     }
 }
