@@ -37,8 +37,8 @@ final class TunnelData {
     private TunnelData() {}
 
     /** Reads the data of a link; null if its kind is no tunnel. */
-    static @Nullable Device read(String name, String kind, AttributeReader data) throws NetlinkException {
-        Attributes of = KINDS.get(kind);
+    static @Nullable Device read(String link, String kindName, AttributeReader data) throws NetlinkException {
+        Attributes of = KINDS.get(kindName);
         if (of == null) {
             return null;
         }
@@ -59,7 +59,7 @@ final class TunnelData {
             key = type == of.key ? Integer.toUnsignedLong(data.be32()) : key;
             udpPort = type == of.udpPort ? data.be16() : udpPort;
         }
-        return new Device(name, kind, local, remote, key, udpPort, new Header(ttl, tos, pmtudisc));
+        return new Device(link, kindName, local, remote, key, udpPort, new Header(ttl, tos, pmtudisc));
     }
 
     static void write(MessageWriter data, Device device) {

@@ -38,13 +38,8 @@ class LinuxKernelLinksTest {
             run("ip link set tunl1 down");
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 assertThat(kernel.dump().link("tunl1")).hasValueSatisfying(link -> {
-                    assertThat(link)
-                            .isEqualTo(new Link(
-                                    "tunl1",
-                                    "veth",
-                                    1500,
-                                    false,
-                                    List.of(Link.Address.ours(Ipv4.parse("10.42.1.0"), 32))));
+                    assertThat(link).isEqualTo(new Link("tunl1", "veth", 1500, false, link.addresses()));
+                    assertThat(link.addresses()).hasToString("[10.42.1.0/32]");
                     assertThat(link.addresses().get(0).maker()).isNotEqualTo(Link.Maker.US);
                 });
                 assertThat(kernel.apply(List.of(

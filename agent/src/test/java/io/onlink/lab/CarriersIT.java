@@ -1,0 +1,13 @@
+package io.onlink.lab;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs {@link CarriersOnIpip} on a kernel with ipip. */
+@Tag("uml")
+class CarriersIT {
+    @Test
+    void eachCarrierGetsItsLinksAndRoutes() throws Exception {
+        IpipKernel.run("carriers", Netns.java(CarriersOnIpip.class));
+    }
+}

@@ -1,0 +1,84 @@
+package io.onlink.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.inet.Ip;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.NodeName;
+import io.onlink.route.Trial;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class TrialsTest {
+    private static final Map<Integer, String> BOTH = Map.of(1, "tunl0", 2, "eth0");
+    private static final Target A = target(1, BOTH);
+    private static final Target B = target(2, BOTH);
+
+    private final Trials atA = new Trials(new Random(1), 0);
+    private final Trials atB = new Trials(new Random(2), 0);
+    private long now;
+
+    private static Target target(int n, Map<Integer, String> links) {
+        return new Target(
+                new NodeName("n" + n),
+                List.of(Ip.parse("10.42." + n + ".0")),
+                true,
+                true,
+                Ipv4.parse("172.16.0." + n),
+                0,
+                new Target.Carrier("ipip", "", "tunl0", 0, links));
+    }
+
+    @BeforeEach
+    void connect() {
+        atA.peers(List.of(B), 0);
+        atB.peers(List.of(A), 0);
+    }
+
+    /** Returns A's results for tunl0 and eth0. */
+    private List<Trial> after(int seconds, String... workingLinks) {
+        for (int i = 0; i < seconds; i++) {
+            now += TimeUnit.SECONDS.toNanos(1);
+            for (Trials.Send trial : atA.due(now)) {
+                atB.received(A.addresses().get(0), trial.packet(), now)
+                        .filter(reply -> List.of(workingLinks).containsAll(List.of(trial.link(), reply.link())))
+                        .ifPresent(reply -> atA.received(trial.to(), reply.packet(), now));
+            }
+        }
+        return List.of(atA.result(B.name(), 1), atA.result(B.name(), 2));
+    }
+
+    @Test
+    void eachCarrierHasItsOwnResult() {
+        assertThat(after(2, "eth0")).containsExactly(Trial.UNKNOWN, Trial.UNKNOWN);
+        assertThat(after(2, "eth0")).containsExactly(Trial.FAILS, Trial.PASSES);
+        assertThat(after(6, "eth0", "tunl0")).containsExactly(Trial.PASSES, Trial.STABLE);
+    }
+
+    @Test
+    void oneLossIsNoFailure() {
+        after(5, "eth0", "tunl0");
+        after(1, "tunl0");
+        assertThat(after(1, "eth0", "tunl0")).containsExactly(Trial.PASSES, Trial.UNKNOWN);
+    }
+
+    @Test
+    void peerWithOneCarrierOnlyAnswersForIt() {
+        atB.peers(List.of(target(1, Map.of(1, "tunl0"))), 0);
+        assertThat(after(4, "eth0", "tunl0")).containsExactly(Trial.PASSES, Trial.FAILS);
+        assertThat(atB.due(now)).isEmpty();
+    }
+
+    @Test
+    void largeMeshKeepsTheRate() {
+        atA.peers(IntStream.range(3, 203).mapToObj(n -> target(n, BOTH)).toList(), 0);
+        for (int second = 1; second <= 60; second++) {
+            assertThat(atA.due(TimeUnit.SECONDS.toNanos(second))).hasSize(Trials.RATE);
+        }
+    }
+}
