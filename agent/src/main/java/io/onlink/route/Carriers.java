@@ -49,7 +49,7 @@ public record Carriers(
     }
 
     /** The largest packet in bytes that every carrier in normal use takes, given the tunnel's MTU. */
-    int smallestMtu(int tunnelMtu) {
+    public int smallestMtu(int tunnelMtu) {
         return list.stream()
                 .filter(carrier -> !carrier.isFallback())
                 .mapToInt(carrier -> mtu(carrier, tunnelMtu, encrypts))

@@ -46,7 +46,7 @@ public record Via(String link, Form form, Ipv4 source, Header header) {
     }
 
     /** The words of {@code ip route}. */
-    String text(Ipv4 nodeIp) {
+    public String text(Ipv4 nodeIp) {
         return switch (form) {
             case ONLINK -> "via " + nodeIp;
             case GATEWAY -> "via " + nodeIp + " dev " + link + " src " + source;
