@@ -262,6 +262,17 @@ groups:
           summary: 'Tunnel packets pass in one direction only.'
           description: 'Between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} packets pass in one direction only, so no connection works. First: onlink paths'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathOneWay.md
+      - alert: OnlinkNotEncrypted
+        expr: |-
+          max by (job, instance, peer) (onlink_peer_encryption{state=~"negotiating|blocked|refused|failed"}) == 1
+          or on (job, instance) sum by (job, instance) (onlink_encryption_peers{state=~"negotiating|blocked|refused|failed"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A pair of hosts should encrypt but does not.'
+          description: 'Traffic between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} is readable, or stopped if encryption is required. First: onlink status'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkNotEncrypted.md
       - alert: OnlinkPathGuardDrops
         expr: |-
           max by (job, instance, peer) (onlink_peer_verdict{verdict="guard_drops"}) == 1

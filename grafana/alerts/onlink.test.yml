@@ -904,6 +904,41 @@ tests:
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkPathBlackHole", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkPathBlackHole", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkPathBlackHole", alertstate="firing"}', exp_samples: [] }
+  - name: OnlinkNotEncrypted fires, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
+      - { series: 'onlink_peer_encryption{job="onlink", instance="a", peer="b", state="blocked"}', values: '1x60' }
+      - { series: 'onlink_peer_encryption{job="onlink", instance="a", peer="c", state="encrypted"}', values: '1x60' }
+      - { series: 'onlink_encryption_peers{job="onlink", instance="a", state="blocked"}', values: '1x60' }
+      - { series: 'onlink_encryption_peers{job="onlink", instance="d", state="refused"}', values: '3x60' }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: OnlinkNotEncrypted
+        exp_alerts:
+          - exp_labels: { severity: 'critical', job: 'onlink', instance: 'a', peer: 'b' }
+            exp_annotations:
+              summary: 'A pair of hosts should encrypt but does not.'
+              description: 'Traffic between a and b is readable, or stopped if encryption is required. First: onlink status'
+              runbook_url: https://onlink.example/grafana/runbooks/OnlinkNotEncrypted.md
+          - exp_labels: { severity: 'critical', job: 'onlink', instance: 'd' }
+            exp_annotations:
+              summary: 'A pair of hosts should encrypt but does not.'
+              description: 'Traffic between d and 3 peers is readable, or stopped if encryption is required. First: onlink status'
+              runbook_url: https://onlink.example/grafana/runbooks/OnlinkNotEncrypted.md
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count(ALERTS{alertname!="OnlinkNotEncrypted"})'
+        exp_samples: []
+  - name: OnlinkNotEncrypted is silent while encryption is turned on
+    interval: 30s
+    input_series:
+      - { series: 'onlink_peer_encryption{job="onlink", instance="a", peer="b", state="negotiating"}', values: '1x4 stale' }
+      - { series: 'onlink_peer_encryption{job="onlink", instance="a", peer="b", state="encrypted"}', values: '_x5 1x200' }
+      - { series: 'onlink_peer_encryption{job="onlink", instance="a", peer="c", state="peer_off"}', values: '1x200' }
+    promql_expr_test:
+      - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkNotEncrypted", alertstate="firing"}', exp_samples: [] }
+      - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkNotEncrypted", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkPathOneWay fires, and nothing else
     interval: 30s
     input_series:

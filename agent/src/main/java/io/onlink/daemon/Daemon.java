@@ -366,7 +366,7 @@ public final class Daemon {
         PassMetrics passMetrics = new PassMetrics(metrics, config.tunnel());
         HistoryRecorder recorder = new HistoryRecorder(history, attribution);
         AgentContext context = node.context(membership, events, System::nanoTime)
-                .paths(probing.facts(linux, nodeIp -> false))
+                .paths(probing.facts(linux, encryption::sendsEsp))
                 .storePeers(peerCache::keep)
                 .reportTo(report -> {
                     page.update(report, config.tunnel());
@@ -525,7 +525,9 @@ public final class Daemon {
                             events.stop();
                             try {
                                 if (!ended.await(STOP_SECONDS, TimeUnit.SECONDS)) {
-                                    LOG.warn("the agent did not stop within {} s", STOP_SECONDS);
+                                    LOG.warn(
+                                            "the agent did not stop within {} s; exiting without waiting for it",
+                                            STOP_SECONDS);
                                     Logging.end();
                                 }
                             } catch (InterruptedException e) {

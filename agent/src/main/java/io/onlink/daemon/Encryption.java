@@ -24,6 +24,7 @@ import io.onlink.observe.metrics.Metric;
 import io.onlink.probe.Path;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
+import io.onlink.route.ReconcileResult;
 import io.onlink.route.Route;
 import io.onlink.route.TunnelFilter;
 import java.io.IOException;
@@ -165,7 +166,12 @@ final class Encryption implements AutoCloseable {
     /** After each pass of the loop. */
     void update(PassReport report) {
         view = report.status().view().peers();
-        ifRunning(EncryptionThread::wake);
+        ReconcileResult result = report.result();
+        EncryptionThread running = thread;
+        if (running != null && result != null) {
+            peers.carriers(result);
+            running.wake();
+        }
     }
 
     private void ifRunning(Consumer<EncryptionThread> action) {

@@ -3,12 +3,14 @@ package io.onlink.daemon;
 import io.onlink.inet.Ipv4;
 import io.onlink.ipsec.EspPeer;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import io.onlink.probe.Path;
 import io.onlink.probe.PathVerdict;
+import io.onlink.route.ReconcileResult;
 import io.onlink.route.Route;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
 
 /** Combines what the loop, gossip and the prober know about the peers into the input of encryption. Any thread. */
 final class RoutedPeers {
+    private final String tunnel;
     private final Supplier<List<Path>> paths;
     private volatile Set<Ipv4> nodeIps = Set.of();
     private volatile List<Peer> named = List.of();
@@ -29,6 +32,7 @@ final class RoutedPeers {
     private volatile Collection<String> links;
 
     RoutedPeers(String tunnel, Supplier<List<Path>> paths) {
+        this.tunnel = tunnel;
         this.links = List.of(tunnel);
         this.paths = paths;
     }
@@ -41,6 +45,15 @@ final class RoutedPeers {
                 .filter(address -> !address.equals(Ipv4.ANY))
                 .collect(Collectors.toUnmodifiableSet());
         return nodeIps;
+    }
+
+    /** Takes the links and carriers after a pass. */
+    void carriers(ReconcileResult result) {
+        links = result.tunnelLinks(tunnel);
+        onVti = result.hops().stream()
+                .filter(hop -> hop.way().carrier().features().contains(Feature.VTI))
+                .map(hop -> hop.peer().nodeIp())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     void gossip(MembershipSnapshot snapshot) {

@@ -18,10 +18,6 @@ final class StatusJson {
     private StatusJson() {}
 
     /** Each line of the text becomes an object, so that a new line needs no change here. */
-    static String status(boolean ready, Status status, String text) {
-        return status(ready, status, text, Map.of());
-    }
-
     static String status(boolean ready, Status status, String text, Map<NodeName, PairStatus> pairs) {
         return Json.text(Json.object(
                         "ready", ready,
@@ -54,10 +50,6 @@ final class StatusJson {
         return Json.object("label", parts[0], "text", parts.length < 2 ? "" : parts[1]);
     }
 
-    static String paths(List<Path> paths) {
-        return paths(paths, Map.of());
-    }
-
     static String paths(List<Path> paths, Map<NodeName, PairStatus> pairs) {
         return Json.lines(paths.stream()
                 .map(path -> with(path(path), pairs.get(path.peer())))
@@ -75,6 +67,9 @@ final class StatusJson {
         }
         if (path.roundTripNanos() > 0) {
             object.put("rtt_ms", TimeUnit.NANOSECONDS.toMicros(path.roundTripNanos()) / 1000.0);
+        }
+        if (!path.carrier().isEmpty()) {
+            object.put("carrier", path.carrier());
         }
         if (path.mtu() > 0) {
             object.put("mtu", path.mtu());

@@ -9,6 +9,7 @@ import io.onlink.ipsec.PairStatus;
 import io.onlink.mesh.NodeName;
 import io.onlink.probe.Path;
 import io.onlink.route.Failure;
+import io.onlink.route.Hop;
 import io.onlink.route.Link;
 import io.onlink.route.ReconcileResult;
 import java.util.List;
@@ -30,6 +31,7 @@ final class StatusPage {
     volatile List<Prefix> ownSubnets = List.of();
 
     volatile List<Failure> failures = List.of();
+    volatile List<Hop> hops = List.of();
     volatile int tunnelMtu;
     volatile Supplier<String> gossip = StatusPage::nothing;
     volatile Supplier<String> seeds = StatusPage::nothing;
@@ -49,6 +51,7 @@ final class StatusPage {
         ReconcileResult result = report.result();
         if (result != null) {
             failures = result.failures();
+            hops = result.hops();
             tunnelMtu = result.dump().link(tunnel).map(Link::mtu).orElse(0);
         }
     }

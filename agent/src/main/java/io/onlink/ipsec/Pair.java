@@ -247,7 +247,7 @@ final class Pair {
         if (active != null) {
             policies.send(active);
         }
-        if (settings.required() && (active == null || active.tunnel())) {
+        if (willing() && eitherRequires() && (active == null || active.tunnel())) {
             policies.block();
         }
         if (enforces()) {

@@ -51,7 +51,7 @@ public enum Metric {
     MEMBERSHIP_VIEW_INFO(
             Type.INFO,
             "onlink_membership_view_info",
-            "Always 1; a hash of all nodes and subnets, equal on all nodes that agree",
+            "Always 1; a hash of all live nodes and subnets, equal on all nodes that agree",
             Label.open("hash")),
     CLAIMS_REJECTED(
             Type.GAUGE,

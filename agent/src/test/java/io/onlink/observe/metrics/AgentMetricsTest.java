@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.ipsec.PairStatus;
+import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Rejection;
 import io.onlink.probe.PathVerdict;
 import io.onlink.probe.Prober;
@@ -50,6 +52,30 @@ class AgentMetricsTest {
         oneOfEachLabelThatIsOpen();
         String java = Runtime.version().toString();
         assertThat(ours().replace("java=\"" + java + "\"", "java=\"JAVA\"")).isEqualTo(golden());
+    }
+
+    @Test
+    void encryptionIsShownByPeerAndInTotal() {
+        metrics.peers(List.of(
+                new PeerRoutes("b", Ipv4.parse("192.0.2.2"), true),
+                new PeerRoutes("c", Ipv4.parse("192.0.2.3"), true)));
+        metrics.encryption(() -> Map.of(
+                new NodeName("b"),
+                new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, true),
+                new NodeName("c"),
+                PairStatus.OFF_HERE));
+        assertThat(ours())
+                .contains(
+                        "onlink_peer_encryption{peer=\"b\",state=\"encrypted\"} 1.0",
+                        "onlink_peer_encrypted_since_timestamp_seconds{peer=\"b\"} 60.0",
+                        "onlink_encryption_peers{state=\"off\"} 1.0")
+                .doesNotContain("onlink_peer_encryption{peer=\"c\"");
+    }
+
+    @Test
+    void nodeInfoHasBothFamilies() {
+        metrics.node("a", Ipv4.parse("192.0.2.1"), List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("fd42:1::/64")));
+        assertThat(ours()).contains("subnet=\"10.42.1.0/24,fd42:1::/64\"");
     }
 
     @Test

@@ -1,0 +1,91 @@
+package io.onlink.linux.xfrm;
+
+import static io.onlink.linux.Namespace.TUNNEL;
+import static io.onlink.linux.Namespace.inside;
+import static io.onlink.linux.Namespace.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.onlink.inet.Ipv4;
+import io.onlink.ipsec.EspPolicy;
+import io.onlink.ipsec.EspState;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Writes policies to this kernel and reads them with ip(8). States need ESP: see lab/scenarios/encrypt. */
+@Tag("netns")
+class XfrmTest {
+    private static final Ipv4 A = Ipv4.parse("192.0.2.1");
+    private static final Ipv4 B = Ipv4.parse("192.0.2.2");
+    private static final EspPolicy FOU = new EspPolicy(
+            new EspPolicy.Selector(true, A, B, 17, 0, 5117, 0), new EspState(A, B, 0x8badf00d, false), false);
+    private static final EspPolicy VTI = new EspPolicy(
+            new EspPolicy.Selector(false, B, Ipv4.ANY, 0, 0, 0, B.bits()), new EspState(B, A, 0, true), true);
+
+    @Test
+    void policiesAreWrittenReadAndDeleted() throws Exception {
+        inside(() -> {
+            try (Xfrm xfrm = Xfrm.open()) {
+                xfrm.add(new EspPolicy(FOU.selector(), FOU.template(), true));
+                xfrm.replace(FOU);
+                xfrm.add(VTI);
+                assertThat(xfrm.policies()).containsExactlyInAnyOrder(FOU, VTI);
+                assertThat(run("ip xfrm policy"))
+                        .contains(
+                                "src 192.0.2.1/32 dst 192.0.2.2/32",
+                                "dport 5117",
+                                "dir out priority 114",
+                                "spi 0x8badf00d reqid 114000000 mode transport",
+                                "dir in action block",
+                                "mark 0xc0000202/0xffffffff",
+                                "mode tunnel");
+                xfrm.delete(VTI);
+                xfrm.delete(VTI);
+                assertThat(xfrm.policies()).containsExactly(FOU);
+            }
+        });
+    }
+
+    @Test
+    void policiesOfOtherProgramsStay() throws Exception {
+        inside(() -> {
+            run("ip xfrm policy add dir out src 192.0.2.1 dst 192.0.2.2 proto 17 dport 5117 tmpl proto esp reqid 1");
+            String before = run("ip xfrm policy");
+            assertThat(Xfrm.isInstalled()).isFalse();
+            try (Xfrm xfrm = Xfrm.open()) {
+                assertThatThrownBy(() -> xfrm.add(FOU)).hasMessageContaining("another program has an IPsec policy");
+                xfrm.add(VTI);
+            }
+            assertThat(Xfrm.removeAll(TUNNEL)).isTrue();
+            assertThat(run("ip xfrm policy")).isEqualTo(before);
+        });
+    }
+
+    @Test
+    void flushEndsTheWait() throws Exception {
+        inside(() -> {
+            run("ip xfrm policy add dir out src 192.0.2.1");
+            try (XfrmEvents events = XfrmEvents.open()) {
+                assertThat(events.await(0)).isFalse();
+                run("ip xfrm policy flush");
+                assertThat(events.await(0)).isTrue();
+                events.wake();
+                assertThat(events.await(0)).isTrue();
+                assertThat(events.await(0)).isFalse();
+            }
+        });
+    }
+
+    @Test
+    void segmentLimitIsSetAndRemoved() throws Exception {
+        inside(() -> {
+            try (SegmentLimit limit = SegmentLimit.open()) {
+                limit.set(List.of("missing0", TUNNEL), true);
+                assertThat(run("ip -d link show " + TUNNEL)).contains("gso_max_segs 1 ");
+                limit.set(List.of(TUNNEL), false);
+                assertThat(run("ip -d link show " + TUNNEL)).contains("gso_max_segs 65535");
+            }
+        });
+    }
+}

@@ -1,0 +1,121 @@
+"""Test traffic between the lab's network namespaces, from one process: processes are expensive in User-Mode Linux.
+
+traffic.py ping NAMESPACE,ADDRESS...               pings at 100 Hz until SIGTERM; prints LOST/SENT for each argument
+traffic.py transfer FROM TO ADDRESS MEGABYTES      sends a known text over TCP; prints Mbit/s
+traffic.py inject FROM TO CARRIER NODE_IP SRC DST  sends 10 unencrypted tunnel packets; prints how many arrive
+"""
+import ctypes
+import select
+import signal
+import socket
+import struct
+import sys
+import threading
+import time
+
+PORT = 7777
+FOU_PORT = 5117
+IP_XFRM_POLICY = 17
+
+
+def socket_in(namespace, *arguments):
+    with open("/run/netns/" + namespace) as file:
+        if ctypes.CDLL(None).setns(file.fileno(), 0):
+            sys.exit("cannot enter " + namespace)
+    return socket.socket(*arguments)
+
+
+def family(address):
+    return socket.AF_INET6 if ":" in address else socket.AF_INET
+
+
+def with_checksum(data, offset, pseudo_header=b""):
+    total = int.from_bytes(pseudo_header + data, "big") % 0xFFFF
+    return data[:offset] + struct.pack("!H", 0xFFFF - total) + data[offset + 2:]
+
+
+def ping(*paths):
+    sockets = []
+    for namespace, address in (path.split(",") for path in paths):
+        sockets.append((socket_in(namespace, socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP), address))
+    answered = {address + str(one.fileno()): set() for one, address in sockets}
+    stop = []
+    signal.signal(signal.SIGTERM, lambda *_: stop.append(True))
+
+    def receive(until):
+        while ready := select.select([one for one, _ in sockets], [], [], max(0, until - time.monotonic()))[0]:
+            for one in ready:
+                packet, (source, _) = one.recvfrom(100)
+                if packet[20] == 0:
+                    answered.get(source + str(one.fileno()), set()).add(packet[28:32])
+
+    print("started", flush=True)
+    sent = 0
+    start = time.monotonic()
+    while not stop:
+        sent += 1
+        for one, address in sockets:
+            try:
+                one.sendto(with_checksum(struct.pack("!BBHHHI", 8, 0, 0, 1, 0, sent), 2), socket.MSG_DONTWAIT, (address, 0))
+            except OSError:
+                pass  # counts as lost
+        receive(start + sent / 100)
+    receive(time.monotonic() + 1)
+    print(*(f"{sent - len(replies)}/{sent}" for replies in answered.values()))
+
+
+def transfer(sender, receiver, address, megabytes):
+    socket.setdefaulttimeout(60)
+    server = socket_in(receiver, family(address))
+    server.bind((address, 0))
+    server.listen()
+    client = socket_in(sender, family(address))
+    client.connect(server.getsockname())
+    connection, _ = server.accept()
+    megabyte = b"TOP-SECRET" * 100_000
+
+    def send():
+        with client:
+            for _ in range(int(megabytes)):
+                client.sendall(megabyte)
+
+    start = time.monotonic()
+    threading.Thread(target=send, daemon=True).start()
+    buffer = bytearray(1 << 20)
+    received = 0
+    while length := connection.recv_into(buffer):
+        received += length
+    if received != int(megabytes) * len(megabyte):
+        sys.exit(f"only {received} bytes arrived")
+    print(round(received * 8 / 1e6 / (time.monotonic() - start)))
+
+
+def inject(sender, receiver, carrier, node_ip, source, destination):
+    ipv6 = family(source) == socket.AF_INET6
+    addresses = b"".join(socket.inet_pton(family(source), address) for address in (source, destination))
+    udp = with_checksum(struct.pack("!HHHH", PORT, PORT, 8, 0), 6, addresses + struct.pack("!HH", 17, 8))
+    if ipv6:
+        inner = struct.pack("!IHBB", 6 << 28, 8, 17, 64) + addresses + udp
+    else:
+        inner = with_checksum(struct.pack("!BBHIBBH", 0x45, 0, 28, 0, 64, 17, 0) + addresses, 10) + udp
+    protocol, header = {
+        "ipip": (4, b""),
+        "sit": (41, b""),
+        "gre": (47, struct.pack("!HH", 0, 0x86DD if ipv6 else 0x0800)),
+        "fou": (17, struct.pack("!HHHH", PORT, FOU_PORT, 8 + len(inner), 0)),
+    }[carrier]
+    listener = socket_in(receiver, family(source), socket.SOCK_DGRAM)
+    listener.bind((destination, PORT))
+    raw = socket_in(sender, socket.AF_INET, socket.SOCK_RAW, protocol)
+    # A struct xfrm_userpolicy_info with direction "out" and no template: this socket does not encrypt.
+    raw.setsockopt(socket.IPPROTO_IP, IP_XFRM_POLICY, struct.pack("40xH118xB7x", socket.AF_INET, 1))
+    for _ in range(10):
+        raw.sendto(header + inner, (node_ip, 0))
+    arrived = 0
+    while select.select([listener], [], [], 0.5)[0]:
+        listener.recv(1)
+        arrived += 1
+    print(arrived)
+
+
+{"ping": ping, "transfer": transfer, "inject": inject}[sys.argv[1]](*sys.argv[2:])
