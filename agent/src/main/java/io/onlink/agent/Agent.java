@@ -82,6 +82,7 @@ public final class Agent {
     private Status status = Status.STARTING;
     private PeerView view = PeerView.EMPTY;
     private List<Hop> hops = List.of();
+    private OptionalLong linksDueAt = OptionalLong.empty();
     private long viewHash;
     private boolean wasGood;
 
@@ -211,6 +212,7 @@ public final class Agent {
     private long untilPass(long now) {
         long next = schedule.next() - now;
         next = Math.min(next, members.untilChange(now).orElse(Long.MAX_VALUE));
+        next = linksDueAt.isPresent() ? Math.min(next, linksDueAt.getAsLong() - now) : next;
         next = duplicates.until().isPresent()
                 ? Math.min(next, duplicates.until().getAsLong() - now)
                 : next;
@@ -253,6 +255,7 @@ public final class Agent {
             changeLog.broken(e.text());
             status = status(null, e.text());
         }
+        linksDueAt = result != null && result.tunnelUp() ? context.reconciler.dueAt() : OptionalLong.empty();
         long end = context.clock.getAsLong();
         slowDownRepairs(trigger, result, end - start, end);
         PassReport report = new PassReport(

@@ -88,10 +88,11 @@ public final class ConvergenceTimer {
 
     private static Stream<Notification> notifications(Stream<Change> changes) {
         return changes.flatMap(change -> {
-            if (change instanceof Change.AddRoute add) {
+            if (change instanceof Change.AddRoute add && !add.route().standby()) {
                 return Stream.of(new Notification(add.route().dst(), true));
             }
             return change instanceof Change.DeleteRoute delete
+                            && !delete.route().standby()
                     ? Stream.of(new Notification(delete.route().dst(), false))
                     : Stream.empty();
         });

@@ -47,6 +47,7 @@ public final class ProbeThread implements AutoCloseable {
     private final HostQuestions hostQuestions;
     private final Thread thread = new Thread(this::run, "onlink-probe");
     private final Trials trials = new Trials(new SecureRandom(), System.nanoTime());
+    private final FallbackWindows fallbacks = new FallbackWindows();
     private ProbeMac mac;
     private ProbeMac trialMac;
 
@@ -109,6 +110,9 @@ public final class ProbeThread implements AutoCloseable {
         tunnelMtu = newMtu;
         prober.peers(targets, tunnelMtu, System.nanoTime());
         trials.peers(targets, System.nanoTime());
+        fallbacks.retain(peer -> prober.path(peer, System.nanoTime())
+                .filter(ProbeThread::isBlocked)
+                .isPresent());
         routeMtus = prober.routeMtus();
         wake();
     }
@@ -137,11 +141,9 @@ public final class ProbeThread implements AutoCloseable {
         return trials.result(peer, carrier);
     }
 
-    /** Whether gossip hears the peer, but probes are lost in at least one direction. */
+    /** Whether the path to a peer is blocked, and it is time to try a fallback. */
     public synchronized boolean blocked(NodeName peer) {
-        return prober.path(peer, System.nanoTime())
-                .filter(ProbeThread::isBlocked)
-                .isPresent();
+        return fallbacks.isOpen(peer);
     }
 
     private static boolean isBlocked(Path path) {
@@ -287,7 +289,11 @@ public final class ProbeThread implements AutoCloseable {
                 revision = prober.revision();
                 routeMtus = prober.routeMtus();
             }
-            changed |= trials.changed() || changes.stream().anyMatch(ProbeThread::isBlocked);
+            long now = System.nanoTime();
+            changes.forEach(path -> fallbacks.blocked(path.peer(), isBlocked(path), now));
+            trials.invitations().forEach(peer -> fallbacks.invited(peer, now));
+            changed |= trials.changed();
+            changed |= fallbacks.advance(now);
         }
         if (changed) {
             callbacks.changed().run();

@@ -6,6 +6,7 @@ import io.onlink.mesh.NodeName;
 import io.onlink.route.Trial;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Probes every candidate carrier of the peers that have several, and answers such probes by the same carrier.
  *
  * <p>A trial is a small {@link Packet} with the id of the carrier's format in the field {@code heard}. Each carrier gets
- * one a second, or fewer so that there are {@value #RATE} a second in total. Not thread-safe; times are in nanoseconds.
+ * one a second. Those with a clear result share {@value #RATE} a second. Not thread-safe; times are in nanoseconds.
  */
 final class Trials {
     static final int RATE = 20;
@@ -67,6 +68,7 @@ final class Trials {
     private final TokenBucket replies;
     private final Map<Key, State> states = new LinkedHashMap<>();
     private final Map<Ip, Target> byAddress = new HashMap<>();
+    private final Set<NodeName> invitations = new HashSet<>();
     private boolean changed;
 
     Trials(RandomGenerator random, long now) {
@@ -110,7 +112,7 @@ final class Trials {
             }
             state.waiting = true;
             state.number++;
-            state.dueAt = now + Math.max(SECOND, states.size() * SECOND / RATE);
+            state.dueAt = now + (state.result() == Trial.FAILS ? interval() : SECOND);
             List<Ip> addresses = state.target.addresses();
             Ip to = state.address != null
                     ? state.address
@@ -126,8 +128,12 @@ final class Trials {
     /** Handles an authenticated packet. Returns the reply to a trial, if this node has that carrier for the peer. */
     Optional<Send> received(Ip from, Packet packet, long now) {
         Target target = byAddress.get(from);
-        String link = target == null ? null : target.carrier().links().get(packet.heard());
-        if (target == null || link == null) {
+        if (target == null) {
+            return Optional.empty();
+        }
+        String link = target.carrier().links().get(packet.heard());
+        if (link == null) {
+            invitations.add(target.name());
             return Optional.empty();
         }
         State state = states.get(new Key(target.name(), packet.heard()));
@@ -136,12 +142,24 @@ final class Trials {
             if (packet.reply() && state.waiting && packet.number() == state.number) {
                 state.waiting = false;
                 count(state, Math.min(STABLE, Math.max(0, state.streak) + 1));
+                state.dueAt = state.streak >= DECISIVE ? state.dueAt - SECOND + interval() : now + SECOND;
             }
         }
         return packet.reply() || !replies.take(now)
                 ? Optional.empty()
                 : Optional.of(
                         new Send(link, from, new Packet(true, packet.size(), packet.heard(), 0, packet.number())));
+    }
+
+    private long interval() {
+        return Math.max(SECOND, states.size() * SECOND / RATE);
+    }
+
+    /** The peers that have tried a carrier since the last call which this node does not have for them. */
+    List<NodeName> invitations() {
+        List<NodeName> peers = List.copyOf(invitations);
+        invitations.clear();
+        return peers;
     }
 
     private void count(State state, int streak) {

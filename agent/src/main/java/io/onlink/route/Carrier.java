@@ -37,7 +37,7 @@ public interface Carrier {
     /**
      * The way to a peer; empty if this carrier is no candidate for it now.
      *
-     * @param routedLinks the links that our installed routes use, standby routes too
+     * @param routedLinks the links that our installed routes use for traffic
      */
     Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks);
 

@@ -34,7 +34,7 @@ final class CarrierChoice {
         this.facts = facts;
         carriers.list().forEach(carrier -> carrier.sharedDevice().ifPresent(device -> devices.put(device, carrier)));
         Set<String> routedLinks =
-                installed.besideTunnel().map(route -> route.via().link()).collect(Collectors.toSet());
+                installed.routes().stream().map(route -> route.via().link()).collect(Collectors.toSet());
         for (Prefix own : settings.firstSubnets()) {
             Family family = own.family();
             List<Carrier> able = carriers.list().stream()
@@ -82,13 +82,24 @@ final class CarrierChoice {
                     Math.min(linkMtu, Math.max(one.family.minMtu(), Carriers.mtu(way.carrier(), tunnelMtu, encrypted)));
             int measured = facts.mtu(peer, one.family, name)
                     .orElseGet(() -> installed
-                            .filter(route -> route.via().equals(way.via()))
-                            .map(Route::mtu)
+                            .map(route -> inheritedMtu(route, way, ways))
                             .orElse(0));
             int mtu = measured == 0 ? max : Math.min(max, Math.max(one.family.minMtu(), measured));
             hops.add(new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max));
         }
         return hops;
+    }
+
+    /** Until it is measured again, a reduced MTU stays, corrected for the overhead of another carrier. */
+    private static int inheritedMtu(Route installed, Way way, List<Way> ways) {
+        int before = ways.stream()
+                .filter(one -> one.via().link().equals(installed.via().link()))
+                .mapToInt(one -> one.carrier().format().overhead())
+                .findFirst()
+                .orElse(0);
+        return installed.mtu() == 0
+                ? 0
+                : installed.mtu() + before - way.carrier().format().overhead();
     }
 
     /** The ways whose links exist as desired, and only the first for each format. */

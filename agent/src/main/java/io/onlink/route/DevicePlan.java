@@ -5,18 +5,27 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Computes the changes that create and delete the links and UDP ports of carriers. */
 public final class DevicePlan {
-    /** How long an unused link stays at least. The peer may still send through it. */
+    /** How long an unused link stays. The peer may still send through it. */
     static final Duration LINGER = Duration.ofSeconds(10);
 
-    private final Map<String, Long> unusedSince = new HashMap<>();
+    /** The same for a UDP port. It stays longer, because it does not change where other packets arrive. */
+    static final Duration PORT_LINGER = Duration.ofMinutes(6);
+
+    /** When each planned deletion is due, in nanoseconds. */
+    private Map<Change, Long> deadlines = Map.of();
+
+    private OptionalLong dueAt = OptionalLong.empty();
 
     /** The changes that make these links ready. */
     static List<Change> create(Dump dump, Map<Device, Carrier> wanted, TunnelSettings settings, int tunnelMtu) {
@@ -26,7 +35,11 @@ public final class DevicePlan {
                 .forEach(port -> changes.add(new Change.SetUdpPort(port, true)));
         Map<String, Link> links = new HashMap<>();
         dump.links().forEach(link -> links.put(link.name(), link));
+        Map<String, String> holders = namesByEndpoints(dump.devices());
         wanted.forEach((device, carrier) -> {
+            if (!holders.getOrDefault(device.endpoints(), device.name()).equals(device.name())) {
+                return; // this pass deletes the other link
+            }
             Optional<Link> link = Optional.ofNullable(links.get(device.name()));
             Optional<Device> found = link.flatMap(there -> there.tunnel().device());
             if (!found.equals(Optional.of(device))) {
@@ -57,31 +70,55 @@ public final class DevicePlan {
         Set<String> used = new HashSet<>();
         wanted.forEach(device -> used.add(device.name()));
         remaining.forEach(route -> used.add(route.via().link()));
-        Set<String> endpoints = wanted.stream().map(Device::endpoints).collect(Collectors.toSet());
-        Map<String, Long> before = Map.copyOf(unusedSince);
-        unusedSince.clear();
-        Set<Device> staying = new HashSet<>(wanted);
+        Map<String, String> wantedNames = namesByEndpoints(wanted);
+        Map<Change, Duration> unused = new LinkedHashMap<>();
+        Set<Integer> usedPorts = new HashSet<>(ports(wanted));
         for (Device device : dump.devices()) {
-            long since = before.getOrDefault(device.name(), now);
-            if (used.contains(device.name())) {
-                staying.add(device);
-            } else if (now - since < LINGER.toNanos() && !endpoints.contains(device.endpoints())) {
-                unusedSince.put(device.name(), since);
-                staying.add(device);
+            if (!wantedNames.getOrDefault(device.endpoints(), device.name()).equals(device.name())) {
+                unused.put(new Change.DeleteLink(device.name()), Duration.ZERO);
+            } else if (!used.contains(device.name())) {
+                unused.put(new Change.DeleteLink(device.name()), LINGER);
+            } else {
+                usedPorts.add(device.udpPort());
             }
         }
-        return deleteExcept(dump, staying);
+        dump.udpPorts().stream()
+                .filter(port -> !usedPorts.contains(port))
+                .forEach(port -> unused.put(new Change.SetUdpPort(port, false), PORT_LINGER));
+        List<Change> due = new ArrayList<>();
+        Map<Change, Long> later = new HashMap<>();
+        unused.forEach((change, linger) -> {
+            long deadline = deadlines.getOrDefault(change, now + linger.toNanos());
+            if (linger.isZero() || deadline - now <= 0) {
+                due.add(change);
+            } else {
+                later.put(change, deadline);
+            }
+        });
+        deadlines = later;
+        // A wanted link that was blocked by a deleted one follows in the next pass.
+        dueAt = unused.containsValue(Duration.ZERO)
+                ? OptionalLong.of(now + TimeUnit.SECONDS.toNanos(1))
+                : later.values().stream().mapToLong(Long::longValue).reduce((a, b) -> a - b < 0 ? a : b);
+        return due;
     }
 
-    /** The changes that delete the links and ports of all carriers, except these links and their ports. */
-    public static List<Change> deleteExcept(Dump dump, Set<Device> staying) {
+    /** When the last call of {@link #delete} needs the next one, in nanoseconds. */
+    OptionalLong dueAt() {
+        return dueAt;
+    }
+
+    private static Map<String, String> namesByEndpoints(Collection<Device> devices) {
+        Map<String, String> names = new HashMap<>();
+        devices.forEach(device -> names.put(device.endpoints(), device.name()));
+        return names;
+    }
+
+    /** The changes that delete the links and ports of all carriers. */
+    public static List<Change> deleteAll(Dump dump) {
         List<Change> changes = new ArrayList<>();
-        dump.devices().stream()
-                .filter(device -> !staying.contains(device))
-                .forEach(device -> changes.add(new Change.DeleteLink(device.name())));
-        dump.udpPorts().stream()
-                .filter(port -> !ports(staying).contains(port))
-                .forEach(port -> changes.add(new Change.SetUdpPort(port, false)));
+        dump.devices().forEach(device -> changes.add(new Change.DeleteLink(device.name())));
+        dump.udpPorts().forEach(port -> changes.add(new Change.SetUdpPort(port, false)));
         return changes;
     }
 

@@ -37,7 +37,7 @@ public record Link(
      *
      * @param header options of its outer headers
      * @param device present if an agent has created the link for a carrier
-     * @param loose whether such a link has {@code rp_filter} 2
+     * @param loose whether it has {@code rp_filter} 2
      */
     public record Tunnel(Header header, Optional<Device> device, boolean loose) {
         public static final Tunnel NONE = new Tunnel(Header.DEFAULT, Optional.empty(), false);

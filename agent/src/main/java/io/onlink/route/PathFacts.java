@@ -21,7 +21,7 @@ public interface PathFacts {
         return Trial.UNKNOWN;
     }
 
-    /** Whether gossip hears the peer, but the carrier in use drops packets in at least one direction. */
+    /** Whether a fallback is to be tried now: gossip hears the peer, but the carrier in use drops packets. */
     default boolean blocked(NodeName peer, Family family) {
         return false;
     }

@@ -60,6 +60,11 @@ public final class Reconciler {
         return this;
     }
 
+    /** When unused links or ports need the next pass, in nanoseconds. */
+    public OptionalLong dueAt() {
+        return devicePlan.dueAt();
+    }
+
     /** Whether the last pass repaired the packet guard after another program had changed it. */
     public boolean filterRepaired() {
         return filter.repaired();
@@ -183,6 +188,13 @@ public final class Reconciler {
                                 && !link.tunnel().header().equals(header))
                         .orElse(true))
                 .ifPresent(header -> plan.add(new Change.SetHeader(settings.tunnel(), header)));
+        if (carriers.list().stream().anyMatch(carrier -> carrier.needsTrial() && !carrier.isFallback())
+                && dump.link(settings.tunnel())
+                        .filter(link ->
+                                link.kind().equals("ipip") && !link.tunnel().loose())
+                        .isPresent()) {
+            plan.add(new Change.SetLooseFilter(settings.tunnel()));
+        }
         int up = plan.indexOf(new Change.SetUp(settings.tunnel()));
         if (up > 0) {
             // A new tunnel must be filtered before it is up.
@@ -203,7 +215,7 @@ public final class Reconciler {
     public List<Failure> withdraw() throws KernelException {
         Dump dump = kernel.dump();
         List<Change> changes = new ArrayList<>(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
-        changes.addAll(DevicePlan.deleteExcept(dump, Set.of()));
+        changes.addAll(DevicePlan.deleteAll(dump));
         dump.link(settings.tunnel())
                 .map(Link::ownAddresses)
                 .orElse(List.of())

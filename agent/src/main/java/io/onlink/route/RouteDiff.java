@@ -2,6 +2,7 @@ package io.onlink.route;
 
 import io.onlink.inet.Prefix;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class RouteDiff {
                 changes.add(new Change.ReplaceNexthop(have, want));
             }
         }
+        Set<Prefix> kept = new HashSet<>();
         Set<Route> unusedStandby = new LinkedHashSet<>(installed.standby());
         for (Route want : desired.standby()) {
             if (!unusedStandby.remove(want)) {
@@ -44,10 +46,11 @@ public final class RouteDiff {
                 changes.add(new Change.DeleteRoute(route));
             } else {
                 unusedNexthops.remove(route.nexthop());
+                kept.add(route.dst());
             }
         }
         unusedStandby.stream()
-                .filter(route -> mayDelete.test(route.dst()))
+                .filter(route -> !kept.contains(route.dst()))
                 .forEach(route -> changes.add(new Change.DeleteRoute(route)));
         unusedNexthops.values().forEach(nexthop -> changes.add(new Change.DeleteNexthop(nexthop)));
         return changes;

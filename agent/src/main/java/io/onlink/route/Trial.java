@@ -8,10 +8,10 @@ public enum Trial {
     FAILS,
     /** The last three were answered. */
     PASSES,
-    /** The last ten were answered, so the peer has seen at least three pass too. */
+    /** The last ten were answered. */
     STABLE;
 
-    boolean passes() {
+    public boolean passes() {
         return this == PASSES || this == STABLE;
     }
 }

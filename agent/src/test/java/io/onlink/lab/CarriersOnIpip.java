@@ -35,11 +35,14 @@ public final class CarriersOnIpip {
         a.blocked = false;
         assertThat(a.probes("ipip", Trial.FAILS).probes("udp", Trial.PASSES).routes())
                 .startsWith("10.42.2.0/24 dev ol-u-b\n");
+        assertThat(a.probes("ipip", Trial.PASSES).routes()).startsWith(TUNNEL + "\n");
         assertThat(a.probes("ipip", Trial.STABLE).routes()).isEqualTo(TUNNEL);
-        assertThat(run("ip fou show")).isEqualTo("port 5117 ipproto 4");
         a.seconds += 10;
         a.pass();
-        assertThat(run("ip fou show") + run("ip link show group 114")).isEmpty();
+        assertThat(run("ip fou show") + run("ip link show group 114")).isEqualTo("port 5117 ipproto 4");
+        a.seconds += 350;
+        a.pass();
+        assertThat(run("ip fou show")).isEmpty();
     }
 
     private static void ipv6(CarrierHost a) throws Exception {
@@ -53,7 +56,9 @@ public final class CarriersOnIpip {
     }
 
     private static void linkForEachPeer(CarrierHost a) throws Exception {
-        assertThat(a.start("--links per-peer").routes()).isEqualTo("10.42.2.0/24 dev ol-i-b");
+        a.start("--udp always").probes("udp", Trial.PASSES).pass();
+        assertThat(a.start("--links per-peer").pass().failures()).isEmpty();
+        assertThat(a.routes()).isEqualTo("10.42.2.0/24 dev ol-i-b");
         for (int key = 7; key <= 8; key++) {
             assertThat(a.start(IPV6 + "--links per-peer --mode gre --key " + key)
                             .probes("gre", Trial.PASSES)

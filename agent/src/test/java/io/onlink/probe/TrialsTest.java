@@ -77,7 +77,8 @@ class TrialsTest {
     @Test
     void largeMeshKeepsTheRate() {
         atA.peers(IntStream.range(3, 203).mapToObj(n -> target(n, BOTH)).toList(), 0);
-        for (int second = 1; second <= 60; second++) {
+        after(30);
+        for (int second = 31; second <= 90; second++) {
             assertThat(atA.due(TimeUnit.SECONDS.toNanos(second))).hasSize(Trials.RATE);
         }
     }

@@ -40,7 +40,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -133,7 +132,7 @@ public final class HostSetup {
                     "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
         }
         // Nothing would check the packets of links that an earlier run has left.
-        for (Failure failure : kernel.apply(DevicePlan.deleteExcept(kernel.dump(), Set.of()))) {
+        for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
             throw new StartupException(StartupException.statusOf(failure.errno()), failure.toString());
         }
         return new Carriers(carriers.list(), carriers.header(), carriers.encrypts(), Carriers.PLAIN.guardRules());

@@ -72,7 +72,7 @@ public class Cleanup {
     public int run() throws KernelException {
         Dump dump = kernel.dump();
         apply(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
-        apply(DevicePlan.deleteExcept(dump, Set.of()));
+        apply(DevicePlan.deleteAll(dump));
         done.stream()
                 .filter(Change.DeleteLink.class::isInstance)
                 .forEach(change -> lines.add("removed: " + ((Change.DeleteLink) change).link()));

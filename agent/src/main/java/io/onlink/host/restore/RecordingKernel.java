@@ -59,6 +59,10 @@ public final class RecordingKernel implements Kernel {
         for (Change change : changes) {
             if (change instanceof Change.EnableForwarding) {
                 noteForwarding();
+            } else if (change instanceof Change.SetLooseFilter set
+                    && !set.link().startsWith(Device.PREFIX)) {
+                String name = "conf/" + set.link() + "/rp_filter";
+                ProcFiles.read(name).ifPresent(value -> original.noteSysctl(name, value));
             } else if (change instanceof Change.EnableIpv6Forwarding enable) {
                 noteIpv6Forwarding(enable.bridge());
             } else if (change instanceof Change.AddAddress add && !add.link().startsWith(Device.PREFIX)) {

@@ -63,9 +63,7 @@ public record LinkMessage(
         }
         boolean ours = marked && name.startsWith(Device.PREFIX);
         Link.Tunnel tunnel = new Link.Tunnel(
-                data.header(),
-                ours ? Optional.of(data) : Optional.empty(),
-                ours && families != null && isLoose(families));
+                data.header(), ours ? Optional.of(data) : Optional.empty(), families != null && isLoose(families));
         return new LinkMessage(message.u32(4), name, kind.name, mtu, up, data.local(), data.remote(), tunnel);
     }
 

@@ -181,7 +181,8 @@ public final class LinuxKernel implements Kernel, Links {
 
     /** The name of the link on which an address is connected. Empty if it is behind a router, or there is no route. */
     public Optional<String> connectedLink(Ipv4 address) throws KernelException {
-        return route(address).map(RouteMessage::gateway).isPresent() ? Optional.empty() : linkTo(address);
+        Optional<RouteMessage> route = route(address).filter(found -> found.gateway() == null && !found.special());
+        return route.isEmpty() ? Optional.empty() : links.name(route.get().oif());
     }
 
     private Optional<RouteMessage> route(Ip dst) throws KernelException {

@@ -40,20 +40,22 @@ record Direct(Ipv4 source, boolean encrypts) implements Carrier {
 
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
-        if (!peer.features().contains(Feature.DIRECT)
-                || (encrypts && peer.features().contains(Feature.ENCRYPT))) {
+        if (!isOffered(peer)) {
             return Optional.empty();
         }
         return facts.neighbourOn(peer.nodeIp()).map(link -> new Way(this, Via.gateway(link, source), Optional.empty()));
+    }
+
+    private boolean isOffered(Peer peer) {
+        return peer.features().contains(Feature.DIRECT)
+                && !(encrypts && peer.features().contains(Feature.ENCRYPT));
     }
 
     /** Allows all peers with this carrier, wherever they are: a peer may see a change of the topology first. */
     @Override
     public Optional<GuardRule> guardRule(PeerView view, Table installed) {
         Set<Ipv4> senders = new HashSet<>();
-        view.peers().stream()
-                .filter(peer -> peer.features().contains(Feature.DIRECT))
-                .forEach(peer -> senders.add(peer.nodeIp()));
+        view.peers().stream().filter(this::isOffered).forEach(peer -> senders.add(peer.nodeIp()));
         installed
                 .besideTunnel()
                 .filter(route -> route.via().form() == Via.Form.GATEWAY)

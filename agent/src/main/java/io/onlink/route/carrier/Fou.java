@@ -48,7 +48,8 @@ record Fou(Ipv4 nodeIp, Header header, boolean always, boolean fallback) impleme
                 new Device(Device.name('u', peer.name()), "ipip", nodeIp, peer.nodeIp(), 0, Outer.FOU.port(), header);
         boolean wanted = fallback
                 ? facts.blocked(peer.name(), Family.IPV4)
-                        || (routedLinks.contains(device.name())
+                        || routedLinks.contains(device.name())
+                        || (facts.trial(peer.name(), Family.IPV4, FORMAT.id()).passes()
                                 && facts.trial(peer.name(), Family.IPV4, SharedIpip.FORMAT.id()) != Trial.STABLE)
                 : always || peer.features().contains(Feature.UDP_ALWAYS);
         return wanted ? Optional.of(Way.through(this, device)) : Optional.empty();
