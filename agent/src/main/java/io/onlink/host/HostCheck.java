@@ -1,6 +1,7 @@
 package io.onlink.host;
 
 import io.onlink.host.HostProblem.Kind;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.ProcFiles;
@@ -28,7 +29,13 @@ public final class HostCheck {
     public static List<HostProblem> problems(HostFacts facts) {
         List<HostProblem> problems = new ArrayList<>();
         new TreeMap<>(facts.forwarding()).forEach((link, on) -> {
-            if (on == 0) {
+            if (on == 0 && link.equals(HostFacts.IPV6_FORWARDING)) {
+                problems.add(new HostProblem(
+                        Kind.FORWARDING,
+                        ProcFiles.sysctl(link)
+                                + " is 0: IPv6 packets are not forwarded; set accept_ra to 2 on links that"
+                                + " use router advertisements and then this to 1, or set ip-forward to true"));
+            } else if (on == 0) {
                 problems.add(new HostProblem(
                         Kind.FORWARDING,
                         ProcFiles.sysctl("conf/" + link + "/forwarding") + " is 0: packets that arrive on " + link
@@ -88,7 +95,8 @@ public final class HostCheck {
         return new HostProblem(
                 Kind.SHADOWED,
                 "packets to the peer's subnet " + subnet + " leave through " + route.getValue() + ", not through "
-                        + facts.tunnel() + ": another route or rule has priority; see 'ip rule' and 'ip route get "
-                        + subnet.base() + "'");
+                        + (subnet.family() == Family.IPV4 ? facts.tunnel() : "the mesh")
+                        + ": another route or rule has priority; see 'ip rule' and 'ip route get " + subnet.base()
+                        + "'");
     }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * @param tunnel name of the tunnel
  * @param underlay name of the link with the node IP
- * @param forwarding the sysctl {@code conf/LINK/forwarding} of the tunnel and the bridge
+ * @param forwarding the sysctl {@code conf/LINK/forwarding} of the tunnel and the bridge by link, and {@link #IPV6_FORWARDING}
  * @param underlayFilter the effective {@code rp_filter} of the underlay
  * @param detours node IPs of peers whose route leads through another link than the underlay, with the name of that link
  * @param sources node IPs of peers to which outer packets have another source than the node IP, with that source
@@ -34,6 +34,9 @@ public record HostFacts(
         boolean legacyFilter,
         int tracked,
         Set<Ipv4> fixed) {
+    /** The one switch for all links, relative to {@code net.ipv4}. */
+    static final String IPV6_FORWARDING = "../ipv6/conf/all/forwarding";
+
     public HostFacts {
         forwarding = Map.copyOf(forwarding);
         detours = Map.copyOf(detours);

@@ -163,12 +163,22 @@ public final class HostWatch {
         }
     }
 
-    private HostFacts facts(ReconcileResult result, Set<NodeName> heard) {
+    /** Only the families of this node's subnets need to be forwarded. */
+    private Map<String, Integer> forwarding() {
         Map<String, Integer> forwarding = new HashMap<>();
         for (String link : List.of(settings.tunnel(), settings.bridge())) {
-            OptionalInt on = link.isEmpty() ? OptionalInt.empty() : ProcFiles.read("conf/" + link + "/forwarding");
-            on.ifPresent(value -> forwarding.put(link, value));
+            if (!link.isEmpty() && settings.subnet(Family.IPV4).isPresent()) {
+                ProcFiles.read("conf/" + link + "/forwarding").ifPresent(value -> forwarding.put(link, value));
+            }
         }
+        if (settings.subnet(Family.IPV6).isPresent()) {
+            ProcFiles.read(HostFacts.IPV6_FORWARDING)
+                    .ifPresent(value -> forwarding.put(HostFacts.IPV6_FORWARDING, value));
+        }
+        return forwarding;
+    }
+
+    private HostFacts facts(ReconcileResult result, Set<NodeName> heard) {
         String underlay =
                 LinkPlan.underlay(result.dump(), settings).map(Link::name).orElse("");
         int filter = underlay.isEmpty()
@@ -196,7 +206,7 @@ public final class HostWatch {
         return new HostFacts(
                 settings.tunnel(),
                 underlay,
-                forwarding,
+                forwarding(),
                 filter,
                 detours,
                 sources,
@@ -227,11 +237,13 @@ public final class HostWatch {
         // The node IP may be on lo, and peers may be behind different links.
         Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;
         return new MeshTraffic(
-                outer, device(settings.tunnel()), device(workloads()), settings.nodeIp(), gossipPort, subnets(), peers);
-    }
-
-    private List<Prefix> subnets() {
-        return settings.firstSubnets();
+                outer,
+                device(settings.tunnel()),
+                device(workloads()),
+                settings.nodeIp(),
+                gossipPort,
+                settings.firstSubnets(),
+                peers);
     }
 
     private static List<Prefix> firstOfEachFamily(List<Prefix> subnets) {
@@ -253,7 +265,7 @@ public final class HostWatch {
         if (!settings.bridge().isEmpty()) {
             return settings.bridge();
         }
-        return subnets().get(0).last() instanceof Ipv4 last
+        return settings.subnet().last() instanceof Ipv4 last
                 ? kernel.connectedLink(new Ipv4(last.bits() - 1)).orElse("")
                 : "";
     }
@@ -281,13 +293,13 @@ public final class HostWatch {
         }
         Set<Prefix> refused = refusedRoutes(result);
         List<Prefix> routed = result.view().peers().stream()
-                .flatMap(peer -> Family.IPV4.among(peer.subnets()).stream().limit(1))
+                .flatMap(peer -> firstOfEachFamily(peer.subnets()).stream())
                 .filter(subnet -> !refused.contains(subnet))
                 .limit(MAX_LOOKUPS)
                 .toList();
         for (Prefix subnet : routed) {
             Optional<String> ours = routeLink(result, subnet);
-            kernel.linkTo(subnet.base().v4())
+            kernel.linkTo(subnet.base())
                     .filter(link -> ours.isPresent() && !link.equals(ours.get()))
                     .ifPresent(link -> shadowed.put(subnet, link));
         }

@@ -80,6 +80,23 @@ class HostWatchTest {
     }
 
     @Test
+    void ipv6OnlyNodeNeedsOnlyIpv6Forwarding() throws Exception {
+        TunnelSettings links =
+                new TunnelSettings(Namespace.TUNNEL, Prefix.parse("fd42:1::/64"), LINKS.nodeIp(), 0, "", false);
+        onAHost((kernel, other) -> {
+            HostWatch watch = new HostWatch(kernel, links, 5114, OriginalState.in(directory), nanos -> {});
+            ReconcileResult result = new Reconciler(kernel, links, false).reconcile(dump -> B_AND_C, dst -> true);
+            run("sysctl -w net.ipv4.ip_forward=0 net.ipv6.conf.all.forwarding=0");
+            assertThat(watch.problems(result, Set.of()))
+                    .singleElement()
+                    .asString()
+                    .contains("net.ipv6.conf.all.forwarding is 0");
+            run("sysctl -w net.ipv6.conf.all.forwarding=1");
+            assertThat(watch.problems(result, Set.of())).isEmpty();
+        });
+    }
+
+    @Test
     void frequentChecksAreCombined() throws Exception {
         onAHost((kernel, watch) -> {
             ReconcileResult result = pass(kernel);
