@@ -88,7 +88,8 @@ final class FirewallAdvice {
         return switch (rule.way()) {
             case GOSSIP_IN, GOSSIP_OUT -> gossip(rule);
             case FROM_PEER, TO_PEER -> peers(rule);
-            case TO_SUBNET, FROM_SUBNET -> forward(rule, links);
+            case TO_SUBNET, FROM_SUBNET ->
+                forward(rule, links) + (link.equals(tunnel) ? "  # repeat for " + wildcard(rule) : "");
             case SUBNET_SOURCE -> keepSource(rule, links);
         };
     }

@@ -104,7 +104,7 @@ class HostCheckTest {
                         "firewall_forward: a rule of the firewall chain ip filter DOCKER ('nft -a list chain ip filter"
                                 + " DOCKER', handle 4) drops packets from tunl0 to this node's subnet; to allow this:"
                                 + " iptables -I DOCKER-USER -i tunl0 -j ACCEPT; iptables -I DOCKER-USER -o tunl0 -j"
-                                + " ACCEPT",
+                                + " ACCEPT  # repeat for ol-+",
                         "firewall_input: the policy of the firewall chain inet fw out drops IPIP (protocol 4) to peers;"
                                 + " to allow this: nft insert rule inet fw out ip protocol 4 accept");
     }
