@@ -98,11 +98,6 @@ public record Config(
         effective = List.copyOf(effective);
     }
 
-    /** The same settings with the subnet that the agent has chosen. */
-    public Config withSubnet(Prefix subnet) {
-        return withSubnets(List.of(subnet));
-    }
-
     /** The same settings with the subnets that the agent has chosen. */
     public Config withSubnets(List<Prefix> chosen) {
         return new Config(

@@ -14,6 +14,7 @@ import io.onlink.mesh.SubnetPool;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.route.Dump;
 import io.onlink.route.KernelException;
+import io.onlink.route.Link;
 import io.onlink.state.NodeStateFile;
 import java.util.HashSet;
 import java.util.List;
@@ -44,11 +45,13 @@ final class AutoSubnet {
         this.pool = new SubnetPool(ranges, config.autoSubnet().orElseThrow(), claimed);
         this.former = claimed.stream().filter(pool::allows).findFirst();
         List<Prefix> before = pool.family().among(claimed);
-        this.inUse = linux.dump().link(config.tunnel()).stream()
-                .flatMap(tunnel -> tunnel.addresses().stream())
-                .filter(address -> address.local().family() == pool.family()
-                        && address.length() == pool.family().bits())
-                .map(address -> Prefix.of(address.local(), pool.length()))
+        this.inUse = linux.dump().links().stream()
+                .filter(link -> link.name().equals(config.tunnel())
+                        || link.tunnel().device().isPresent())
+                .flatMap(Link::allAddresses)
+                .map(Link.Address::prefix)
+                .filter(address -> address.family() == pool.family() && address.isSingleAddress())
+                .map(address -> Prefix.of(address.base(), pool.length()))
                 .filter(subnet -> pool.allows(subnet) && (before.isEmpty() || before.equals(List.of(subnet))))
                 .findFirst();
     }
@@ -79,7 +82,7 @@ final class AutoSubnet {
     }
 
     /**
-     * The subnet whose address the tunnel has. Workloads may have addresses in it, so it stays as long as the host runs,
+     * The subnet whose address a tunnel has. Workloads may have addresses in it, so it stays as long as the host runs,
      * whatever others claim.
      */
     Optional<Prefix> inUse() {

@@ -151,7 +151,10 @@ public abstract class AsyncFile<T> implements AutoCloseable {
         try {
             writer.submit(this::write).get(CLOSE_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("last change not written to {}: {}", file, e.toString());
+            LOG.warn(
+                    "cannot write {} before stopping: {}; the next start uses its previous content",
+                    file,
+                    e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
