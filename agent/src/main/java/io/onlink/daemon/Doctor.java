@@ -15,6 +15,7 @@ import io.onlink.host.workload.Network;
 import io.onlink.host.workload.NetworkCheck;
 import io.onlink.host.workload.Problem;
 import io.onlink.http.Json;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.Firewall;
@@ -26,6 +27,8 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import io.onlink.observe.history.History;
+import io.onlink.route.Carriers;
+import io.onlink.route.Device;
 import io.onlink.route.Dump;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
@@ -42,9 +45,11 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -151,14 +156,14 @@ public final class Doctor {
         if (config.encrypt() != Config.Encrypt.OFF) {
             Xfrm.problem().ifPresent(text -> add("encrypt", text));
         }
-        checkForwarding();
+        checkForwarding(dump);
         checkManagers(config.tunnel(), config.tunnel());
         config.bridge().ifPresent(bridge -> checkManagers(bridge, bridge));
         dump.links().stream()
                 .map(Link::name)
-                .filter(name -> name.startsWith("ol-"))
+                .filter(name -> name.startsWith(Device.PREFIX))
                 .findFirst()
-                .ifPresent(link -> checkManagers(link, "ol-*"));
+                .ifPresent(link -> checkManagers(link, Device.PREFIX + "*"));
         Optional<Ipv4> nodeIp = nodeIp(dump);
         if (nodeIp.isEmpty()) {
             add("node-ip", "this host has no route to other hosts; connect it, or set --node-ip");
@@ -167,14 +172,16 @@ public final class Doctor {
         OriginalState original = OriginalState.in(config.stateDir());
         try {
             Config resolved = AutoSubnet.resolve(config, kernel);
-            TunnelSettings links =
-                    new HostSetup(config, kernel, kernel, original).links(nodeIp.get(), resolved.subnets());
+            HostSetup host = new HostSetup(config, kernel, kernel, original);
+            TunnelSettings links = host.links(nodeIp.get(), resolved.subnets());
+            Carriers carriers = host.carriers(links, true);
+            checkCarrierModules(dump, carriers);
             checkMtu(dump, links);
             checkTraffic(dump, links, original);
-            checkWorkloads(
-                    dump,
-                    Network.of(
-                            resolved, dump.link(links.tunnel()).map(Link::mtu).orElse(Integer.MAX_VALUE)));
+            int mtu = dump.link(links.tunnel())
+                    .map(tunnel -> carriers.smallestMtu(tunnel.mtu()))
+                    .orElse(Integer.MAX_VALUE);
+            checkWorkloads(dump, Network.of(resolved, mtu));
             checkPort(nodeIp.get());
         } catch (StartupException e) {
             add("settings", e.text());
@@ -192,6 +199,24 @@ public final class Doctor {
                     "the kernel cannot load the module ipip, so the agent cannot create the tunnel; run 'modprobe ipip',"
                             + " or install the kernel's extra modules",
                     () -> modprobe("-q", "ipip")));
+        }
+    }
+
+    /** Each tunnel module creates a link of its kind when it is loaded. */
+    private void checkCarrierModules(Dump dump, Carriers carriers) {
+        Set<String> kinds = new TreeSet<>();
+        carriers.list()
+                .forEach(carrier -> carrier.sharedDevice().map(Device::kind).ifPresent(kinds::add));
+        kinds.add(config.carriers().mode().name().toLowerCase(Locale.ROOT));
+        kinds.remove("ipip"); // checked with the tunnel
+        dump.links().forEach(link -> kinds.remove(link.kind()));
+        for (String kind : kinds) {
+            if (!modprobe("-n", "-q", "rtnl-link-" + kind)) {
+                add(
+                        "module",
+                        "the kernel cannot load the module for " + kind
+                                + " links, which these settings need; install the kernel's extra modules");
+            }
         }
     }
 
@@ -236,8 +261,18 @@ public final class Doctor {
     }
 
     /** The agent enables forwarding itself if it may. */
-    private void checkForwarding() {
+    private void checkForwarding(Dump dump) {
         if (config.ipForward() && Files.isWritable(FORWARD)) {
+            return;
+        }
+        if (config.has(Family.IPV6) && !dump.ipv6Forwarding()) {
+            // No repair: without accept_ra, the host would lose its default route.
+            add(
+                    "forwarding",
+                    "net.ipv6.conf.all.forwarding is 0, so IPv6 packets between the mesh and this node's subnet are"
+                            + " dropped; set accept_ra to 2 on links that use router advertisements, and then this to 1");
+        }
+        if (!config.has(Family.IPV4)) {
             return;
         }
         Stream.of(

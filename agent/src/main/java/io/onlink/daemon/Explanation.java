@@ -4,14 +4,17 @@ import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.http.Json;
 import io.onlink.http.Response;
-import io.onlink.inet.Ipv4;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.Rejection;
 import io.onlink.probe.Path;
 import io.onlink.route.Failure;
+import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
+import io.onlink.route.Via;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +28,7 @@ final class Explanation {
 
     /** Finds the link that the kernel sends packets to an address through. */
     interface Lookup {
-        Optional<String> linkTo(Ipv4 address) throws KernelException;
+        Optional<String> linkTo(Ip address) throws KernelException;
     }
 
     Explanation(Config config, StatusPage page, Lookup lookup) {
@@ -46,7 +49,7 @@ final class Explanation {
     Response response(String address, boolean json) {
         Map<String, Object> facts;
         try {
-            Ipv4 parsed = Ipv4.parse(address);
+            Ip parsed = Ip.parse(address);
             facts = facts(parsed);
             page.workloads.page().ifPresent(workloads -> workloads.explain(parsed, facts));
         } catch (IllegalArgumentException e) {
@@ -63,7 +66,7 @@ final class Explanation {
                 .collect(Collectors.joining()));
     }
 
-    private Map<String, Object> facts(Ipv4 address) {
+    private Map<String, Object> facts(Ip address) {
         Map<String, Object> facts = Json.object("address", address);
         for (Peer peer : page.status.view().peers()) {
             for (Prefix subnet : peer.subnets()) {
@@ -104,29 +107,44 @@ final class Explanation {
         return rejection.member() + ": " + rejection.text();
     }
 
-    private void addRoute(Map<String, Object> facts, Ipv4 address, Peer peer, Prefix subnet) {
+    private void addRoute(Map<String, Object> facts, Ip address, Peer peer, Prefix subnet) {
         facts.put("owner", peer.name());
         facts.put("node_ip", peer.nodeIp());
         facts.put("subnet", subnet);
-        String problem = problem(address, subnet);
+        Hop hop = page.hops.stream()
+                .filter(one -> one.peer().subnets().contains(subnet))
+                .findFirst()
+                .orElse(null);
+        if (hop == null) {
+            facts.put(
+                    "reason",
+                    subnet.family().among(page.ownSubnets).isEmpty()
+                            ? "this host has no " + subnet.family() + " subnet; add one to the setting subnet"
+                            : "no route yet; 'onlink status' shows why");
+            return;
+        }
+        Via via = hop.way().via();
+        String problem = problem(address, subnet, via.linkOr(config.tunnel()));
         if (!problem.isEmpty()) {
             facts.put("reason", problem);
             return;
         }
-        facts.put("route", subnet + " via " + peer.nodeIp() + " dev " + config.tunnel());
-        int mtu = peer.mtu() == 0 ? page.tunnelMtu : peer.mtu();
+        facts.put("route", subnet + " " + via.text(peer.nodeIp()) + (via.isTunnel() ? " dev " + config.tunnel() : ""));
+        facts.put("carrier", hop.carrier());
+        int mtu = hop.peer().mtu() == 0 ? hop.maxMtu() : hop.peer().mtu();
         if (mtu > 0) {
             facts.put("mtu", mtu);
         }
         page.measured.get().stream()
-                .filter(path -> path.peer().equals(peer.name()))
+                .filter(path ->
+                        path.peer().equals(peer.name()) && path.address().family() == subnet.family())
                 .findFirst()
                 .map(Path::text)
                 .ifPresent(text -> facts.put("path", text));
     }
 
-    /** Why packets to a peer's subnet do not enter the tunnel; empty if they do. */
-    private String problem(Ipv4 address, Prefix subnet) {
+    /** Why packets to a peer's subnet do not take the carrier's link; empty if they do. */
+    private String problem(Ip address, Prefix subnet, String carrierLink) {
         if (!page.status.tunnelUp()) {
             return "the tunnel " + config.tunnel() + " is down";
         }
@@ -140,18 +158,18 @@ final class Explanation {
         }
         try {
             String link = lookup.linkTo(address).orElse("");
-            return link.equals(config.tunnel())
+            return link.equals(carrierLink)
                     ? ""
                     : "another route or rule has priority, and packets "
                             + (link.isEmpty() ? "are dropped" : "leave through " + link)
-                            + "; see 'ip rule' and 'ip route get "
+                            + "; see 'ip " + (address.family() == Family.IPV6 ? "-6 " : "") + "rule' and 'ip route get "
                             + address + "'";
         } catch (KernelException e) {
             return e.text();
         }
     }
 
-    private String withoutOwner(Ipv4 address, boolean refused) {
+    private String withoutOwner(Ip address, boolean refused) {
         Status status = page.status;
         for (Prefix subnet : page.ownSubnets) {
             if (subnet.contains(address)) {

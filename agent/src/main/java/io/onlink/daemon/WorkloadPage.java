@@ -41,8 +41,7 @@ record WorkloadPage(
             Status status,
             ReconcileResult result,
             BiFunction<Network, Stage, NetworkSetup.Result> setup) {
-        Network network = Network.of(
-                config, result.dump().link(config.tunnel()).map(Link::mtu).orElse(0));
+        Network network = Network.of(config, result.workloadMtu());
         List<Link> links = result.dump().links();
         Optional<String> conflict = refusal(config, network, status).or(() -> NetworkCheck.subnetInUse(network, links));
         Stage stage = conflict.isPresent() ? Stage.CONFLICT : status.ready() ? Stage.READY : Stage.WAITING;

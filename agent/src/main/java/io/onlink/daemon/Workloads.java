@@ -49,9 +49,10 @@ final class Workloads implements AutoCloseable {
         thread.start();
     }
 
-    /** Takes the state after a pass. Does not wait. */
+    /** Takes the state after a pass, unless the tunnel is missing. Does not wait. */
     void update(PassReport report) {
-        if (report.result() != null) {
+        ReconcileResult result = report.result();
+        if (result != null && result.workloadMtu() > 0) {
             lastPass = report;
             wake.release();
         }

@@ -62,6 +62,16 @@ class DoctorTest {
         });
     }
 
+    @Test
+    void ipv6ForwardingIsChecked() throws Exception {
+        onAHost(() -> {
+            String[] flags = {"--subnet=fd42:1::/64", "--overlay-cidr=10.42.0.0/16,fd42::/16", "--ip-forward=false"};
+            assertThat(doctor(false, false, flags)).contains("forwarding: net.ipv6.conf.all.forwarding is 0");
+            run("sysctl -w net.ipv6.conf.all.forwarding=1");
+            assertThat(doctor(false, false, flags)).doesNotContain("net.ipv6");
+        });
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ip link show               | --mtu=1500           | mtu: the setting mtu is 1500, but the underlay carries 1480

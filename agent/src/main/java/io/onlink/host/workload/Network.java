@@ -23,7 +23,14 @@ public record Network(String bridge, List<Prefix> subnets, List<Prefix> overlay,
 
     /** The network by these settings, in which the subnets are chosen already. */
     public static Network of(Config config, int mtu) {
-        return new Network(config.bridge().orElse(""), config.subnets(), config.overlay(), mtu, config.masquerade());
+        // Below its minimum, the kernel turns IPv6 off on a link.
+        int least = (config.has(Family.IPV6) ? Family.IPV6 : Family.IPV4).minMtu();
+        return new Network(
+                config.bridge().orElse(""),
+                config.subnets(),
+                config.overlay(),
+                Math.max(mtu, least),
+                config.masquerade());
     }
 
     /** The subnets of the bridge: the first of each family. Their gateway is {@link Prefix#firstHost}. */

@@ -52,7 +52,8 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
 
     /** The networks that other programs have put on a link. A single address is none. */
     private static Stream<Prefix> networks(Link link) {
-        return link.foreignAddresses().stream()
+        return link.allAddresses()
+                .filter(address -> address.maker() != Link.Maker.US)
                 .map(Link.Address::prefix)
                 .filter(prefix -> prefix.length() < prefix.family().bits()
                         && prefix.base().isUnicast());
