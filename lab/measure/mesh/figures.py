@@ -1,0 +1,137 @@
+"""The measurements of one run, all on one mesh, in the order of FIGURES. Each yields pairs of row title and value.
+
+A value is the median over the hosts unless stated otherwise. It is infinite if the time limit was reached.
+"""
+import time
+from math import inf
+from statistics import median
+
+from hosts import Failure, run
+from systems import Onlink
+
+FIGURES = ["cold", "memory", "idle", "late", "status", "join", "silent", "restore"]
+SETTLE_SECONDS, IDLE_SECONDS, LATE_SECONDS, RESTORE_SECONDS = 3, 30, 120, 5
+
+
+class Mesh:
+    def __init__(self, system, hosts, routes, timeout):
+        self.system, self.routes, self.timeout = system, routes, timeout
+        *self.members, self.newcomer = hosts
+        self.started_at = None
+
+    def cold(self):
+        """From the start of the first agent until the last host has all routes."""
+        commands = {host: self.system.prepare(host, self.members) for host in self.members}
+        start = time.monotonic()
+        for host, command in commands.items():
+            host.start(command)
+        self.started_at = time.monotonic()
+        yield "cold start until all routes exist, s", self.settle(start) - start
+
+    def memory(self):
+        """SETTLE_SECONDS after the cold start. PSS divides shared pages among all processes that use them."""
+        yield "RSS, MiB", median(host.memory_mib("Rss") for host in self.members)
+        yield "PSS, MiB", median(host.memory_mib("Pss") for host in self.members)
+
+    def idle(self):
+        """Bytes include the Ethernet headers."""
+        time.sleep(1)
+        cpu, sent = self.idle_rates()
+        yield "idle CPU, first half minute, ms/min", cpu
+        yield "sent when idle, B/s", sent
+
+    def late(self):
+        time.sleep(max(0, self.started_at + LATE_SECONDS - time.monotonic()))
+        yield "idle CPU after two minutes, ms/min", self.idle_rates()[0]
+        yield "RSS after two minutes, MiB", median(host.memory_mib("Rss") for host in self.members)
+
+    def status(self):
+        """One call on each of up to five hosts."""
+        if isinstance(self.system, Onlink):
+            durations = []
+            for host in self.members[:5]:
+                with host.entered():
+                    start = time.monotonic()
+                    run(self.system.launcher, "status", "--run-dir", host.directory)
+                    durations.append(time.monotonic() - start)
+            yield "`onlink status`, s", median(durations)
+
+    def join(self):
+        """From the start of one more agent, which then stays. Its view is full when it has a route to every member."""
+        newcomer, others = self.newcomer, list(self.members)
+        command = self.system.prepare(newcomer, others)
+        self.system.admit(newcomer, others)
+        start = time.monotonic()
+        newcomer.start(command)
+        self.members.append(newcomer)
+        full = self.wait(lambda: len(self.routes.peers[newcomer]) == len(others), start + self.timeout)
+        yield "CPU time of one start until its first full view, s", newcomer.cpu_seconds() if full else inf
+        self.settle(start)
+        yield "join seen by the others, s", self.delay([(host, newcomer) for host in others], True, start, self.timeout)
+
+    def silent(self):
+        """The last host of the cold start is unplugged before its agent is killed, so the peers get no FIN, RST or ICMP error."""
+        lost = [host for host in self.members if host is not self.newcomer][-1]
+        self.members.remove(lost)
+        start = time.monotonic()
+        lost.unplug()
+        lost.kill()
+        yield "silent host removed, s", self.delay([(host, lost) for host in self.members], False, start, self.timeout)
+
+    def restore(self):
+        """One route is deleted on each of up to three hosts. The time starts before the first `ip route delete`."""
+        time.sleep(1)
+        pairs = list(zip(self.members[:3], self.members[1:] + self.members[:1]))
+        start = time.monotonic()
+        for host, peer in pairs:
+            host.ip(f"route delete {peer.subnet}")
+        yield "deleted route restored, s", self.delay(pairs, True, start, RESTORE_SECONDS)
+
+    def idle_rates(self):
+        """Returns CPU time in ms/min and bytes sent per second."""
+        start = time.monotonic()
+        before = [(host, host.cpu_seconds(), host.bytes_sent()) for host in self.members]
+        time.sleep(IDLE_SECONDS)
+        seconds = time.monotonic() - start
+        return (median(host.cpu_seconds() - cpu for host, cpu, _ in before) * 60_000 / seconds,
+                median(host.bytes_sent() - sent for host, _, sent in before) / seconds)
+
+    def missing_routes(self):
+        return sum(not self.routes.has(host, peer) for host in self.members for peer in self.members if peer is not host)
+
+    def settle(self, start):
+        """Waits until all routes exist and none has changed for SETTLE_SECONDS. Returns the time of the last change."""
+        def settled():
+            return (all(len(self.routes.peers[host]) == len(self.members) - 1 for host in self.members)
+                    and time.monotonic() - self.routes.last_change >= SETTLE_SECONDS)
+
+        return self.routes.last_change if self.wait(settled, start + self.timeout + SETTLE_SECONDS, pause=0.1) else inf
+
+    def delay(self, pairs, present, start, limit):
+        """Returns the median time from `start` until a host's route to its peer was added (`present`) or removed."""
+        def delays():
+            for host, peer in pairs:
+                done = self.routes.has(host, peer) == present and self.routes.changed_at[host, peer.number] >= start
+                yield self.routes.changed_at[host, peer.number] - start if done else inf
+
+        self.wait(lambda: inf not in delays(), start + limit, pause=0.1)
+        return median(delays())
+
+    def wait(self, condition, deadline, pause=0.005):
+        while not condition():
+            if time.monotonic() > deadline:
+                return False
+            for host in self.members:
+                host.check_running()
+            time.sleep(pause)
+        return True
+
+    def measure(self, wanted):
+        """The cold start is always measured, because the other figures need its mesh."""
+        yield from self.cold()
+        for figure in FIGURES[1:]:
+            if missing := self.missing_routes():
+                raise Failure(f"routes missing: {missing}; raise --timeout, or see the agents' logs with --logs")
+            if figure in wanted:
+                yield from getattr(self, figure)()
+        self.routes.check_against_kernel()

@@ -1,0 +1,132 @@
+"""Hosts as network namespaces on one bridge, each with one agent. Host N has the address 172.31.0.N and the subnet 10.42.N.0/24."""
+import contextlib
+import ctypes
+import fcntl
+import os
+import re
+import signal
+import struct
+import subprocess
+import time
+from pathlib import Path
+
+LIBC = ctypes.CDLL(None, use_errno=True)
+TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x1, 0x1000
+SYSCTLS = {"ipv6/conf/default/disable_ipv6": 1, "ipv4/ip_forward": 1, "ipv4/conf/all/rp_filter": 0, "ipv4/conf/default/rp_filter": 0}
+
+
+class Failure(Exception):
+    """The run cannot continue."""
+
+
+def run(*command, stdin=""):
+    result = subprocess.run(command, input=stdin, text=True, capture_output=True)
+    if result.returncode:
+        raise Failure(f"{' '.join(map(str, command))}: exit status {result.returncode}: {result.stderr or result.stdout}")
+    return result.stdout
+
+
+def setns(file):
+    if LIBC.setns(file.fileno(), 0):
+        raise OSError(ctypes.get_errno(), f"cannot enter {file.name}")
+
+
+class Namespace:
+    """Exists until the ExitStack `cleanup` closes."""
+
+    def __init__(self, name, cleanup):
+        self.name = name
+        self.netns = f"onlink-compare-{os.getpid()}-{name}"
+        run("ip", "netns", "add", self.netns)
+        cleanup.callback(run, "ip", "netns", "delete", self.netns)
+        with self.entered():
+            for key, value in SYSCTLS.items():
+                with contextlib.suppress(FileNotFoundError):  # a kernel without IPv6
+                    Path("/proc/sys/net", key).write_text(str(value))
+
+    @contextlib.contextmanager
+    def entered(self):
+        with open("/proc/thread-self/ns/net") as outside, open(f"/run/netns/{self.netns}") as inside:
+            try:
+                setns(inside)
+                yield
+            finally:
+                setns(outside)
+
+    def ip(self, *commands):
+        return run("ip", "-n", self.netns, "-batch", "-", stdin="\n".join(commands) + "\n")
+
+
+class Host(Namespace):
+    def __init__(self, number, switch, work, cleanup):
+        super().__init__(f"h{number}", cleanup)
+        self.number, self.switch, self.agent = number, switch, None
+        self.address, self.subnet, self.mac = f"172.31.0.{number}", f"10.42.{number}.0/24", f"02:6d:62:00:00:{number:02x}"
+        self.files = cleanup.enter_context(contextlib.ExitStack())  # closed after the agents have stopped
+        self.directory = work / self.name
+        self.directory.mkdir(mode=0o700)
+        self.log = work / f"{self.name}.log"
+        switch.ip(f"link add {self.name} up master br0 type veth peer name eth0 address {self.mac} netns {self.netns}")
+        self.ip("link set lo up", "link set eth0 up", f"address add {self.address}/16 dev eth0",
+                "link add cni0 up type veth peer name pod0", "link set pod0 up", f"address add 10.42.{number}.1/24 dev cni0")
+
+    def add_tunnel(self):
+        """Without ipip in the kernel, tunl0 is a TUN device: it accepts routes and drops packets."""
+        if "tunl0" not in self.ip("link show"):
+            with self.entered():
+                tun = self.files.enter_context(open("/dev/net/tun", "r+b", buffering=0))
+                fcntl.ioctl(tun, TUNSETIFF, struct.pack("16sH22x", b"tunl0", IFF_TUN | IFF_NO_PI))
+        self.ip(f"address add {self.address}/32 dev tunl0", "link set tunl0 up")
+
+    def unplug(self):
+        """The link stays up, so no host is notified."""
+        self.switch.ip(f"link set {self.name} nomaster")
+
+    def start(self, command):
+        with self.log.open("w") as log:
+            self.agent = subprocess.Popen(["ip", "netns", "exec", self.netns, *command], cwd=self.directory,
+                                          stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+
+    def kill(self):
+        if self.agent and self.agent.poll() is None:
+            os.killpg(self.agent.pid, signal.SIGKILL)
+
+    def check_running(self):
+        if self.agent.poll() is not None:
+            tail = self.log.read_text(errors="replace").splitlines()[-10:]
+            raise Failure("\n".join([f"the agent of {self.name} exited with status {self.agent.returncode}", *tail]))
+
+    def proc(self, file):
+        self.check_running()
+        return Path(f"/proc/{self.agent.pid}/{file}").read_text()
+
+    def cpu_seconds(self):
+        """CPU time of the agent, its launcher and the children that have exited."""
+        children = self.proc("stat").rsplit(")", 1)[1].split()[13:15]
+        clock = (~self.agent.pid << 3) | 2  # as clock_getcpuclockid(3)
+        return time.clock_gettime(clock) + sum(map(int, children)) / os.sysconf("SC_CLK_TCK")
+
+    def memory_mib(self, field):
+        return int(re.search(rf"^{field}: +(\d+)", self.proc("smaps_rollup"), re.MULTILINE)[1]) / 1024
+
+    def bytes_sent(self):
+        return int(self.proc("net/dev").split("eth0:")[1].split()[8])
+
+
+def stop_agents(hosts):
+    for host in hosts:
+        host.kill()
+    for host in hosts:
+        if host.agent:
+            host.agent.wait()
+
+
+def create_hosts(count, work, cleanup):
+    switch = Namespace("switch", cleanup)
+    switch.ip("link add br0 up type bridge mcast_snooping 0")
+    hosts = [Host(number, switch, work, cleanup) for number in range(1, count + 1)]
+    for host in hosts:
+        # All namespaces share one neighbour table, which 100 hosts would overflow. This also keeps ARP out of the byte counts.
+        host.ip(*(f"neighbour add {peer.address} lladdr {peer.mac} dev eth0 nud permanent" for peer in hosts if peer is not host))
+    cleanup.callback(stop_agents, hosts)
+    return hosts

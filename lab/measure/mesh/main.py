@@ -1,0 +1,139 @@
+"""Measures Onlink, serf and BIRD with BFD in network namespaces. The table goes to stdout, progress to stderr.
+The exit status is 1 if an agent exited or a mesh was incomplete."""
+import argparse
+import contextlib
+import os
+import re
+import shutil
+import signal
+import sys
+import tempfile
+from math import inf
+from pathlib import Path
+from statistics import median
+
+from figures import FIGURES, RESTORE_SECONDS, Mesh
+from hosts import Failure, create_hosts
+from routes import Routes
+from systems import Bird, Onlink, Serf
+
+SYSTEMS = {"onlink": Onlink(os.environ["ONLINK"]), "serf": Serf(), "bird": Bird()}
+
+
+def between(low, high):
+    def parse(text):
+        if not text.isdecimal() or not low <= int(text) <= high:
+            raise argparse.ArgumentTypeError(f"'{text}' is not a number from {low} to {high}")
+        return int(text)
+    return parse
+
+
+def some_of(names):
+    def parse(text):
+        if text == "all":
+            return list(names)
+        for name in text.split(","):
+            if name not in names:
+                raise argparse.ArgumentTypeError(f"'{name}' is unknown; use 'all' or some of {','.join(names)}")
+        return text.split(",")
+    return parse
+
+
+def parse_options():
+    parser = argparse.ArgumentParser(prog="lab/measure/compare", description=__doc__, allow_abbrev=False)
+    add = parser.add_argument
+    add("--nodes", type=between(3, 250), default=10, help="default: 10")
+    add("--runs", type=between(1, 99), default=3, help="default: 3")
+    add("--systems", type=some_of(SYSTEMS), default="all", help=f"default: {','.join(SYSTEMS)}")
+    add("--also", action="append", default=[], metavar="NAME=LAUNCHER", help="another build of Onlink; may be repeated")
+    add("--figures", type=some_of(FIGURES), default=set(FIGURES) - {"late"},
+        help=f"'all' or some of {','.join(FIGURES)}; default: all except late (idle CPU after two minutes)")
+    add("--timeout", type=between(1, 3600), default=120, metavar="SECONDS", help="limit for cold, join and silent; default: 120")
+    add("--logs", type=Path, metavar="DIRECTORY", help="keep the agents' logs as DIRECTORY/SYSTEM-RUN/HOST.log")
+    add("--print-systems", action="store_true", help=argparse.SUPPRESS)  # tells compare what to install
+    options = parser.parse_args()
+    options.systems = {name: SYSTEMS[name] for name in options.systems}
+    for text in options.also:
+        name, _, launcher = text.partition("=")
+        if not re.fullmatch(r"[\w.-]+", name) or not shutil.which(launcher):
+            parser.error(f"--also {text}: use NAME=LAUNCHER with a one-word name and the path of an executable bin/onlink")
+        if name in SYSTEMS or name in options.systems:
+            parser.error(f"--also {text}: the name {name} is taken; choose another")
+        options.systems[name] = Onlink(shutil.which(launcher))
+    if options.logs:
+        try:
+            options.logs.mkdir(parents=True, exist_ok=True)
+        except OSError as error:
+            parser.error(f"--logs {options.logs}: {error.strerror}; choose a writable directory")
+    return options
+
+
+def copy_logs(work, target):
+    target.mkdir(exist_ok=True)
+    for log in work.glob("*.log"):
+        shutil.copy(log, target)
+
+
+def measure(name, run, options, results):
+    with contextlib.ExitStack() as cleanup:
+        work = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="onlink-compare.")))
+        if options.logs:
+            cleanup.callback(copy_logs, work, options.logs / f"{name}-{run}")
+        hosts = create_hosts(options.nodes + 1, work, cleanup)
+        mesh = Mesh(options.systems[name], hosts, Routes(hosts, cleanup), options.timeout)
+        for title, value in mesh.measure(options.figures):
+            print(f"{name}, run {run}: {title}: {number(value)}", file=sys.stderr)
+            results.setdefault(title, {}).setdefault(name, []).append(value)
+
+
+def number(value):
+    return "timeout" if value == inf else f"{value:.{0 if value >= 100 else 1 if value >= 10 else 2 if value >= 0.1 else 3}f}"
+
+
+def cell(values, runs):
+    if not values:
+        return "-"
+    spread = f" ({number(min(values))}–{number(max(values))})" if min(values) < max(values) else ""
+    return number(median(values)) + spread + (f", {len(values)} of {runs} runs" if len(values) < runs else "")
+
+
+def ratio(ours, theirs):
+    comparable = ours and theirs and median(ours) < inf and 0 < median(theirs) < inf
+    return number(median(ours) / median(theirs)) if comparable else "-"
+
+
+def print_table(results, options):
+    names = list(options.systems)
+    others = [name for name in names if name != "onlink" and "onlink" in names]
+    print(f"{options.nodes} nodes, {len(os.sched_getaffinity(0))} processors, Linux {os.uname().release}, runs: {options.runs}. "
+          f"Median (minimum–maximum); ratios of medians. Timeout: {options.timeout} s, for a deleted route {RESTORE_SECONDS} s.\n")
+    head = ["figure", *names, *(f"onlink ÷ {name}" for name in others)]
+    rows = [[title, *(cell(values.get(name), options.runs) for name in names),
+             *(ratio(values.get("onlink"), values.get(name)) for name in others)] for title, values in results.items()]
+    for row in [head, ["---"] * len(head), *rows]:
+        print("|", " | ".join(row), "|")
+
+
+def main():
+    options = parse_options()
+    if options.print_systems:
+        print(*options.systems)
+        return 0
+    for stop in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+        signal.signal(stop, lambda received, _: sys.exit(128 + received))
+    results, failures = {}, []
+    for run in range(1, options.runs + 1):
+        for name in options.systems:
+            try:
+                measure(name, run, options, results)
+            except Failure as failure:
+                print(f"{name}, run {run}: failed: {failure}", file=sys.stderr)
+                failures.append(f"{name}, run {run}")
+    print_table(results, options)
+    if failures:
+        print(f"\nFailed: {'; '.join(failures)}.")
+    return 1 if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

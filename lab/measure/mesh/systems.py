@@ -1,0 +1,82 @@
+"""How each system is configured and started. `prepare` writes a host's files and returns the command of its agent."""
+import base64
+import os
+
+from hosts import run
+
+SEEDS = 3
+
+
+class System:
+    def admit(self, newcomer, members):
+        """Does what an operator must do on the members before another host can join."""
+
+
+class Onlink(System):
+    """Default settings, with a mesh key."""
+
+    def __init__(self, launcher):
+        self.launcher = os.path.abspath(launcher)
+        self.key = base64.b64encode(os.urandom(32))
+
+    def prepare(self, host, members):
+        host.add_tunnel()
+        key = host.directory / "key"
+        key.touch(mode=0o600)
+        key.write_bytes(self.key)
+        return [self.launcher, "agent", "--node-name", host.name, "--node-ip", host.address, "--subnet", host.subnet,
+                "--seed", ",".join(seed.address for seed in members[:SEEDS]),
+                "--key-file", key, "--run-dir", host.directory, "--state-dir", host.directory]
+
+
+class Serf(System):
+    """The default LAN profile, unencrypted, with an event handler that writes one route for each member."""
+
+    HANDLER = """#!/bin/sh
+case $SERF_EVENT in member-join | member-update) action=replace ;; *) action=delete ;; esac
+while read -r name address tags; do
+  [ "$name" = "$SERF_SELF_NAME" ] || echo "route $action ${tags##*subnet=} via $address dev eth0 onlink"
+done | ip -force -batch -
+"""
+
+    def prepare(self, host, members):
+        handler = host.directory / "handler"
+        handler.touch(mode=0o700)
+        handler.write_text(self.HANDLER)
+        return ["serf", "agent", f"-node={host.name}", f"-bind={host.address}", f"-tag=subnet={host.subnet}",
+                "-event-handler=member-join,member-update,member-leave,member-failed,member-reap=./handler",
+                *(f"-retry-join={seed.address}" for seed in members[:SEEDS] if seed is not host)]
+
+
+class Bird(System):
+    """A full iBGP mesh with Calico's timers, plus BFD with 3 x 300 ms."""
+
+    CONFIG = """router id ADDRESS;
+log stderr all;
+protocol device { scan time 2; }
+protocol direct { ipv4; interface "cni0", "eth0"; }
+protocol kernel {
+  learn; persist; scan time 2; merge paths on; graceful restart;
+  ipv4 { import all; export where source = RTS_BGP; };
+}
+protocol bfd { multihop { interval 300 ms; multiplier 3; }; }
+template bgp mesh {
+  local ADDRESS as 64512; multihop; graceful restart; bfd on;
+  connect delay time 2; connect retry time 5; error wait time 5,30;
+  ipv4 { import all; export where net ~ 10.42.0.0/16 && source = RTS_DEVICE; gateway recursive; add paths on; };
+}
+"""
+
+    def prepare(self, host, members):
+        config = self.CONFIG.replace("ADDRESS", host.address)
+        for peer in members:
+            if peer is not host:
+                passive = "on" if peer.number > host.number else "off"
+                config += f"protocol bgp {peer.name} from mesh {{ neighbor {peer.address} as 64512; passive {passive}; }}\n"
+        (host.directory / "bird.conf").write_text(config)
+        return ["bird", "-f", "-c", host.directory / "bird.conf", "-s", host.directory / "control"]
+
+    def admit(self, newcomer, members):
+        for host in members:
+            self.prepare(host, members + [newcomer])
+            run("birdcl", "-s", host.directory / "control", "configure")
