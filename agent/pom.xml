@@ -16,6 +16,7 @@
 
   <properties>
     <layout>${project.build.directory}/onlink</layout>
+    <desugared>${project.build.directory}/desugared</desugared>
     <!-- Every warning fails the build (-Werror), so checks of style are off. -->
     <errorprone.checks>-Xep:MissingSummary:OFF</errorprone.checks>
   </properties>
@@ -271,8 +272,15 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <classesDirectory>${desugared}</classesDirectory>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <classesDirectory>${desugared}</classesDirectory>
           <archive>
             <addMavenDescriptor>false</addMavenDescriptor>
             <manifest>
@@ -381,6 +389,25 @@
                     <equals arg1="${git.result}" arg2="0"/>
                   </and>
                 </condition>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The classes for the tests and the jar. They start faster; see Desugar.java. It uses jnr-ffi's ASM. -->
+            <id>desugar</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${desugared}"/>
+                <java sourcefile="${project.basedir}/src/build/Desugar.java" classpathref="maven.runtime.classpath" fork="true"
+                      failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="${project.build.outputDirectory}"/>
+                  <arg value="${desugared}"/>
+                </java>
               </target>
             </configuration>
           </execution>

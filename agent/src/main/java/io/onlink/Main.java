@@ -28,15 +28,19 @@ public final class Main {
     /** How long {@code onlink cleanup} waits for an agent that was just stopped. */
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Main.class);
-
     private Main() {}
+
+    /** Not a field: commands such as {@code status} log nothing, and start faster without the logging library. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(Main.class);
+    }
 
     public static void main(String[] args) {
         Version version = Version.read();
         if (args.length == 1 && args[0].equals(CdsWarmup.COMMAND)) {
             System.exit(new CdsWarmup(version).run());
         }
+
         Commands commands = new Commands(
                 version.toString(),
                 config -> agent(config, version),
@@ -51,7 +55,7 @@ public final class Main {
         try {
             return command.run(args, System.getenv());
         } catch (RuntimeException | Error e) {
-            LOG.error(BUG, e);
+            log().error(BUG, e);
             return StartupException.FAULT;
         }
     }
@@ -69,7 +73,7 @@ public final class Main {
         Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
             boolean fatal = thrown instanceof Error;
             try {
-                LOG.error("thread {} failed: {}", thread.getName(), BUG, thrown);
+                log().error("thread {} failed: {}", thread.getName(), BUG, thrown);
                 if (fatal) {
                     Logging.end();
                 }
@@ -84,7 +88,7 @@ public final class Main {
     private static int cleanup(AgentLocation agent) {
         try (LinuxKernel kernel = LinuxKernel.open(agent.tunnel());
                 NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
-            LOG.debug("took {}", lock);
+            log().debug("took {}", lock);
             int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
             int workloads = WorkloadCleanup.run(agent);
             return status == 0 ? workloads : status;

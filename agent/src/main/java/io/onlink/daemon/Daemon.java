@@ -543,6 +543,11 @@ public final class Daemon {
         if (watch == null || report.result() == null) {
             return;
         }
+        if (report.trigger().equals("startup")) {
+            // The first routes come first.
+            passLater(TimeUnit.SECONDS.toNanos(1));
+            return;
+        }
         Set<NodeName> heard =
                 probing.paths().stream().filter(Path::up).map(Path::peer).collect(Collectors.toUnmodifiableSet());
         watch.check(report.result(), heard, System.nanoTime());

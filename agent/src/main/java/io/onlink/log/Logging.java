@@ -18,8 +18,10 @@ import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.JsonEscapeUtil;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import ch.qos.logback.core.util.CachingDateFormatter;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.TimeZone;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -127,11 +129,22 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
     /** Time, level, message and stack trace. Not a pattern layout, which would add 10 ms to each start. */
     private static final class TextLines extends LayoutBase<ILoggingEvent> {
-        private final CachingDateFormatter time = new CachingDateFormatter("yyyy-MM-dd'T'HH:mm:ss.SSS");
+        /** Not {@code ZoneId} and {@code DateTimeFormatter}: they would open every jar and load the zone rules twice. */
+        private final TimeZone zone = TimeZone.getDefault();
+
+        /** Such as 2026-01-31T09:05:00.000, in local time. */
+        private String time(long millis) {
+            long local = millis + zone.getOffset(millis);
+            // With one nanosecond more, the text has all digits.
+            int nanos = Math.floorMod(local, 1000) * 1_000_000 + 1;
+            String text = LocalDateTime.ofEpochSecond(Math.floorDiv(local, 1000), nanos, ZoneOffset.UTC)
+                    .toString();
+            return text.substring(0, text.length() - 6);
+        }
 
         @Override
         public String doLayout(ILoggingEvent event) {
-            StringBuilder line = new StringBuilder(128).append(time.format(event.getTimeStamp()));
+            StringBuilder line = new StringBuilder(128).append(time(event.getTimeStamp()));
             String level = event.getLevel().toString();
             line.append(' ').append(level).append(level.length() < 5 ? "  " : " ");
             line.append(event.getFormattedMessage()).append('\n');

@@ -63,6 +63,9 @@ public final class ProbeThread implements AutoCloseable {
     /** Why probes cannot be sent; empty if they can. */
     private String problem = "";
 
+    /** Whether the loop asks for blocked paths. If not, they need no pass. */
+    private boolean hasFallback;
+
     private boolean closed;
 
     /** When the packet guard was last asked. Only the probe thread uses it. */
@@ -143,6 +146,7 @@ public final class ProbeThread implements AutoCloseable {
 
     /** Whether the path to a peer is blocked, and it is time to try a fallback. */
     public synchronized boolean blocked(NodeName peer) {
+        hasFallback = true;
         return fallbacks.isOpen(peer);
     }
 
@@ -293,7 +297,7 @@ public final class ProbeThread implements AutoCloseable {
             changes.forEach(path -> fallbacks.blocked(path.peer(), isBlocked(path), now));
             trials.invitations().forEach(peer -> fallbacks.invited(peer, now));
             changed |= trials.changed();
-            changed |= fallbacks.advance(now);
+            changed |= fallbacks.advance(now) && hasFallback;
         }
         if (changed) {
             callbacks.changed().run();
