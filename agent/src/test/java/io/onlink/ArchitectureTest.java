@@ -77,7 +77,7 @@ class ArchitectureTest {
         assertThat(MAIN.stream()
                         .filter(type -> type.getPackageName().equals("io.onlink"))
                         .map(JavaClass::getSimpleName)
-                        .filter(name -> !name.isEmpty() && !name.startsWith("Main$$Lambdas")))
+                        .filter(name -> !name.isEmpty() && !name.startsWith("Lambdas")))
                 .containsExactlyInAnyOrder("Main", "package-info");
     }
 

@@ -1,6 +1,7 @@
 package io.onlink.config;
 
 import io.onlink.inet.Family;
+import io.onlink.inet.OuterHeader;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
  * @param key 1 to 2^32-1; 0 for none
  * @param header the options of outer headers; empty if none of them is set
  */
-public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, long key, Optional<Header> header) {
+public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, long key, Optional<OuterHeader> header) {
     public static final CarrierSettings DEFAULT =
             new CarrierSettings(Direct.OFF, Udp.AUTO, Links.SHARED, Mode.IPIP, 0, Optional.empty());
 
@@ -41,28 +42,9 @@ public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, lo
         VTI
     }
 
-    /**
-     * Options of the outer IPv4 header, with the values of ip-tunnel(8).
-     *
-     * @param ttl 1 to 255; 0 to inherit
-     * @param tos a multiple of 4, up to 252; 1 to inherit
-     * @param pmtudisc whether Don't Fragment is always set
-     */
-    public record Header(int ttl, int tos, boolean pmtudisc) {
-        /** What the kernel gives tunl0. */
-        public static final Header DEFAULT = new Header(0, 0, false);
-
-        @Override
-        public String toString() {
-            return "ttl " + (ttl == 0 ? "inherit" : ttl) + " tos "
-                    + (tos == 1 ? "inherit" : "0x" + Integer.toHexString(tos))
-                    + (pmtudisc ? " pmtudisc" : " nopmtudisc");
-        }
-    }
-
     static CarrierSettings read(Values values) {
         int ttl = values.one(Setting.TTL, CarrierSettings::ttl, 0);
-        Header header = new Header(
+        OuterHeader header = new OuterHeader(
                 ttl,
                 values.one(Setting.TOS, CarrierSettings::tos, 0),
                 values.oneUnless("auto", Setting.PMTUDISC, ValueParser::bool).orElse(ttl != 0));
@@ -146,7 +128,7 @@ public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, lo
         if (mode == Mode.VTI && config.encrypt() == Config.Encrypt.OFF) {
             values.problem(Setting.MODE, "vti needs keys; set encrypt to prefer or require");
         }
-        if (mode == Mode.VTI && !header.orElse(Header.DEFAULT).equals(Header.DEFAULT)) {
+        if (mode == Mode.VTI && !header.orElse(OuterHeader.DEFAULT).equals(OuterHeader.DEFAULT)) {
             values.problem(Setting.MODE, "vti has no ttl, tos or pmtudisc; remove them");
         }
     }

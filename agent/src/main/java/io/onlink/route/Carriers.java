@@ -1,7 +1,7 @@
 package io.onlink.route;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  */
 public record Carriers(
         List<Carrier> list,
-        Optional<Header> header,
+        Optional<OuterHeader> header,
         boolean encrypts,
         BiFunction<Collection<Device>, Set<Integer>, Set<GuardRule>> guardRules) {
     /** The tunnel only. */

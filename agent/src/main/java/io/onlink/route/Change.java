@@ -1,7 +1,7 @@
 package io.onlink.route;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.inet.Prefix;
 import java.util.Optional;
 
@@ -198,7 +198,7 @@ public sealed interface Change {
     }
 
     /** Sets the options of the tunnel's outer headers. */
-    record SetHeader(String link, Header header) implements Change {
+    record SetHeader(String link, OuterHeader header) implements Change {
         @Override
         public String toString() {
             return "ip tunnel change " + link + " " + header;

@@ -1,7 +1,7 @@
 package io.onlink.route;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.NodeName;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
@@ -17,7 +17,7 @@ import java.util.zip.CRC32;
  * @param key 1 to 2^32-1; 0 for none
  * @param udpPort the port if it sends in UDP, otherwise 0
  */
-public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key, int udpPort, Header header) {
+public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key, int udpPort, OuterHeader header) {
     /** Start of all names. */
     public static final String PREFIX = "ol-";
 
@@ -55,6 +55,6 @@ public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key
     public String toString() {
         return name + " type " + kind + (isShared() ? " external" : " local " + local + " remote " + remote)
                 + (key == 0 ? "" : " key " + key) + (udpPort == 0 ? "" : " encap fou encap-dport " + udpPort)
-                + (header.equals(Header.DEFAULT) ? "" : " " + header);
+                + (header.equals(OuterHeader.DEFAULT) ? "" : " " + header);
     }
 }

@@ -1,9 +1,9 @@
 package io.onlink.route;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Ipv6;
+import io.onlink.inet.OuterHeader;
 import io.onlink.inet.Prefix;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +39,8 @@ public record Link(
      * @param device present if an agent has created the link for a carrier
      * @param loose whether it has {@code rp_filter} 2
      */
-    public record Tunnel(Header header, Optional<Device> device, boolean loose) {
-        public static final Tunnel NONE = new Tunnel(Header.DEFAULT, Optional.empty(), false);
+    public record Tunnel(OuterHeader header, Optional<Device> device, boolean loose) {
+        public static final Tunnel NONE = new Tunnel(OuterHeader.DEFAULT, Optional.empty(), false);
     }
 
     /** Without IPv6 addresses and details. */

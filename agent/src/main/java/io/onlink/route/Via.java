@@ -1,7 +1,7 @@
 package io.onlink.route;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 
 /**
  * How a route leaves this host.
@@ -10,9 +10,9 @@ import io.onlink.inet.Ipv4;
  * @param source see {@link Form}; {@link Ipv4#ANY} if the form has none
  * @param header options of the outer header; only for {@link Form#ENCAP}
  */
-public record Via(String link, Form form, Ipv4 source, Header header) {
+public record Via(String link, Form form, Ipv4 source, OuterHeader header) {
     /** Through the tunnel that all peers share. */
-    public static final Via TUNNEL = new Via("", Form.ONLINK, Ipv4.ANY, Header.DEFAULT);
+    public static final Via TUNNEL = new Via("", Form.ONLINK, Ipv4.ANY, OuterHeader.DEFAULT);
 
     /** Where a route has the peer's node IP. */
     public enum Form {
@@ -28,12 +28,12 @@ public record Via(String link, Form form, Ipv4 source, Header header) {
 
     /** Through a link that leads to one peer. */
     public static Via peerLink(String link) {
-        return new Via(link, Form.LINK, Ipv4.ANY, Header.DEFAULT);
+        return new Via(link, Form.LINK, Ipv4.ANY, OuterHeader.DEFAULT);
     }
 
     /** To a neighbour on a link, without encapsulation. */
     public static Via gateway(String link, Ipv4 source) {
-        return new Via(link, Form.GATEWAY, source, Header.DEFAULT);
+        return new Via(link, Form.GATEWAY, source, OuterHeader.DEFAULT);
     }
 
     public boolean isTunnel() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.inet.Prefix;
 import io.onlink.inet.PrefixLengths;
 import java.nio.file.Files;
@@ -215,7 +216,7 @@ class ConfigReaderTest {
                                 CarrierSettings.Links.PER_PEER,
                                 CarrierSettings.Mode.IPIP,
                                 0,
-                                Optional.of(new CarrierSettings.Header(64, 0xb8, true))),
+                                Optional.of(new OuterHeader(64, 0xb8, true))),
                         Config.Nexthops.NEVER,
                         Config.PacketGuard.TC,
                         false,

@@ -1,7 +1,7 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
@@ -9,7 +9,7 @@ import io.onlink.linux.netlink.Uapi;
 import org.jspecify.annotations.Nullable;
 
 /** The outer header that a route has for an {@code external} link: RTA_ENCAP, {@code include/uapi/linux/lwtunnel.h}. */
-public record RouteEncap(Ipv4 source, Ipv4 destination, Header header) {
+public record RouteEncap(Ipv4 source, Ipv4 destination, OuterHeader header) {
     /** The RTA_ENCAP_TYPE of such routes. */
     static final int LWTUNNEL_ENCAP_IP = 2;
 
@@ -41,7 +41,7 @@ public record RouteEncap(Ipv4 source, Ipv4 destination, Header header) {
         }
         return (flags & ~TUNNEL_DONT_FRAGMENT) != 0
                 ? null
-                : new RouteEncap(source, destination, new Header(ttl, tos, flags != 0));
+                : new RouteEncap(source, destination, new OuterHeader(ttl, tos, flags != 0));
     }
 
     void write(MessageWriter route) {

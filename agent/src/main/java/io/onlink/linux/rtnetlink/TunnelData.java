@@ -1,7 +1,7 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
@@ -59,7 +59,7 @@ final class TunnelData {
             key = type == of.key ? Integer.toUnsignedLong(data.be32()) : key;
             udpPort = type == of.udpPort ? data.be16() : udpPort;
         }
-        return new Device(link, kindName, local, remote, key, udpPort, new Header(ttl, tos, pmtudisc));
+        return new Device(link, kindName, local, remote, key, udpPort, new OuterHeader(ttl, tos, pmtudisc));
     }
 
     static void write(MessageWriter data, Device device) {
@@ -70,7 +70,7 @@ final class TunnelData {
             data.address(of.local, device.local()).address(of.remote, device.remote());
         }
         if (of.ttl != NONE) {
-            Header header = device.header();
+            OuterHeader header = device.header();
             data.u8(of.ttl, header.ttl()).u8(of.tos, header.tos()).u8(of.pmtudisc, header.pmtudisc() ? 1 : 0);
         }
         if (device.key() != 0) {

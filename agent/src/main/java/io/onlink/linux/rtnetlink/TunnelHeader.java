@@ -1,6 +1,6 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.config.CarrierSettings.Header;
+import io.onlink.inet.OuterHeader;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.Uapi;
@@ -21,7 +21,7 @@ final class TunnelHeader {
     private TunnelHeader() {}
 
     /** Returns the kernel's error, or null. */
-    static @Nullable NetlinkError set(String link, Header header) {
+    static @Nullable NetlinkError set(String link, OuterHeader header) {
         int fd = LibC.socket(Uapi.AF_INET, Uapi.SOCK_DGRAM | Uapi.SOCK_CLOEXEC, 0);
         if (fd < 0) {
             return new NetlinkError(-fd, "cannot open a socket");

@@ -1,8 +1,8 @@
 package io.onlink.route.carrier;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
@@ -21,7 +21,7 @@ import java.util.Set;
  * @param always whether this node asks for it on all paths
  * @param fallback whether it serves blocked paths. If not, it serves pairs in which a node asks for it always
  */
-record Fou(Ipv4 nodeIp, Header header, boolean always, boolean fallback) implements Carrier {
+record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback) implements Carrier {
     private static final Format FORMAT = new Format(3, "udp", 28, Set.of(Family.IPV4), Outer.FOU.toString());
 
     @Override

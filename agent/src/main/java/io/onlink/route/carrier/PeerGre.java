@@ -1,8 +1,8 @@
 package io.onlink.route.carrier;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
@@ -16,7 +16,7 @@ import java.util.Set;
  *
  * <p>With and without a key are two formats with different links, so that a pair can move between them without loss.
  */
-record PeerGre(Ipv4 nodeIp, long key, Header header) implements Carrier {
+record PeerGre(Ipv4 nodeIp, long key, OuterHeader header) implements Carrier {
     @Override
     public Format format() {
         return new Format(

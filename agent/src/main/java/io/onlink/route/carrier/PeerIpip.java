@@ -1,7 +1,7 @@
 package io.onlink.route.carrier;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
 import io.onlink.route.Device;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** IPIP through a link for each peer. The packets are those of the shared tunnel, so every agent receives them. */
-record PeerIpip(Ipv4 nodeIp, Header header) implements Carrier {
+record PeerIpip(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     @Override
     public Format format() {
         return SharedIpip.FORMAT;

@@ -1,8 +1,8 @@
 package io.onlink.route.carrier;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** IPv6 in IPv4 (RFC 4213 section 3) through a link for each peer. */
-record PeerSit(Ipv4 nodeIp, Header header) implements Carrier {
+record PeerSit(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     private static final Format FORMAT = new Format(6, "sit", 20, Set.of(Family.IPV6), "IP protocol 41");
 
     @Override

@@ -1,8 +1,8 @@
 package io.onlink.route.carrier;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
@@ -34,7 +34,7 @@ record PeerVti(Ipv4 nodeIp) implements Carrier {
                 peer.nodeIp(),
                 Integer.toUnsignedLong(peer.nodeIp().bits()),
                 0,
-                Header.DEFAULT);
+                OuterHeader.DEFAULT);
         return peer.features().contains(Feature.VTI) ? Optional.of(Way.through(this, device)) : Optional.empty();
     }
 }

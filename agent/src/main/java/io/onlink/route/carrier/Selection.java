@@ -1,10 +1,10 @@
 package io.onlink.route.carrier;
 
 import io.onlink.config.CarrierSettings;
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.config.Config;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.route.Carrier;
 import io.onlink.route.Carriers;
 import io.onlink.route.Device;
@@ -29,7 +29,7 @@ public final class Selection {
     public static Carriers of(
             CarrierSettings settings, Config.Encrypt encrypt, TunnelSettings links, boolean udpWorks) {
         Ipv4 nodeIp = links.nodeIp();
-        Header header = settings.header().orElse(Header.DEFAULT);
+        OuterHeader header = settings.header().orElse(OuterHeader.DEFAULT);
         boolean perPeer = settings.links() == CarrierSettings.Links.PER_PEER;
         boolean udp = udpWorks && !perPeer && settings.udp() != CarrierSettings.Udp.NEVER;
         boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;

@@ -1,8 +1,8 @@
 package io.onlink.route.carrier;
 
-import io.onlink.config.CarrierSettings.Header;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
 import io.onlink.route.Device;
@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /** IPv6 in GRE (RFC 7676) through one link, with the node IPs in each route. Every node with IPv6 receives it. */
-record SharedGre(Ipv4 nodeIp, Header header) implements Carrier {
+record SharedGre(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     private static final Device DEVICE =
-            new Device(Device.PREFIX + "gre6", "gre", Ipv4.ANY, Ipv4.ANY, 0, 0, Header.DEFAULT);
+            new Device(Device.PREFIX + "gre6", "gre", Ipv4.ANY, Ipv4.ANY, 0, 0, OuterHeader.DEFAULT);
     private static final Format FORMAT = new Format(4, "gre6", 24, Set.of(Family.IPV6), "IP protocol 47 (GRE)");
 
     @Override
