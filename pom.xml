@@ -32,7 +32,7 @@
     <!-- Tests with these tags are excluded unless the profile of that name is active. -->
     <excluded.netns>netns</excluded.netns>
     <excluded.uml>uml</excluded.uml>
-    <test.jvm>-Xmx768m -XX:+UseSerialGC --add-exports=java.base/sun.nio.ch=ALL-UNNAMED
+    <test.jvm>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --add-exports=java.base/sun.nio.ch=ALL-UNNAMED
       -Djdk.serialFilter=!* -Dio.prometheus.metrics.exemplars_enabled=false
       -Djazzer.hooks=${fuzzing}</test.jvm>
     <!-- Without the profile fuzz, known inputs are only repeated; that needs no instrumentation, which is slow. -->
@@ -323,7 +323,15 @@
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
                 <excludes>
+                  <!-- Simulations of large meshes, floods and long random walks. -->
                   <exclude>**/SimulationTest.java</exclude>
+                  <exclude>**/OutageTest.java</exclude>
+                  <exclude>**/ProberTest.java</exclude>
+                  <exclude>**/PartitionTest.java</exclude>
+                  <exclude>**/CrashLoopTest.java</exclude>
+                  <exclude>**/TransportTest.java</exclude>
+                  <exclude>**/ReconcilerWalkTest.java</exclude>
+                  <exclude>**/MalformedSettingsTest.java</exclude>
                 </excludes>
               </configuration>
             </plugin>

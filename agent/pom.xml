@@ -466,6 +466,13 @@
 
   <profiles>
     <profile>
+      <!-- Error Prone takes longer than the quick tests. -->
+      <id>quick</id>
+      <properties>
+        <errorprone.checks>-XepExcludedPaths:.*</errorprone.checks>
+      </properties>
+    </profile>
+    <profile>
       <!-- For deploy/package: writes the sources of the man pages, the shell completion and the list of libraries to target/. -->
       <id>dist</id>
       <build>
