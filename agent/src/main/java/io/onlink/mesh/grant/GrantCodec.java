@@ -4,7 +4,6 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -31,31 +30,31 @@ final class GrantCodec {
 
     /** The first part, without its signature. */
     static byte[] encode(Grant grant) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(VERSION);
-        out.write(grant.node().length());
-        out.writeBytes(grant.node().getBytes(StandardCharsets.US_ASCII));
-        out.write(grant.nodeIps().size());
-        grant.nodeIps().forEach(ip -> out.writeBytes(ip.bytes()));
+        ByteBuffer out = ByteBuffer.allocate(GrantToken.MAX_BYTES);
+        out.put((byte) VERSION);
+        out.put((byte) grant.node().length());
+        out.put(grant.node().getBytes(StandardCharsets.US_ASCII));
+        out.put((byte) grant.nodeIps().size());
+        grant.nodeIps().forEach(ip -> out.put(ip.bytes()));
         List<Prefix> subnets = Family.IPV4.among(grant.subnets());
         write(subnets.isEmpty() ? NO_IPV4 : subnets, out);
-        return out.toByteArray();
+        return Arrays.copyOf(out.array(), out.position());
     }
 
     /** The signed first part and the IPv6 part, without the second signature. */
     static byte[] appendIpv6(byte[] signed, Grant grant) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(signed);
-        out.write(IPV6_VERSION);
+        ByteBuffer out = ByteBuffer.allocate(signed.length + GrantToken.MAX_IPV6_BYTES);
+        out.put(signed);
+        out.put((byte) IPV6_VERSION);
         write(Family.IPV6.among(grant.subnets()), out);
-        return out.toByteArray();
+        return Arrays.copyOf(out.array(), out.position());
     }
 
-    private static void write(List<Prefix> subnets, ByteArrayOutputStream out) {
-        out.write(subnets.size());
+    private static void write(List<Prefix> subnets, ByteBuffer out) {
+        out.put((byte) subnets.size());
         for (Prefix subnet : subnets) {
-            out.writeBytes(subnet.base().bytes());
-            out.write(subnet.length());
+            out.put(subnet.base().bytes());
+            out.put((byte) subnet.length());
         }
     }
 
