@@ -55,10 +55,10 @@ class NewHostTest {
                 # The address on which health and metrics are served over HTTP, or off
                 http: off
 
-                # A bridge to create for workloads, with the first address of the first subnet
+                # A bridge to create for workloads, with the first address of the first subnet of each IP version
                 bridge: mybr0
 
-                # The directory of the control socket onlink.sock
+                # The directory of the control socket onlink.sock and of subnet.env
                 run-dir: DIR
                 """.replace("DIR", file("a").toString()));
         assertThat(permissions("a/key")).isEqualTo("rw-------");
