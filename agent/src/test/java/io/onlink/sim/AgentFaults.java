@@ -29,6 +29,7 @@ final class AgentFaults {
                 this::leave,
                 this::remove,
                 this::rollingRestart,
+                this::simultaneousRestart,
                 this::stopSeeds,
                 this::changeNodeIp,
                 this::diskFull);
@@ -137,6 +138,16 @@ final class AgentFaults {
                 }
             });
         }
+    }
+
+    /** Restarts about half of the agents at once, so that a new agent may get its first view from another new one. */
+    private void simultaneousRestart() {
+        List<SimHost> some = world.hosts().stream()
+                .filter(host -> faults.random.nextBoolean())
+                .toList();
+        world.log(() -> "simultaneous restart of " + some);
+        some.forEach(SimHost::kill);
+        faults.scheduleEnd(() -> some.forEach(SimHost::start));
     }
 
     private void stopSeeds() {

@@ -27,7 +27,8 @@ import java.util.TreeMap;
  * <ul>
  *   <li>I1: two hosts have exactly the routes to one another after they have been healthy, and connected with one
  *       another and with one seed, for 30 s. After a fault of the kernel the limit is 35 s, which includes a resync.
- *       Drift is repaired within 3 s.
+ *       Drift of these routes is repaired within 3 s. An agent that has not reached any seed takes every route with
+ *       Onlink's mark for one of its previous run, and keeps it.
  *   <li>I2: a host has no route to a peer that has been without power or unreachable for 15 s. It has no route to a
  *       peer that left 10 s ago and was reachable then. Neither applies to an observer that was connected with no other
  *       host in that time. A host has no route to a peer whose agent has ended and whose tunnel does not answer, after
@@ -50,8 +51,8 @@ import java.util.TreeMap;
  *   <li>I11: at the end all agents, if there are at least two, have equal views and are ready. They have exactly the
  *       routes to each other and to hosts without an agent whose tunnels answer.
  *   <li>I12: while no path is cut, the first view that an agent considers complete contains every agent that has been
- *       healthy, at the latest a second later. The extra second is for a member that has refuted so many reports, for
- *       example false ones, that the agent asks it directly instead of trusting others.
+ *       healthy. In a run with false messages it may take a second longer: a member may have refuted so many reports
+ *       that the agent asks it directly instead of trusting others.
  *   <li>I13: a host that hears no other one, and has routes to four peers or more, removes none.
  *   <li>I14: no host chooses a subnet that another one has, or that a third one routes, if they have been connected for
  *       10 s. Hosts that were not connected may choose the same; then one of them gives it up.
@@ -61,6 +62,7 @@ final class Invariants {
     static final int MAX_MEMBERS = 10_000;
     private static final int MAX_REPORTED = 10;
     private static final long SECOND = VirtualTime.SECOND;
+    private static final long NEVER = Long.MIN_VALUE / 2;
     static final long RECOVERY = HealthTimer.RECOVERY;
     private static final long DIRECT_QUERY = SECOND;
     private static final long CONNECTED = 10 * SECOND;
@@ -79,7 +81,7 @@ final class Invariants {
     private final World world;
     private final GuardChecks guardChecks;
     private final RouteRetentionChecks retentionChecks;
-    private long lastFalseMessage = Long.MIN_VALUE / 2;
+    private long lastFalseMessage = NEVER;
     private final Map<List<SimHost>, Long> silentSince = new HashMap<>();
     private final Map<List<SimHost>, Long> tunnelSilentSince = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
@@ -122,7 +124,15 @@ final class Invariants {
                             && peer.agentHealth.healthyFor(now()) >= RECOVERY
                             && shareHealthySeed(peer, peer))
                     .filter(peer -> !known.contains(peer.name))
-                    .forEach(peer -> world.time().in(DIRECT_QUERY, () -> checkKnown(host, peer, known)));
+                    .forEach(peer -> missingFromView(host, peer, known));
+        }
+    }
+
+    private void missingFromView(SimHost host, SimHost peer, Set<NodeName> known) {
+        if (lastFalseMessage == NEVER) {
+            violated("I12: " + host + " considers its view complete and does not know " + peer);
+        } else {
+            world.time().in(DIRECT_QUERY, () -> checkKnown(host, peer, known));
         }
     }
 
@@ -417,6 +427,18 @@ final class Invariants {
         return agent.agent().guarded() > 0 || !agent.isComplete();
     }
 
+    /**
+     * Whether the prefix is the peer's, or part of a false claim with the peer's first subnet. The peer's kernel answers for
+     * that claim too, and without an agent nothing refutes it.
+     */
+    private static boolean isClaimedFor(SimHost host, SimHost peer, Prefix dst) {
+        NodeName owner = agentOf(host).agent().owner(peer.subnet());
+        return peer.subnets.contains(dst)
+                || (owner != null
+                        && !owner.equals(peer.name)
+                        && owner.equals(agentOf(host).agent().owner(dst)));
+    }
+
     /** Checks what must hold at the end of a run. */
     void checkEnd() {
         if (!violations.isEmpty()) {
@@ -435,10 +457,11 @@ final class Invariants {
             world.hosts().stream()
                     .filter(peer -> peer.power && peer.agent == null && !peer.left)
                     .filter(peer -> world.network().answersThroughTunnel(host, peer))
-                    .forEach(peer -> peer.subnets.stream()
-                            .filter(subnet ->
-                                    peer.ip.equals(host.kernel.gateways().get(subnet)))
-                            .forEach(subnet -> want.put(subnet, peer.ip)));
+                    .forEach(peer -> host.kernel.gateways().forEach((dst, gateway) -> {
+                        if (gateway.equals(peer.ip) && isClaimedFor(host, peer, dst)) {
+                            want.put(dst, gateway);
+                        }
+                    }));
             if (!host.kernel.gateways().equals(want)) {
                 violated("I11: " + host + " has at the end\n" + host.kernel + "expected " + want + "\n"
                         + agentOf(host).agent().text());

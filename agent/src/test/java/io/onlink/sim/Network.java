@@ -35,19 +35,18 @@ final class Network {
     /** Healthy while at most 5 % of packets are lost. At 20 %, one in 200 probes of a living host gets no answer. */
     final HealthTimer lowLoss = new HealthTimer(true);
 
+    /** Longest one-way delay without a fault, in nanoseconds: that of a LAN, or in one run of four that between regions. */
+    final long usualDelay;
+
     private double loss;
     private double duplication;
-    private long maxDelay = 2 * VirtualTime.MILLI;
-
-    /**
-     * Whether a router sends ICMP errors for a cut path. They do not count as answers, so nothing reads this value. The
-     * fault that sets it uses a random number, so removing it would change the run of each seed.
-     */
-    boolean routerReportsCuts;
+    private long maxDelay;
 
     Network(World world, int hosts) {
         this.world = world;
         this.random = world.random().split();
+        this.usualDelay = (world.plan().seed() % 4 == 3 ? 50 : 2) * VirtualTime.MILLI;
+        this.maxDelay = usualDelay;
         this.cuts = new int[hosts + 1][hosts + 1];
         this.paths = new HealthTimer[hosts + 1][hosts + 1];
         for (int a = 1; a <= hosts; a++) {

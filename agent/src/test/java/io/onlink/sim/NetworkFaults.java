@@ -25,8 +25,7 @@ final class NetworkFaults {
                 this::oneWayHost,
                 this::missingSenders,
                 this::poorQuality,
-                this::linkDown,
-                () -> world.network().routerReportsCuts = random.nextBoolean());
+                this::linkDown);
     }
 
     private void isolate() {
@@ -112,7 +111,7 @@ final class NetworkFaults {
         faults.scheduleEnd(() -> {
             poorQuality = false;
             world.log(() -> "the network recovers");
-            world.network().setQuality(0, 0, 2 * VirtualTime.MILLI);
+            world.network().setQuality(0, 0, world.network().usualDelay);
         });
     }
 

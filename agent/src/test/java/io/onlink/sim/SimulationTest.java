@@ -40,7 +40,7 @@ class SimulationTest {
 
     /** Ten virtual minutes with 2 to 8 hosts. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 42, 84, 159, 21_300, 28_580, 221_441, 271_567})
+    @ValueSource(longs = {1, 42, 84, 159, 387, 21_300, 28_580, 221_441, 271_567})
     void invariantsHoldInLongRuns(long seed) {
         assertInvariantsHold(Plan.of(seed, 8), 8);
     }
