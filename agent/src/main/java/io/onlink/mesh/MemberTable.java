@@ -82,6 +82,10 @@ public final class MemberTable {
         /** Whether the peer is known only from the previous run. */
         boolean cached;
 
+        /** The run that chose the peer's subnet. It claims nothing, and gossip may lose it later than the run after it. */
+        @Nullable
+        Advertisement endedSearch;
+
         Entry(Advertisement advertisement) {
             this.advertisement = advertisement;
         }
@@ -183,6 +187,12 @@ public final class MemberTable {
     private void hear(Advertisement heard) {
         Entry entry = entries.computeIfAbsent(heard.name(), name -> new Entry(heard));
         Advertisement before = entry.advertisement;
+        if (heard.equals(entry.endedSearch)) {
+            return;
+        }
+        if (before.reservations().wanted().isPresent() && !heard.subnets().isEmpty()) {
+            entry.endedSearch = before;
+        }
         if (heard.subnets().isEmpty()) {
             remember(before);
         }

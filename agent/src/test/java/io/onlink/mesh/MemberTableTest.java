@@ -103,6 +103,18 @@ class MemberTableTest {
     }
 
     @Test
+    void endedSubnetSearchDoesNotReplaceTheClaim() {
+        Advertisement search = wanting("b 172.16.165.244", "10.42.2.0/24");
+        Advertisement claim = run(B, search.boot() + 1, search.generation() + 1, "172.16.165.244");
+        gossip(0, search);
+        gossip(5, search, claim);
+        gossip(7, search);
+        assertThat(peers.peers()).containsExactly(claim);
+        gossip(8);
+        assertThat(ask(8, TUNNEL)).containsExactly(claim);
+    }
+
+    @Test
     void hostReachableOnTheUnderlayOnlyGoesAfterHold() {
         gossip(0, B, C, D);
         gossip(10, C, D);

@@ -61,7 +61,9 @@ final class GuardChecks {
     /** Damages the guard of a host. The agent must repair it within 3 s, unless another fault happens in that time. */
     void checkRepair(SimHost host, Runnable change) {
         SimAgent agent = host.agent;
-        boolean quiet = host.agentHealth.healthyFor(now()) > Invariants.RECOVERY
+        // An agent that still looks for a subnet has no tunnel to guard.
+        boolean quiet = !host.subnets.isEmpty()
+                && host.agentHealth.healthyFor(now()) > Invariants.RECOVERY
                 && host.kernelHealth.healthyFor(now()) > Invariants.KERNEL_RECOVERY;
         change.run();
         long changedAt = now();

@@ -328,7 +328,9 @@ final class Invariants {
         HealthTimer path = world.network().path(host, peer);
         if (peer.agentHealth.healthyFor(now()) >= RECOVERY && path.healthyFor(now()) >= RECOVERY) {
             for (Prefix subnet : peer.subnets) {
-                if (!peer.ip.equals(routes.get(subnet)) && shareHealthySeed(host, peer)) {
+                if (!peer.ip.equals(routes.get(subnet))
+                        && shareHealthySeed(host, peer)
+                        && !isHeldForFormerOwner(host, subnet, routes)) {
                     violated("I1: " + host + " has " + routes.get(subnet) + " for " + subnet + " of " + peer);
                 }
             }
@@ -356,6 +358,14 @@ final class Invariants {
                     + downFor / SECOND
                     + " s");
         }
+    }
+
+    /** Whether the route leads to another host that chose this subnet too, and that was lost less than a hold ago. */
+    private boolean isHeldForFormerOwner(SimHost host, Prefix subnet, Map<Prefix, Ipv4> routes) {
+        return world.hosts().stream()
+                .filter(owner -> owner.subnets.contains(subnet) && owner.ip.equals(routes.get(subnet)))
+                .mapToLong(owner -> agentOf(host).lostFor(owner.name))
+                .anyMatch(lostFor -> lostFor >= 0 && lostFor <= HOLD + SECOND);
     }
 
     /**
