@@ -7,9 +7,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.inet.Ipv4;
+import io.onlink.ipsec.EspPeer;
 import io.onlink.ipsec.EspPolicy;
+import io.onlink.ipsec.EspReconciler;
+import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.EspState;
+import io.onlink.mesh.Feature;
+import io.onlink.route.Outer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +73,34 @@ class XfrmTest {
             }
             assertThat(Xfrm.removeAll(TUNNEL)).isTrue();
             assertThat(run("ip xfrm policy")).isEqualTo(before);
+        });
+    }
+
+    @Test
+    void requireBlocksEveryPeerWithoutKeys() throws Exception {
+        Map<Ipv4, EspPeer> peers = new HashMap<>();
+        IntStream.range(0, 100).forEach(i -> peers.put(new Ipv4(B.bits() + i), EspPeer.SILENT));
+        EspSettings settings = new EspSettings(A, Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED), 1, List.of());
+        inside(() -> {
+            run("ip link add other0 up type bridge");
+            run("ip address add 192.0.2.1/24 dev other0");
+            try (Xfrm xfrm = Xfrm.open();
+                    XfrmEvents events = XfrmEvents.open();
+                    DatagramChannel socket = DatagramChannel.open()) {
+                EspReconciler reconciler = new EspReconciler(settings, xfrm, null, new Random(1));
+                reconciler.reconcile(peers, Map.of(), 0);
+                assertThatThrownBy(() -> socket.send(
+                                ByteBuffer.allocate(1), new InetSocketAddress(B.toString(), Outer.FOU.port())))
+                        .isInstanceOf(IOException.class);
+                assertThat(socket.send(ByteBuffer.allocate(1), new InetSocketAddress(B.toString(), 5114)))
+                        .isEqualTo(1);
+
+                assertThat(events.await(0)).isTrue();
+                reconciler.reconcile(peers, Map.of(), 0);
+                assertThat(events.await(0))
+                        .as("the second pass changes something")
+                        .isFalse();
+            }
         });
     }
 
