@@ -60,8 +60,9 @@ def ping(*paths):
             except OSError:
                 pass  # counts as lost
         receive(start + sent / 100)
+    seconds = time.monotonic() - start
     receive(time.monotonic() + 1)
-    print(*(f"{sent - len(replies)}/{sent}" for replies in answered.values()))
+    print(*(f"{sent - len(replies)}/{sent}" for replies in answered.values()), f"in {seconds:.0f} s")
 
 
 def transfer(sender, receiver, address, megabytes):
