@@ -369,7 +369,7 @@ public final class Daemon {
                 .paths(probing.facts(linux, encryption::sendsEsp))
                 .storePeers(peerCache::keep)
                 .reportTo(report -> {
-                    page.update(report, config.tunnel());
+                    page.update(report);
                     page.workloads.update(report);
                     encryption.update(report);
                     monitor.watch(report.conflicts());

@@ -245,6 +245,9 @@ final class Encryption implements AutoCloseable {
             lines.add(
                     "tc cannot see into ESP, so encrypted peers are not limited to their own subnets; set guard to nftables");
         }
+        if (config.carriers().mode() == CarrierSettings.Mode.SIT) {
+            lines.add("IPv6 uses gre, because a sit link would accept unencrypted packets; remove mode");
+        }
         if (config.insecure()) {
             lines.add("without a mesh key, any host can join and get keys; remove insecure");
         }

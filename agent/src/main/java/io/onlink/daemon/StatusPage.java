@@ -10,7 +10,6 @@ import io.onlink.mesh.NodeName;
 import io.onlink.probe.Path;
 import io.onlink.route.Failure;
 import io.onlink.route.Hop;
-import io.onlink.route.Link;
 import io.onlink.route.ReconcileResult;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,6 @@ final class StatusPage {
 
     volatile List<Failure> failures = List.of();
     volatile List<Hop> hops = List.of();
-    volatile int tunnelMtu;
     volatile Supplier<String> gossip = StatusPage::nothing;
     volatile Supplier<String> seeds = StatusPage::nothing;
     volatile Supplier<String> subnet = StatusPage::nothing;
@@ -46,13 +44,12 @@ final class StatusPage {
     volatile Supplier<Response> rekey = () -> Response.text(503, "the agent is starting; try again");
 
     /** Takes the state after a pass. If the kernel could not be read, its last known state stays. */
-    void update(PassReport report, String tunnel) {
+    void update(PassReport report) {
         status = report.status();
         ReconcileResult result = report.result();
         if (result != null) {
             failures = result.failures();
             hops = result.hops();
-            tunnelMtu = result.dump().link(tunnel).map(Link::mtu).orElse(0);
         }
     }
 

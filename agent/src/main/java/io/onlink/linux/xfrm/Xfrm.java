@@ -47,7 +47,7 @@ public final class Xfrm implements EspKernel, AutoCloseable {
             return Optional.of(
                     e.errno().equals(Errno.name(Errno.EPERM))
                             ? e.text()
-                            : "this kernel has no ESP with AES-GCM (" + e.text()
+                            : "this kernel has no ESP with AES-GCM (" + e.errno()
                                     + "); run 'modprobe -a xfrm_user esp4 gcm seqiv', or set encrypt to off");
         }
     }
