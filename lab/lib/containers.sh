@@ -64,6 +64,7 @@ remove_machines() {
 }
 
 # settings HOST LINE...: writes the key and onlink.yaml.
+# shellcheck disable=SC2153 # NODE_IP is from hosts.sh
 settings() {
   at "$1" "cp -p $LAB_RUN/key /etc/onlink/key
     echo '$(printf '%s\n' "node-ip: ${NODE_IP[$1]}" "seed: ${NODE_IP[a]}" "bridge: mybr0" "${@:2}")' >/etc/onlink/onlink.yaml"

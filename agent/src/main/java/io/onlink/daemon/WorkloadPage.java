@@ -65,7 +65,8 @@ record WorkloadPage(
     /** Whether the settings {@code masquerade} and {@code cni} are in effect. */
     boolean ready() {
         return setup.masquerading() == config.masquerade()
-                && setup.conflist() == config.cni().isPresent();
+                && (config.cni().isEmpty()
+                        || (setup.conflist() && setup.problems().stream().allMatch(Problem::isNote)));
     }
 
     /** The lines for {@code onlink status}. */

@@ -15,6 +15,7 @@ import io.onlink.mesh.Rejection;
 import io.onlink.route.Dump;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Table;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,12 @@ class WorkloadsTest {
             workloads.withdraw(config());
             assertThat(directory).isEmptyDirectory();
         });
+    }
+
+    @Test
+    void notReadyWhilePodsUseAnotherNetwork() throws Exception {
+        Files.createFile(directory.resolve("10-flannel.conflist"));
+        running(() -> assertThat(pass(1480, true).ready()).isFalse());
     }
 
     @Test

@@ -105,7 +105,6 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
         for (BridgePort port : ports) {
             port.addresses().stream()
                     .filter(address -> contains(network.overlay(), address) && !contains(network.subnets(), address))
-                    .filter(address -> !contains(otherNetworksOfBridge().toList(), address))
                     .forEach(address -> wrong.add(address + " at " + port.name()));
         }
         return named(wrong)
@@ -145,12 +144,15 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                 .filter(prefix -> network.subnets().stream().noneMatch(subnet -> subnet.contains(prefix)));
     }
 
+    /** Docker and Podman add the gateway of their network, also after this node has got another subnet. */
     private Stream<Problem> sharedBridge() {
         return otherNetworksOfBridge()
                 .map(prefix -> new Problem(
                         "another program uses " + network.bridge() + " for " + prefix
-                                + ", which peers cannot reach; remove that network, or set another name as bridge",
-                        true));
+                                + ", which peers cannot reach; if that was this"
+                                + " node's subnet, create the network again with 'onlink network' and delete the old address, otherwise set"
+                                + " another name as bridge",
+                        !contains(network.overlay(), prefix.base())));
     }
 
     private Stream<Problem> localNetworksInOverlay() {

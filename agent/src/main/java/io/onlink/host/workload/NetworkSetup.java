@@ -3,6 +3,7 @@ package io.onlink.host.workload;
 import io.onlink.config.Config;
 import io.onlink.config.IoErrors;
 import io.onlink.linux.nft.NatTable;
+import io.onlink.linux.rtnetlink.BridgeAddress;
 import io.onlink.route.KernelException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ public final class NetworkSetup implements AutoCloseable {
     private final Optional<Path> cni;
     private @Nullable NatTable nat;
     private boolean natRemoved;
+    private boolean bridgePinned;
 
     /** Whether new workloads may get addresses. */
     public enum Stage {
@@ -73,15 +75,29 @@ public final class NetworkSetup implements AutoCloseable {
                     true));
         }
         boolean conflist = false;
+        boolean natMissing = stage == Stage.READY && network.masquerade() && !masquerading;
         try {
-            conflist = file.isPresent() && conflist(file.get(), network, stage);
+            conflist = file.isPresent() && conflist(file.get(), network, natMissing ? Stage.WAITING : stage);
         } catch (IOException e) {
             problems.add(new Problem("cannot write " + file.orElseThrow() + ": " + IoErrors.text(e)
                     + "; the agent needs write access to the directory; for the systemd service see"
                     + " 'CNI directory' in docs/install.md"));
         }
+        pinBridge(network, problems);
         cni.map(CniFiles::others).ifPresent(problems::addAll);
         return new Result(masquerading, conflist, List.copyOf(problems));
+    }
+
+    /** After a boot, the CNI plugin may have created the bridge. Containers lose packets when its address changes. */
+    private void pinBridge(Network network, List<Problem> problems) {
+        if (cni.isPresent() && !bridgePinned) {
+            try {
+                BridgeAddress.pin(network.bridge());
+                bridgePinned = true;
+            } catch (KernelException e) {
+                problems.add(new Problem(e.text(), true));
+            }
+        }
     }
 
     private void masquerade(Network network) throws KernelException {

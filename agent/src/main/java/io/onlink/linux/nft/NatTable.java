@@ -43,7 +43,7 @@ public final class NatTable implements AutoCloseable {
             Prefix.parse("ff00::/8"));
 
     /** Upper limit for one message, in bytes. */
-    private static final int MESSAGE_BYTES = 512;
+    private static final int MESSAGE_BYTES = 1024;
 
     /** Messages of a transaction that are no rules. */
     private static final int OTHER_MESSAGES = 10;
@@ -62,6 +62,9 @@ public final class NatTable implements AutoCloseable {
      */
     public NatTable(List<Prefix> subnets, List<Prefix> overlay) throws KernelException {
         connection = new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
+        // A pod that reaches itself through IPVS needs the masquerading of kube-proxy, but has no DNAT status.
+        subnets.forEach(
+                subnet -> rules.add(new NatRule(BASE).from(subnet).to(subnet).accept()));
         subnets.forEach(subnet -> rules.add(new NatRule(BASE).from(subnet).goTo(FROM_SUBNET)));
         overlay.forEach(prefix -> rules.add(new NatRule(FROM_SUBNET).to(prefix).goTo(TO_OVERLAY)));
         NOT_ROUTED.forEach(

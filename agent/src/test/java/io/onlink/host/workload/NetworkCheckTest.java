@@ -54,6 +54,14 @@ class NetworkCheckTest {
     }
 
     @Test
+    void runtimeWithThePreviousSubnetIsReported() {
+        List<BridgePort> ports = withContainer(NETWORK, 1446, "10.42.7.2").ports();
+        assertThat(new NetworkCheck(NETWORK, link("mybr0", "10.42.7.1", 24), ports, List.of()).problems())
+                .hasSize(2)
+                .allMatch(problem -> !problem.isNote() && problem.text().contains("'onlink network'"));
+    }
+
+    @Test
     void largerMtuIsANote() {
         assertThat(onlyProblem(withContainer(NETWORK, 1500)))
                 .startsWith("note: the MTU for workloads is 1446, but veth1 has 1500");

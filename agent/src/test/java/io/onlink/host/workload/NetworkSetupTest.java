@@ -88,6 +88,17 @@ class NetworkSetupTest {
     }
 
     @Test
+    void existingBridgeKeepsItsAddressWhenContainersEnd() throws Exception {
+        Namespace.inside(() -> {
+            run("ip link add mybr0 type bridge");
+            run("ip link set far address 02:00:00:00:00:01 master mybr0");
+            assertThat(apply(Stage.READY, 1446).problems()).isEmpty();
+            run("ip link delete far");
+            assertThat(run("ip link show mybr0")).contains("02:00:00:00:00:01");
+        });
+    }
+
+    @Test
     void cleanupRemovesFilesAndRules() throws Exception {
         Namespace.inside(() -> {
             apply(Stage.READY, 1446, "--masquerade=true");
