@@ -232,7 +232,7 @@ public final class Daemon {
         GossipSockets.checkPort(config.bind().orElse(links.nodeIp()), config.gossipPort());
         encryption = resources.add(new Encryption(config, history, () -> probing.paths()));
         if (dryRun == null) {
-            encryption.check();
+            encryption.check(linux, nodeIp);
         }
     }
 
@@ -321,7 +321,7 @@ public final class Daemon {
         node = new Node(
                 nodeSettings(config.subnets()),
                 kernel,
-                encryption.open(links.nodeIp(), ipv6, guard.gate()),
+                encryption.open(ipv6, guard.gate()),
                 nodeState,
                 PeerCacheFile.read(config.stateDir()),
                 new SecureRandom());

@@ -12,6 +12,7 @@ import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.PairStatus;
 import io.onlink.ipsec.PairStatus.Kind;
 import io.onlink.linux.xfrm.Xfrm;
+import io.onlink.linux.xfrm.XfrmSwitches;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -22,6 +23,7 @@ import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.probe.Path;
+import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
 import io.onlink.route.ReconcileResult;
@@ -35,6 +37,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -62,6 +65,11 @@ final class Encryption implements AutoCloseable {
     /** Why this kernel cannot encrypt, or empty. */
     private volatile String unsupported = "";
 
+    /** The sysctl that makes the kernel ignore the policies, or empty. */
+    private volatile String bypassed = "";
+
+    private Ipv4 nodeIp = Ipv4.ANY;
+
     /** Node IPs that nothing unencrypted can be sent to. Belongs to the loop's thread. */
     private Set<Ipv4> secured = Set.of();
 
@@ -79,7 +87,8 @@ final class Encryption implements AutoCloseable {
      *
      * @throws StartupException if encryption is required and the kernel cannot do it
      */
-    void check() throws StartupException {
+    void check(Kernel kernel, Ipv4 self) throws StartupException, KernelException {
+        nodeIp = self;
         if (config.encrypt() != Config.Encrypt.OFF) {
             unsupported = Xfrm.problem().orElse("");
             boolean vti = config.carriers().mode() == CarrierSettings.Mode.VTI;
@@ -93,6 +102,10 @@ final class Encryption implements AutoCloseable {
                 LOG.warn("traffic is not encrypted: {}", unsupported);
             }
             if (required()) {
+                Optional<String> bypass = XfrmSwitches.problem(kernel.dump(), nodeIp);
+                if (bypass.isPresent()) {
+                    throw new StartupException(StartupException.UNAVAILABLE, "encrypt: " + bypass.get());
+                }
                 features.add(Feature.ENCRYPT_REQUIRED);
             }
             if (vti) {
@@ -117,17 +130,16 @@ final class Encryption implements AutoCloseable {
      *
      * @param ipv6 whether this node has an IPv6 subnet
      */
-    TunnelFilter open(Ipv4 nodeIp, boolean ipv6, TunnelFilter guard) throws KernelException, IOException {
+    TunnelFilter open(boolean ipv6, TunnelFilter guard) throws KernelException, IOException {
         if (!features.contains(Feature.KEY_EXCHANGE)) {
             return guard;
         }
-        List<Outer> closed = new ArrayList<>(required() ? List.of(Outer.IPIP, Outer.FOU) : List.of());
-        if (required() && ipv6 && config.guard() == Config.PacketGuard.OFF) {
-            // The link for IPv6 accepts GRE from any host. The guard can close it without harm to other GRE tunnels.
-            closed.add(Outer.GRE);
-        }
-        EncryptionThread opened =
-                new EncryptionThread(port -> new EspSettings(nodeIp, features(), port, closed), peers, this::publish);
+        List<Outer> ipip = List.of(Outer.IPIP, Outer.FOU);
+        List<Outer> shared = ipv6 ? List.of(Outer.IPIP, Outer.FOU, Outer.GRE) : ipip;
+        // The guard can close the link for IPv6 to strangers without harm to other GRE tunnels.
+        List<Outer> closed = !required() ? List.of() : config.guard() == Config.PacketGuard.OFF ? shared : ipip;
+        EncryptionThread opened = new EncryptionThread(
+                port -> new EspSettings(nodeIp, features(), port, shared, closed), peers, this::publish);
         thread = opened;
         opened.pass();
         return new EncryptionGate(guard, this);
@@ -170,6 +182,9 @@ final class Encryption implements AutoCloseable {
         EncryptionThread running = thread;
         if (running != null && result != null) {
             peers.carriers(result);
+            if (features.contains(Feature.ENCRYPT)) {
+                bypassed = XfrmSwitches.problem(result.dump(), nodeIp).orElse("");
+            }
             running.wake();
         }
     }
@@ -206,14 +221,17 @@ final class Encryption implements AutoCloseable {
     }
 
     /** Whether packets to this node IP leave as ESP. */
-    boolean sendsEsp(Ipv4 nodeIp) {
-        PairStatus status = last.pairs().get(nodeIp);
+    boolean sendsEsp(Ipv4 peer) {
+        PairStatus status = last.pairs().get(peer);
         return status != null && status.sendsEsp();
     }
 
     private PairStatus status(Peer peer) {
         if (!unsupported.isEmpty()) {
             return PairStatus.plain(Kind.FAILED, "this kernel cannot encrypt");
+        }
+        if (!bypassed.isEmpty()) {
+            return PairStatus.plain(Kind.FAILED, bypassed);
         }
         PairStatus unknown = features.contains(Feature.ENCRYPT)
                 ? PairStatus.EXCHANGING
@@ -247,6 +265,10 @@ final class Encryption implements AutoCloseable {
         }
         if (config.carriers().mode() == CarrierSettings.Mode.SIT) {
             lines.add("IPv6 uses gre, because a sit link would accept unencrypted packets; remove mode");
+        }
+        if (required() && (tcGuard || config.guard() == Config.PacketGuard.OFF)) {
+            lines.add(
+                    "packets from the peers' subnets that arrive without a tunnel are not dropped; set guard to nftables");
         }
         if (config.insecure()) {
             lines.add("without a mesh key, any host can join and get keys; remove insecure");

@@ -16,7 +16,7 @@ public interface EspKernel {
 
     void add(EspState state, EspKey key) throws KernelException;
 
-    /** Fails if there is a policy with the same selector. */
+    /** Fails if we have a policy with the same selector. */
     void add(EspPolicy policy) throws KernelException;
 
     /** Atomically replaces the policy with the same selector. */

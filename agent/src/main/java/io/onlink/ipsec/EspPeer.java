@@ -1,7 +1,6 @@
 package io.onlink.ipsec;
 
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.Feature;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +13,4 @@ import org.jspecify.annotations.Nullable;
 public record EspPeer(@Nullable Advertisement agent, boolean pathDown, boolean onVti) {
     /** Nothing is known. */
     public static final EspPeer SILENT = new EspPeer(null, false, false);
-
-    boolean has(Feature feature) {
-        return agent != null && agent.features().contains(feature);
-    }
 }

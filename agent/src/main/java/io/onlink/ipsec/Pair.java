@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -59,6 +60,9 @@ final class Pair {
     private Installed installed;
     private KeyChannel channel = new KeyChannel(0);
 
+    /** What the peer advertised when it was last heard; null before that. */
+    private @Nullable Set<Feature> peerFeatures;
+
     private long epoch;
     private long epochStart;
     private boolean tunnel;
@@ -93,9 +97,10 @@ final class Pair {
             if (!policy.selector().out()) {
                 enforcing |= policy.selector().mark() == 0
                         && receivingKeys().findAny().isPresent();
-            } else if (!policy.block()
-                    && !policy.isTest()
-                    && policy.template().src().equals(settings.self())) {
+            } else if (policy.block()) {
+                // Until the peer is heard, assume that it was the reason.
+                peerFeatures = Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED);
+            } else if (!policy.isTest() && policy.template().src().equals(settings.self())) {
                 active = policy.template();
             }
         }
@@ -112,6 +117,7 @@ final class Pair {
         Advertisement agent = now.agent();
         if (agent != null && agent.boot() != channel.boot) {
             channel = new KeyChannel(agent.boot());
+            peerFeatures = agent.features();
         }
         if (message != null) {
             channel.receive(message);
@@ -122,7 +128,7 @@ final class Pair {
     void reconcile(EspKernel kernel, Timers timers) throws KernelException {
         Side theirs = channel.theirs();
         Map<EspState, EspKey> fresh = Map.of();
-        if (peer.agent() != null && !peer.has(Feature.KEY_EXCHANGE)) {
+        if (peer.agent() != null && !peerHas(Feature.KEY_EXCHANGE)) {
             endEpoch();
             active = null;
             enforcing = false;
@@ -266,7 +272,7 @@ final class Pair {
     /** Tells the peer what has changed. Only after {@link #reconcile} has succeeded. */
     void send(EspReconciler.Network network, long sequence, Timers timers) {
         Advertisement agent = peer.agent();
-        if (agent != null && peer.has(Feature.KEY_EXCHANGE)) {
+        if (agent != null && peerHas(Feature.KEY_EXCHANGE)) {
             channel.next(side(), testing(), sequence, timers).ifPresent(message -> {
                 // The test goes first: the message makes the peer read its counters.
                 if (testing() && !testedThere()) {
@@ -297,7 +303,7 @@ final class Pair {
 
     /** With {@code encrypt: off}, an encrypted pair continues as long as stopping would end its traffic. */
     private boolean willing() {
-        return settings.features().contains(Feature.ENCRYPT) || (active != null && peer.has(Feature.ENCRYPT_REQUIRED));
+        return settings.features().contains(Feature.ENCRYPT) || (active != null && peerHas(Feature.ENCRYPT_REQUIRED));
     }
 
     private boolean stopping() {
@@ -306,7 +312,11 @@ final class Pair {
     }
 
     private boolean eitherRequires() {
-        return settings.required() || peer.has(Feature.ENCRYPT_REQUIRED);
+        return settings.required() || peerHas(Feature.ENCRYPT_REQUIRED);
+    }
+
+    private boolean peerHas(Feature feature) {
+        return peerFeatures != null && peerFeatures.contains(feature);
     }
 
     private boolean enforces() {
@@ -314,7 +324,7 @@ final class Pair {
     }
 
     private boolean usesVti() {
-        return settings.features().contains(Feature.VTI) && peer.has(Feature.VTI);
+        return settings.features().contains(Feature.VTI) && peerHas(Feature.VTI);
     }
 
     private boolean sendsEsp() {
@@ -395,7 +405,7 @@ final class Pair {
         if (!willing()) {
             return eitherRequires() ? Kind.REFUSED : Kind.OFF;
         }
-        if (peer.agent() != null && !peer.has(Feature.ENCRYPT)) {
+        if (peerFeatures != null && !peerHas(Feature.ENCRYPT)) {
             return eitherRequires() ? Kind.REFUSED : Kind.PEER_OFF;
         }
         return Kind.NEGOTIATING;

@@ -34,19 +34,20 @@ final class Policies {
     }
 
     private void carriersOut(EspState key, boolean block) {
-        // A host with several addresses may choose another source. Such packets find no state and are dropped.
-        Ipv4 source = settings.required() ? Ipv4.ANY : settings.self();
         for (Outer outer : Outer.ALL) {
+            // Only the tunnel has no fixed source. Its packets from another address find no state and are dropped.
+            Ipv4 source = settings.required() && outer.equals(Outer.IPIP) ? Ipv4.ANY : settings.self();
             all.add(new EspPolicy(new Selector(true, source, peer, outer.protocol(), 0, outer.port(), 0), key, block));
         }
     }
 
-    /** These packets are accepted only if they were encrypted, whichever address of this host they are for. */
+    /** These packets are accepted only if they were encrypted. */
     void enforce(List<Outer> outers) {
         EspState anyKey = new EspState(peer, settings.self(), 0, false);
         for (Outer outer : outers) {
+            Ipv4 local = settings.shared().contains(outer) ? Ipv4.ANY : settings.self();
             all.add(new EspPolicy(
-                    new Selector(false, peer, Ipv4.ANY, outer.protocol(), 0, outer.port(), 0), anyKey, false));
+                    new Selector(false, peer, local, outer.protocol(), 0, outer.port(), 0), anyKey, false));
         }
     }
 

@@ -174,8 +174,19 @@ class KeyExchangeTest {
         a.espDropped = true;
         a.start(PREFER);
         mesh.settle();
+        b.kill();
+        mesh.run(5);
+        a.start(PREFER);
         mesh.run(5);
         assertThat(mesh.readable).isZero();
+    }
+
+    @Test
+    void silentPeerKeepsItsState() {
+        start(1, PREFER, OFF);
+        b.kill();
+        mesh.run(5);
+        assertThat(a.status().kind()).isEqualTo(Kind.PEER_OFF);
     }
 
     @Test

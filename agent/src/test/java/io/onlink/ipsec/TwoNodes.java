@@ -119,7 +119,7 @@ final class TwoNodes {
             if (!setting.isEmpty() || !kernel.states.isEmpty() || !kernel.policies.isEmpty()) {
                 features.add(Feature.KEY_EXCHANGE);
                 agent = new EspReconciler(
-                        new EspSettings(nodeIp, features, TEST_PORT, List.of()), kernel, this, random);
+                        new EspSettings(nodeIp, features, TEST_PORT, List.of(), List.of()), kernel, this, random);
             }
             self = new Advertisement(name, random.nextLong(), 1, nodeIp, 5114, List.of(), 1, "test").offering(features);
             woken = true;

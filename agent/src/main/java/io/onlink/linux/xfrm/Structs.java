@@ -23,7 +23,9 @@ final class Structs {
         port(out, selector.srcPort());
         family(out, prefixLength(selector.dst()), prefixLength(selector.src()));
         out.bytes(selector.protocol(), 0, 0, 0);
-        zeros(out, 8);
+        // No link. The kernel ignores the field "user" for packets, but it keeps our selectors distinct from all
+        // others.
+        out.u32(0).u32(REQID);
     }
 
     private static int prefixLength(Ipv4 address) {

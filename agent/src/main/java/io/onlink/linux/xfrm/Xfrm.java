@@ -132,14 +132,7 @@ public final class Xfrm implements EspKernel, AutoCloseable {
     @Override
     public void add(EspPolicy policy) throws KernelException {
         PolicyMessage.write(connection.request(), XfrmUapi.XFRM_MSG_NEWPOLICY, policy);
-        if (!execute("add an IPsec policy", Errno.EEXIST)) {
-            EspPolicy.Selector packets = policy.selector();
-            throw new KernelException(
-                    "another program has an IPsec policy for IP protocol " + packets.protocol() + " from "
-                            + packets.src() + " to " + packets.dst()
-                            + "; remove it ('ip xfrm policy' shows it), or set encrypt to off",
-                    Errno.name(Errno.EEXIST));
-        }
+        execute("add an IPsec policy", 0);
     }
 
     @Override
@@ -160,13 +153,12 @@ public final class Xfrm implements EspKernel, AutoCloseable {
         execute("delete an IPsec policy", Errno.ENOENT);
     }
 
-    /** Sends the written request. Returns false for the expected errno, and throws for any other. */
-    private boolean execute(String what, int expected) throws KernelException {
+    /** Sends the written request. Throws for any errno except the expected one. */
+    private void execute(String what, int expected) throws KernelException {
         NetlinkError error = connection.execute(answer -> null).get(0);
         if (error != null && error.errno() != expected) {
             throw error.toException(what);
         }
-        return error == null;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.onlink.ipsec.EspPolicy;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.EspState;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Feature;
 import io.onlink.route.Outer;
 import java.io.IOException;
@@ -68,7 +69,8 @@ class XfrmTest {
             String before = run("ip xfrm policy");
             assertThat(Xfrm.isInstalled()).isFalse();
             try (Xfrm xfrm = Xfrm.open()) {
-                assertThatThrownBy(() -> xfrm.add(FOU)).hasMessageContaining("another program has an IPsec policy");
+                xfrm.add(FOU);
+                xfrm.replace(FOU);
                 xfrm.add(VTI);
             }
             assertThat(Xfrm.removeAll(TUNNEL)).isTrue();
@@ -80,7 +82,8 @@ class XfrmTest {
     void requireBlocksEveryPeerWithoutKeys() throws Exception {
         Map<Ipv4, EspPeer> peers = new HashMap<>();
         IntStream.range(0, 100).forEach(i -> peers.put(new Ipv4(B.bits() + i), EspPeer.SILENT));
-        EspSettings settings = new EspSettings(A, Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED), 1, List.of());
+        EspSettings settings =
+                new EspSettings(A, Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED), 1, List.of(), List.of());
         inside(() -> {
             run("ip link add other0 up type bridge");
             run("ip address add 192.0.2.1/24 dev other0");
@@ -100,6 +103,20 @@ class XfrmTest {
                 assertThat(events.await(0))
                         .as("the second pass changes something")
                         .isFalse();
+            }
+        });
+    }
+
+    @Test
+    void switchThatBypassesPoliciesIsNamed() throws Exception {
+        inside(() -> {
+            run("ip link add other0 up type bridge");
+            run("ip address add 192.0.2.1/24 dev other0");
+            try (LinuxKernel kernel = LinuxKernel.open(TUNNEL)) {
+                assertThat(XfrmSwitches.problem(kernel.dump(), A)).isEmpty();
+                run("sysctl -w net.ipv4.conf.other0.disable_xfrm=1");
+                assertThat(XfrmSwitches.problem(kernel.dump(), A).orElseThrow())
+                        .endsWith("'sysctl -w net.ipv4.conf.other0.disable_xfrm=0'");
             }
         });
     }
