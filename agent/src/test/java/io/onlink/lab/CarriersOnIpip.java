@@ -70,6 +70,8 @@ public final class CarriersOnIpip {
                         .probes("sit", Trial.PASSES)
                         .routes())
                 .contains(TUNNEL, "fd42:2::/64 dev ol-s-b metric 1024");
+        a.start(IPV6 + "--links per-peer --mode sit --encrypt require").probes("sit", Trial.PASSES);
+        assertThat(a.routes()).contains("dev ol-gre6").doesNotContain("ol-s-b");
         a.encrypted = true;
         assertThat(a.start("--links per-peer --mode vti --encrypt prefer")
                         .probes("vti", Trial.PASSES)

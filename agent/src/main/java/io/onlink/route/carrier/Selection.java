@@ -42,7 +42,8 @@ public final class Selection {
                     .ifPresent(
                             subnet -> list.add(new Direct(subnet.tunnelAddress().v4(), encrypts)));
         }
-        if (perPeer) {
+        // The kernel's sit driver ignores IPsec policies for incoming packets.
+        if (perPeer && !(encrypts && settings.mode() == CarrierSettings.Mode.SIT)) {
             list.add(
                     switch (settings.mode()) {
                         case IPIP -> new PeerIpip(nodeIp, header);
