@@ -1,0 +1,185 @@
+"""The packets of lab/scenarios/carrier-guard. Runs on host A. Arguments: NAMESPACE_PREFIX guarded|unguarded MATRIX...
+
+A case expects "arrives", the reason under which A's metrics count the packet, or "lost" if the guard or the kernel may drop it.
+"""
+
+import ctypes
+import http.client
+import os
+import re
+import select
+import socket
+import struct
+import sys
+from ipaddress import ip_address
+
+NODE_IP = {"a": "172.16.165.33", "b": "172.16.165.244", "d": "172.16.168.114"}
+IN_A = {4: "10.42.1.1", 6: "fd42:1::1"}
+IN_B = {4: "10.42.2.9", 6: "fd42:2::9"}
+IN_C = {4: "10.42.3.9", 6: "fd42:3::9"}
+BEHIND_A = {4: "192.168.50.1", 6: "fd50::1"}
+ETHERTYPE = {4: 0x0800, 6: 0x86DD}
+PORT, FOU_PORT = 7777, 5117
+CLONE_NEWNET = 0x40000000
+
+
+def checksum(data):
+    return struct.pack("!H", 0xFFFF - int.from_bytes(data, "big") % 0xFFFF)
+
+
+def ip(source, destination, protocol, payload, options=b""):
+    addresses = ip_address(source).packed + ip_address(destination).packed
+    if ":" in source:
+        return struct.pack("!IHBB", 6 << 28, len(payload), protocol, 64) + addresses + payload
+    start = struct.pack("!BBHIBB", 0x45 + len(options) // 4, 0, 20 + len(options) + len(payload), 0, 64, protocol)
+    return start + checksum(start + addresses + options) + addresses + options + payload
+
+
+def udp(source, destination):
+    header = struct.pack("!3H", PORT, PORT, 8)
+    pseudo_header = ip_address(source).packed + ip_address(destination).packed + struct.pack("!2H", socket.IPPROTO_UDP, 8)
+    return ip(source, destination, socket.IPPROTO_UDP, header + checksum(pseudo_header + header))
+
+
+def good(version):
+    return udp(IN_B[version], IN_A[version])
+
+
+def spoofed(version):
+    return udp(IN_C[version], IN_A[version])
+
+
+# Each encapsulation returns the outer packet's protocol and payload.
+def ipip(inner):
+    return socket.IPPROTO_IPIP, inner
+
+
+def sit(inner):
+    return socket.IPPROTO_IPV6, inner
+
+
+def fou(inner):
+    return socket.IPPROTO_UDP, struct.pack("!4H", PORT, FOU_PORT, 8 + len(inner), 0) + inner
+
+
+def gre(inner):
+    return socket.IPPROTO_GRE, struct.pack("!2H", 0, ETHERTYPE[inner[0] >> 4]) + inner
+
+
+def keyed(inner, key=5114):
+    return socket.IPPROTO_GRE, struct.pack("!2HI", 0x2000, ETHERTYPE[inner[0] >> 4], key) + inner
+
+
+def nested(content):
+    return ip(IN_B[4], IN_A[4], *content)
+
+
+# Each way of sending returns the sender, the address whose route it uses, and the packet.
+def tunnelled(host, content, options=b""):
+    return host, NODE_IP["a"], ip(NODE_IP[host], NODE_IP["a"], *content, options)
+
+
+def on_underlay(packet):
+    return "b", NODE_IP["a"], packet
+
+
+def routed(packet):
+    return "b", IN_A[4], packet
+
+
+def from_peer(send, version, when_nested="nested"):
+    yield f"IPv{version} from B's subnet", send(good(version)), "arrives"
+    yield f"IPv{version} from another subnet", send(spoofed(version)), "spoofed"
+    yield f"IPv{version} to A's LAN", send(udp(IN_B[version], BEHIND_A[version])), "not_ours"
+    if version == 4:
+        yield "IPIP inside", send(nested(ipip(spoofed(4)))), when_nested
+
+
+def shared(wrap, version):
+    yield from from_peer(lambda inner: tunnelled("b", wrap(inner)), version)
+    yield "from D", tunnelled("d", wrap(good(version))), "stranger"
+    yield "outer options", tunnelled("b", wrap(spoofed(version)), b"\1\1\1\1"), "malformed"
+    yield "inside IPIP", tunnelled("b", ipip(nested(wrap(spoofed(version))))), "nested"
+
+
+def per_peer(wrap, *versions):
+    for version in versions:
+        yield from from_peer(lambda inner: tunnelled("b", wrap(inner)), version)
+        yield f"IPv{version} from D", tunnelled("d", wrap(good(version))), "lost"
+        yield f"IPv{version} outer options", tunnelled("b", wrap(spoofed(version)), b"\1\1\1\1"), "spoofed"
+        yield f"IPv{version} inside IPIP", tunnelled("b", ipip(nested(wrap(spoofed(version))))), "lost"
+
+
+MATRICES = {
+    "ipip": shared(ipip, 4),
+    "udp": shared(fou, 4),
+    "shared-gre": [
+        *shared(gre, 6),
+        ("with a key", tunnelled("b", keyed(good(6))), "malformed"),
+        ("IPv4 inside", tunnelled("b", gre(good(4))), "malformed"),
+        ("multicast", tunnelled("b", gre(udp("fe80::2", "ff02::1"))), "lost"),
+    ],
+    "other-gre": [(f"IPv{v} in A's own tunnel to D", tunnelled("d", keyed(udp(IN_C[v], BEHIND_A[v]), 7)), "arrives") for v in (4, 6)],
+    "gre": per_peer(gre, 4, 6),
+    "gre-key": [*per_peer(keyed, 4, 6), ("with another key", tunnelled("b", keyed(good(6), 1)), "lost")],
+    "sit": per_peer(sit, 6),
+    "direct": [
+        ("from B's subnet", on_underlay(good(4)), "arrives"),
+        ("from C's subnet", on_underlay(spoofed(4)), "spoofed"),
+        ("IPIP inside", on_underlay(nested(ipip(spoofed(4)))), "stranger"),
+    ],
+    "vti": [*from_peer(routed, 4, when_nested="lost"), ("without a tunnel", on_underlay(good(4)), "spoofed")],
+}
+
+
+def enter(namespace):
+    with open(f"/run/netns/{namespace}") as file:
+        if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), CLONE_NEWNET) != 0:
+            raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+
+
+def send(prefix, host, towards, packet):
+    enter(prefix + host)
+    with socket.socket(type=socket.SOCK_RAW, proto=socket.IPPROTO_RAW) as raw:
+        raw.sendto(packet, (towards, 0))
+    enter(prefix + "a")
+
+
+def drops():
+    agent = http.client.HTTPConnection("127.0.0.1", 5115, timeout=60)
+    agent.request("GET", "/metrics")
+    page = agent.getresponse().read().decode()
+    return {reason: float(n) for reason, n in re.findall(r'onlink_guard_dropped_packets_total{reason="(\w+)"\S* (\S+)', page)}
+
+
+def arrives(listener, seconds):
+    return bool(select.select([listener], [], [], seconds)[0] and listener.recvfrom(1))
+
+
+def main():
+    prefix, guarded, failed = sys.argv[1], sys.argv[2] == "guarded", False
+    listener = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+    listener.bind(("::", PORT))
+    counters = drops if guarded else dict
+    before = counters()
+    if guarded:
+        print("drops so far:", {reason: n for reason, n in before.items() if n} or "none")
+    for matrix in sys.argv[3:]:
+        for name, packet, expected in MATRICES[matrix]:
+            if not guarded:
+                if expected == "lost":
+                    continue
+                expected = "arrives"
+            send(prefix, *packet)
+            seen = ["arrives"] if arrives(listener, 5 if expected == "arrives" else 0.3) else []
+            after = counters()
+            seen += [reason for reason in after if after[reason] > before[reason]]
+            before = after
+            right = "arrives" not in seen if expected == "lost" else seen == [expected]
+            failed |= not right
+            if guarded or not right:
+                print(f"{matrix:11}{name:30}{', '.join(seen) or 'lost':10}", "" if right else f"EXPECTED {expected}")
+    sys.exit(failed)
+
+
+main()
