@@ -29,7 +29,7 @@ public record CarrierTable(Set<GuardRule> rules, GuardTable addresses) {
 
     /**
      * The peers' subnets whose packets must come out of a tunnel. None overlaps another or a subnet of this node. Empty
-     * without a {@link GuardRule.WithoutTunnel}; if there are several, a peer is exempt if one of them names it.
+     * without a {@link GuardRule.WithoutTunnel}; if there are several, a peer is exempt if all of them name it.
      */
     public SortedSet<Prefix> tunnelOnly() {
         List<GuardRule.WithoutTunnel> exemptions = rulesOf(GuardRule.WithoutTunnel.class);
@@ -39,7 +39,7 @@ public record CarrierTable(Set<GuardRule> rules, GuardTable addresses) {
         }
         for (AllowedSource pair : addresses.pairs()) {
             boolean exempt = pair.inner().family() == Family.IPV4
-                    && exemptions.stream().anyMatch(rule -> rule.nodeIps().contains(pair.outer()));
+                    && exemptions.stream().allMatch(rule -> rule.nodeIps().contains(pair.outer()));
             // A route of the previous run may lead to a subnet that this node has now.
             if (!exempt && addresses.own().stream().noneMatch(pair.inner()::overlaps)) {
                 subnets.add(pair.inner());

@@ -196,6 +196,14 @@ class CarrierMatrixTest {
     }
 
     @Test
+    void stricterRuleWithoutTunnelWins() throws Exception {
+        GuardRule onlyC = new GuardRule.WithoutTunnel(Set.of(Ipv4.parse(C)));
+        inside(Set.of(onlyC, new GuardRule.WithoutTunnel(Set.of())), a -> {
+            assertThat(a.result(a.underlay, from("10.42.3.5"))).isEqualTo("spoofed");
+        });
+    }
+
+    @Test
     void countersSurviveReplacementAndRemoval() throws Exception {
         inside(Set.of(FOU), a -> {
             a.underlay.inject(fou(B, from("10.42.2.5")));
