@@ -91,6 +91,7 @@ public final class Uapi {
     public static final int RT_SCOPE_LINK = 253;
     static final int RT_SCOPE_NOWHERE = 255;
     public static final int RTN_UNICAST = 1;
+    public static final int RTN_UNREACHABLE = 7;
     public static final int RTPROT_KERNEL = 2;
     public static final int RTNH_F_ONLINK = 4;
     public static final int RTA_DST = 1;

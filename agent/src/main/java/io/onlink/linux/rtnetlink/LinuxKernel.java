@@ -154,6 +154,8 @@ public final class LinuxKernel implements Kernel, Links {
         }
         return routes.values().stream()
                 .filter(route -> route.protocol() != Route.PROTOCOL && !excluded.contains(route.oif()))
+                // A route of this type around the overlay keeps its packets off the default route.
+                .filter(route -> route.type() != Uapi.RTN_UNREACHABLE)
                 .map(RouteMessage::dst)
                 .toList();
     }
