@@ -134,11 +134,12 @@ final class AgentStarter {
                 : ": " + errors.get(errors.size() - 1).split(ERROR, 2)[1].strip();
     }
 
-    private static String connected(String status) {
+    /** One sentence for the output of {@code onlink status}. */
+    static String connected(String status) {
         long peers = status.lines().filter(line -> line.startsWith("peer ")).count();
         String subnet = status.lines()
                 .filter(line -> line.startsWith("subnet "))
-                .map(line -> "; this host has the subnet " + line.split(" +", 3)[1])
+                .map(line -> "; this host has the subnet " + line.split(" +", 2)[1].replace(" (auto)", ""))
                 .findFirst()
                 .orElse("");
         return (peers == 0
