@@ -16,6 +16,7 @@ import time
 PORT = 7777
 FOU_PORT = 5117
 IP_XFRM_POLICY = 17
+SO_RCVBUFFORCE = 33
 
 
 def socket_in(namespace, *arguments):
@@ -38,6 +39,8 @@ def ping(*paths):
     sockets = []
     for namespace, address in (path.split(",") for path in paths):
         sockets.append((socket_in(namespace, socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP), address))
+        # A busy kernel delivers replies in bursts.
+        sockets[-1][0].setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
     answered = {address + str(one.fileno()): set() for one, address in sockets}
     stop = []
     signal.signal(signal.SIGTERM, lambda *_: stop.append(True))
@@ -59,7 +62,8 @@ def ping(*paths):
                 one.sendto(with_checksum(struct.pack("!BBHHHI", 8, 0, 0, 1, 0, sent), 2), socket.MSG_DONTWAIT, (address, 0))
             except OSError:
                 pass  # counts as lost
-        receive(start + sent / 100)
+        # On a busy machine the rate falls. Catching up would leave no CPU to the agents.
+        receive(max(start + sent / 100, time.monotonic() + 0.008))
     seconds = time.monotonic() - start
     receive(time.monotonic() + 1)
     print(*(f"{sent - len(replies)}/{sent}" for replies in answered.values()), f"in {seconds:.0f} s")

@@ -175,9 +175,9 @@ public final class GossipSockets implements GossipIo {
         transport.expect(addresses);
     }
 
-    /** After {@link #close}, waits up to 10 s until the port is free. On a busy host that takes some seconds. */
+    /** After {@link #close}, waits up to two minutes until the port is free. A busy host may need that. */
     public void awaitClosed() throws InterruptedException {
-        boolean unused = transport.loop().awaitTermination(10, TimeUnit.SECONDS);
+        boolean unused = transport.loop().awaitTermination(2, TimeUnit.MINUTES);
     }
 
     @Override
