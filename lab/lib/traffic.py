@@ -49,7 +49,7 @@ def ping(*paths):
         while ready := select.select([one for one, _ in sockets], [], [], max(0, until - time.monotonic()))[0]:
             for one in ready:
                 packet, (source, _) = one.recvfrom(100)
-                if packet[20] == 0:
+                if packet[20] == 0 and len(packet) == 32:  # an echo reply, and not for ping(8)
                     answered.get(source + str(one.fileno()), set()).add(packet[28:32])
 
     print("started", flush=True)
