@@ -231,7 +231,7 @@ class AgentTest {
     }
 
     @Test
-    void aHostWithATakenSubnetIsToldToChange() throws InterruptedException {
+    void hostWithTakenSubnetIsToldToChange() throws InterruptedException {
         events.gossip(Claims.alive("b 172.16.165.244 10.42.1.0/24 @1"));
         step(0);
         assertThat(status().text())

@@ -52,7 +52,7 @@ class ReplayIT {
     }
 
     @Test
-    void replaysAreRejectedInASessionAndAfterAKeyChange() throws Exception {
+    void replaysAreRejectedBeforeAndAfterKeyChange() throws Exception {
         mesh.watch();
         replayInSession();
         replayAfterKeyChange();
@@ -93,7 +93,7 @@ class ReplayIT {
     }
 
     @Test
-    void replayDoesNotBringBackAMemberThatLeft() throws Exception {
+    void replayDoesNotBringBackADepartedMember() throws Exception {
         List<PacketCapture.Packet> recorded = mesh.capture.between(2, 1);
         mesh.net.onlink(2, "leave");
         assertThat(mesh.agents[2].waitFor(20, TimeUnit.SECONDS)).isTrue();

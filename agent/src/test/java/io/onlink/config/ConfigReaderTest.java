@@ -248,7 +248,7 @@ class ConfigReaderTest {
     }
 
     @Test
-    void holdIsSetEvenIfItEqualsTheDefault() throws ConfigException {
+    void explicitDefaultHoldCountsAsSet() throws ConfigException {
         String subnet = "--subnet 10.42.1.0/24";
         assertThat(reading().flags(subnet).config().holdIsSet()).isFalse();
         assertThat(reading().flags(subnet + " --hold 60s").config().holdIsSet()).isTrue();

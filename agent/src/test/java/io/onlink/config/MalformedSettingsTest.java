@@ -72,7 +72,7 @@ class MalformedSettingsTest {
     }
 
     @Test
-    void filesWithOneChangedByteAreReadOrReported() {
+    void damagedFilesAreReadOrReported() {
         Random random = new Random(5115);
         String valid = "subnet: [10.42.1.0/24, \"10.42.2.0/24\"]\nmtu: 1480\nseed:\n  - b\n  - 'c:5114'\n";
         for (int i = 0; i < ROUNDS; i++) {

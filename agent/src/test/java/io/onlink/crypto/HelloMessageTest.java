@@ -116,7 +116,7 @@ class HelloMessageTest {
     }
 
     @Test
-    void hellosForOthersDoNotExhaustTheRateLimit() {
+    void hellosForOthersDoNotExhaustTheLimit() {
         FakeNetwork.Agent c = network.agent(3, 303, "key");
         List<FakeNetwork.Datagram> all = record();
         FakeNetwork.Agent restartedA = network.agent(1, 102, "key");

@@ -253,7 +253,7 @@ class SessionsTest {
     }
 
     @Test
-    void peerWithAnOldKeyIsKnownByAddress() {
+    void peerWithOldKeyIsKnownByAddress() {
         openSession();
         b.sessions.keyring(FakeNetwork.keys("new"));
         a.send(b, "old key");

@@ -142,7 +142,7 @@ class ExplanationTest {
 
     @ParameterizedTest
     @CsvSource({"10.42.1.9, true", "10.42.2.7, true", "10.42.5.9, false"})
-    void problemsOfThisHostAreListedForItsTraffic(String address, boolean listed) {
+    void localProblemsAreListedForLocalTraffic(String address, boolean listed) {
         page.host = () -> "host    a firewall drops packets\nhost    forwarding is off\n";
         assertThat(explanation.response(address, false).body().contains("""
                 host      a firewall drops packets

@@ -27,7 +27,7 @@ class SeedReportTest {
     }
 
     @Test
-    void aSilentSeedIsNamedWithTheUsualCauses() {
+    void silentSeedIsNamedWithTheUsualCauses() {
         SeedReport report = report("172.31.7.1", "172.31.7.2");
         report.update(pass(false, 0));
         now = 10_500_000_000L;

@@ -122,7 +122,7 @@ class HostileMembershipTest extends LoopbackMesh {
 
     /** Under systemd, changing the key restarts the agent, which then has had no session with the seed. */
     @Test
-    void seedWithAnOldKeyIsReportedAfterARestart() throws MembershipException {
+    void seedWithOldKeyIsReportedAfterRestart() throws MembershipException {
         start(1, Node.seed(2, port));
         Node restarted = start(Node.newKeyring(), 2, Node.seed(1, port));
         eventually()

@@ -205,7 +205,7 @@ class ReachabilityCacheTest {
     }
 
     @Test
-    void waitingTimeFollowsTheNetworkUpToFiveSeconds() {
+    void timeoutFollowsTheNetworkUpToFiveSeconds() {
         var unused = hosts.ask(B);
         assertThat(asked(0).patience().getAsInt()).isEqualTo(1500);
         responseTimeout = 3_100_000_000L;
@@ -215,7 +215,7 @@ class ReachabilityCacheTest {
     }
 
     @Test
-    void slowHostGetsTwiceItsTimeForAMinute() {
+    void slowHostGetsDoubleTimeForOneMinute() {
         var unusedFirst = hosts.ask(B);
         asked(0).took().accept(2000);
         var unusedOther = hosts.ask(C);
@@ -226,7 +226,7 @@ class ReachabilityCacheTest {
     }
 
     @Test
-    void suspectHasFiveSecondsUntilTheResultIsNeeded() {
+    void suspectHasFiveSecondsUntilResultIsNeeded() {
         hosts.suspected(B);
         assertThat(asked(0).patience().getAsInt()).isEqualTo(5000);
         var unused = hosts.ask(B);

@@ -62,7 +62,7 @@ class UnknownKeyLogTest {
     }
 
     @Test
-    void strangersAreLoggedOncePerMinuteAndNotCounted() {
+    void strangersAreLoggedEveryMinuteButNotCounted() {
         for (int second = 0; second < 120; second++) {
             unknownKeys.stranger(
                     Endpoint.socket(new Ipv4(0x0a000001 + second), 1).getAddress(),

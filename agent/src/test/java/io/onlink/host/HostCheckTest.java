@@ -119,7 +119,7 @@ class HostCheckTest {
             SUBNET_SOURCE | peers do not see the addresses of this node's workloads: the policy of the firewall chain ip\
              filter INPUT replaces them; to keep them: iptables -I INPUT -o tunl0 -j ACCEPT
             """)
-    void rulesThatDoNotBlockTheMeshAreOnlyNoted(Way way, String text) {
+    void harmlessRulesAreOnlyNoted(Way way, String text) {
         BlockingRule rule = rule(Owner.IPTABLES, "ip filter INPUT", "ip filter INPUT", 0, way, true);
         assertThat(HostCheck.problems(new HostFacts(
                         "tunl0", "eth0", ON, 0, Map.of(), Map.of(), Map.of(), List.of(rule), false, 0, Set.of())))

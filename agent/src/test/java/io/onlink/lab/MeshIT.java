@@ -72,7 +72,7 @@ class MeshIT extends OnHosts {
     }
 
     @Test
-    void stoppedAgentKeepsItsRoutesUnlessToldToLeave() throws Exception {
+    void stoppedAgentKeepsRoutesUnlessToldToLeave() throws Exception {
         // Longer than this test, so that no hold expires.
         Process stays = net.agent(1, "--hold", "1h");
         Process leaves = net.agent(2, "--on-stop", "leave");

@@ -44,7 +44,7 @@ class FreeSubnetTest {
         "fd42::/48, 64, ::/0, ''",
         "fd00::/8, 128, fd00::/9, fd80::/128",
     })
-    void findsTheFirstFreeSubnetFromThePlaceOfTheName(String ranges, int length, String used, String expected) {
+    void searchStartsAtThePlaceOfTheName(String ranges, int length, String used, String expected) {
         assertThat(FreeSubnet.find(prefixes(ranges), length, new NodeName("a"), prefixes(used), any -> true))
                 .isEqualTo(expected.isEmpty() ? Optional.empty() : Optional.of(Prefix.parse(expected)));
     }

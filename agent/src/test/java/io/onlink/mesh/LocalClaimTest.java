@@ -149,7 +149,7 @@ class LocalClaimTest {
     }
 
     @Test
-    void newHostLeavesItsNameToARunningOne() {
+    void newHostYieldsNameToRunningHost() {
         LocalClaim claim = joined(namesake("172.16.165.9", 7, true));
         assertThat(claim.now().subnets()).isEmpty();
         assertThat(claim.nameUsedBy()).hasValue(Ipv4.parse("172.16.165.9"));
@@ -161,7 +161,7 @@ class LocalClaimTest {
 
     /** It may be this node's former run at another address, which gossip still reports. */
     @Test
-    void newHostDoesNotGiveUpItsNameToARecentOneAtOnce() {
+    void newHostWaitsBeforeYieldingToRecentHost() {
         LocalClaim claim = new LocalClaim(SELF.ranked(1, 5), RULES);
         Advertisement other = namesake("172.16.165.9", 5, true);
         claim.others(new MembershipSnapshot(List.of(other), Set.of(), List.of(), true), List.of(other));

@@ -76,7 +76,7 @@ class MemberTableTest {
     }
 
     @Test
-    void nodesThatChooseASubnetHearWhatSilentNodesHave() {
+    void choosingNodesHearWhatSilentNodesHave() {
         gossip(0, B, C, D);
         gossip(10, C, D, wanting("e 172.16.168.115", "10.42.5.0/24"));
         assertThat(held()).isEmpty();
@@ -91,7 +91,7 @@ class MemberTableTest {
     }
 
     @Test
-    void nodesThatChooseASubnetHearWhatTheyHadBefore() {
+    void choosingNodesHearWhatTheyHadBefore() {
         gossip(0, B, C, D);
         gossip(10, C, D);
         ask(10, SILENT);
@@ -115,7 +115,7 @@ class MemberTableTest {
     }
 
     @Test
-    void hostReachableOnTheUnderlayOnlyGoesAfterHold() {
+    void hostReachableOnUnderlayOnlyGoesAfterHold() {
         gossip(0, B, C, D);
         gossip(10, C, D);
         ask(10, UNDERLAY);
@@ -138,7 +138,7 @@ class MemberTableTest {
     }
 
     @Test
-    void holdSetByTheUserLimitsTunnelAnswersToo() {
+    void explicitHoldLimitsTunnelAnswersToo() {
         peers = table(true, true);
         gossip(0, B, C, D);
         gossip(10, C, D);
@@ -181,7 +181,7 @@ class MemberTableTest {
     }
 
     @Test
-    void anAnswerOfAnotherHostShowsThatThisOneIsNotIsolated() {
+    void answerOfAnotherHostRulesOutIsolation() {
         gossip(0, B, C, D);
         gossip(10);
         peers.due(at(10));
@@ -236,7 +236,7 @@ class MemberTableTest {
     }
 
     @Test
-    void peerGoesWhenALiveNodeHasItsAddress() {
+    void peerGoesWhenLiveNodeHasItsAddress() {
         gossip(0, B, C);
         gossip(10, C);
         ask(10, UNDERLAY);
@@ -247,7 +247,7 @@ class MemberTableTest {
     }
 
     @Test
-    void claimOfALostPeerRanksLastAfterHold() {
+    void claimOfLostPeerRanksLastAfterHold() {
         gossip(0, B, C);
         gossip(10, C);
         ask(10, TUNNEL);

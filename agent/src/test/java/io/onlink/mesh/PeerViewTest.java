@@ -57,7 +57,7 @@ class PeerViewTest {
         "10.42.3.100/31, 10.42.3.0/24, false",
         "10.42.0.0/16, 10.42.3.0/24, false",
     })
-    void singleAddressInAPeersSubnetKeepsItsRoute(String connected, String subnet, boolean accepted) {
+    void singleAddressInPeersSubnetKeepsItsRoute(String connected, String subnet, boolean accepted) {
         LocalConstraints here = new LocalConstraints(
                 Claims.one("a 10.1.0.1 10.42.1.0/24"),
                 new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),

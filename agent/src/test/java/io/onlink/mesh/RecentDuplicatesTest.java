@@ -20,7 +20,7 @@ class RecentDuplicatesTest {
     }
 
     @Test
-    void secondHostOfANameCountsAfterTenSeconds() {
+    void duplicateNameCountsAfterTenSeconds() {
         assertThat(among(0, B)).isEmpty();
         assertThat(among(5, B, B_ELSEWHERE)).isEqualTo("172.16.165.9");
         assertThat(duplicates.until()).hasValue(TimeUnit.SECONDS.toNanos(15));
@@ -30,7 +30,7 @@ class RecentDuplicatesTest {
     }
 
     @Test
-    void movedNodeCountsAsSoonAsItsFormerRunIsGone() {
+    void movedNodeCountsOnceItsFormerRunEnds() {
         assertThat(among(0, B)).isEmpty();
         assertThat(among(5, B, B_ELSEWHERE)).isEqualTo("172.16.165.9");
         assertThat(among(7, B_ELSEWHERE)).isEmpty();
@@ -42,7 +42,7 @@ class RecentDuplicatesTest {
     }
 
     @Test
-    void otherHostsWithThisNodesNameAreRecentToo() {
+    void duplicatesOfOwnNameAreRecentToo() {
         assertThat(among(0, "a 172.16.165.9 10.42.9.0/24", B)).isEqualTo("172.16.165.9");
         assertThat(among(10, "a 172.16.165.9 10.42.9.0/24", B)).isEmpty();
     }

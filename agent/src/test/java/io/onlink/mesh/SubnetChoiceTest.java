@@ -92,7 +92,7 @@ class SubnetChoiceTest {
     }
 
     @Test
-    void subnetsOfSilentNodesAreTriedAgainIfNoOtherIsFree() {
+    void subnetsOfSilentNodesAreRetriedLast() {
         Advertisement holder = holds("gone", "10.42.0.0/22");
         assertThat(hear(0, holder)).isEmpty();
         Advertisement later = Claims.one("h 172.16.0.8 10.42.3.0/24");
@@ -119,7 +119,7 @@ class SubnetChoiceTest {
     }
 
     @Test
-    void withoutTheMeshOnlyTheFormerSubnetIsUsed() {
+    void withoutMeshOnlyTheFormerSubnetIsUsed() {
         update(MembershipSnapshot.NONE, 0);
         assertThat(choice.wanted()).isEmpty();
         choice = choice(Optional.of(FIRST));

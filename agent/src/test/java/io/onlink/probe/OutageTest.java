@@ -143,7 +143,7 @@ class OutageTest {
     }
 
     @Test
-    void wrongInnerSourceIsReportedForItsPeerOnly() {
+    void wrongInnerSourceConcernsItsPeerOnly() {
         FakeNetwork network = FakeNetwork.settled(3, 1);
         network.cut(2, 1);
         network.run(WITHIN);

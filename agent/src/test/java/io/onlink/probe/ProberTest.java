@@ -68,7 +68,7 @@ class ProberTest {
     }
 
     @Test
-    void probeRateIsLimitedWhenAllPeersAreSilent() {
+    void probesToSilentPeersAreRateLimited() {
         Prober prober = new Prober(new Random(1), 0);
         List<Target> targets = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {

@@ -160,7 +160,7 @@ class LinkPlanTest {
 
     @ParameterizedTest
     @CsvSource({"192.0.2.9, 192.0.2.1", "192.0.2.1, 192.0.2.1", "198.51.100.1, 198.51.100.1"})
-    void addressOfKeepalivedIsReplacedByTheMainOne(String address, String fixed) {
+    void mainAddressReplacesThatOfKeepalived(String address, String fixed) {
         Link eth0 = link("eth0", "", 1500, true, "192.0.2.9/32", "192.0.2.1/24");
         Dump dump = new Dump(List.of(ETH0, eth0), Table.EMPTY, Set.of(), true, true);
         assertThat(LinkPlan.fixedAddress(dump, Ipv4.parse(address))).isEqualTo(Ipv4.parse(fixed));

@@ -84,7 +84,7 @@ class CleanupTest {
     }
 
     @Test
-    void hostIsCleanAndTunnelIsDownBeforeGuardGoes() throws KernelException {
+    void guardIsRemovedLastWithTheTunnelDown() throws KernelException {
         agent("tunl0");
         assertThat(cleanup()).isEqualTo("""
                 0: removed: 1 route, 2 addresses, the packet guard
