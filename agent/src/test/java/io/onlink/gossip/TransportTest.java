@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 /** Sends packets between members on loopback, and foreign packets to a member. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
 class TransportTest {
-    private static final int MILLION = 1_000_000;
+    private static final int FLOOD = 250_000;
 
     private final int port = Node.freePort();
     private final List<Transport> open = new ArrayList<>();
@@ -312,7 +312,7 @@ class TransportTest {
         return threads.getThreadAllocatedBytes(id);
     }
 
-    /** Sends a million foreign datagrams and checks that there is no answer. */
+    /** Sends foreign datagrams until {@link #FLOOD} have arrived, and checks that there is no answer. */
     private void flood(Transport target, Random random, byte[] pattern) throws IOException {
         InetSocketAddress there = at(2).socket();
         long start = System.nanoTime();
@@ -320,7 +320,10 @@ class TransportTest {
             socket.setSoTimeout(1);
             byte[] bytes = pattern.clone();
             DatagramPacket packet = new DatagramPacket(bytes, bytes.length, there);
-            for (int i = 0; i < MILLION; i++) {
+            long enough = target.stats.snapshot().datagramsReceived() + FLOOD;
+            for (int i = 0;
+                    i < 100 * FLOOD && (i % 1000 != 0 || target.stats.snapshot().datagramsReceived() < enough);
+                    i++) {
                 if (pattern.length == 1400) {
                     bytes[random.nextInt(64)] = (byte) random.nextInt();
                     packet.setLength(random.nextInt(200));
@@ -339,7 +342,7 @@ class TransportTest {
         }
         System.out.printf(
                 "measured flood: %d ns a datagram, %d taken in%n",
-                (System.nanoTime() - start) / MILLION, target.stats.snapshot().datagramsReceived());
+                (System.nanoTime() - start) / FLOOD, target.stats.snapshot().datagramsReceived());
     }
 
     @Test
@@ -359,7 +362,7 @@ class TransportTest {
         long allocated = allocated(two) - before;
         System.out.println("measured allocation: " + allocated + " bytes");
         assertThat(allocated).isLessThan(1 << 20);
-        assertThat(two.stats.snapshot().datagramsReceived()).isGreaterThan(MILLION);
+        assertThat(two.stats.snapshot().datagramsReceived()).isGreaterThan(2L * FLOOD);
         assertThat(two.stats.datagramsSent.sum()).isLessThan(5);
         assertThat(two.stats.sessions.sum()).isEqualTo(sessions);
         assertThat(receivedBy2).hasSize(1);

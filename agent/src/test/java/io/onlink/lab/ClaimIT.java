@@ -65,8 +65,10 @@ class ClaimIT extends OnHosts {
     @Test
     void automaticSubnetsDifferAfterRenumbering() throws Exception {
         for (int host = 1; host <= 2; host++) {
-            net.ip(host, "addr add 10.42.9.0/32 dev tunl0");
-            Files.createDirectories(net.dir(host));
+            Process alone =
+                    net.start(host, net.agentCommand(host, "--node-ip=172.31.7." + host, "--subnet=10.42.9.0/24"));
+            net.awaitLog(host, "connected to the mesh");
+            alone.destroyForcibly().waitFor();
             Files.writeString(net.dir(host).resolve("seniority"), host + " 10.42.9.0/24 h" + host + "\n");
         }
         for (int host = 1; host <= 3; host++) {

@@ -107,8 +107,7 @@ class StartIT extends OnHosts {
         String command = String.join(" ", net.agentCommand(1, GOOD)).replace(own, "--run-dir " + run);
         Process agent = net.start(1, command.split(" ", -1));
         net.awaitLog(1, "connected to the mesh");
-        Files.delete(run.resolve("onlink.sock"));
-        Files.delete(run);
+        Files.move(run, work.resolve("deleted"));
         await().atMost(Netns.SOON).until(() -> Files.exists(run.resolve("onlink.sock")));
         assertThat(net.ended(1, Netns.LAUNCHER, "leave", "--run-dir", run.toString()))
                 .startsWith("0: ");

@@ -167,7 +167,7 @@ final class FakeNetwork {
             long next = end;
             int node = 0;
             for (int i = 1; i < probers.length; i++) {
-                if (!paused.contains(i) && !withoutAgent.contains(i) && probers[i].next() - next < 0) {
+                if (probers[i].next() - next < 0 && !paused.contains(i) && !withoutAgent.contains(i)) {
                     next = probers[i].next();
                     node = i;
                 }

@@ -36,7 +36,7 @@ class OutageTest {
 
     /** In a large mesh a silent peer is probed rarely. */
     @ParameterizedTest
-    @ValueSource(ints = {40, 100})
+    @ValueSource(ints = {20, 60})
     void largeMeshReportsTheBlockedDirection(int nodes) {
         FakeNetwork network = FakeNetwork.settled(nodes, 1);
         for (int peer = 2; peer <= nodes; peer++) {

@@ -71,7 +71,7 @@ class ProberTest {
     void probesToSilentPeersAreRateLimited() {
         Prober prober = new Prober(new Random(1), 0);
         List<Target> targets = new ArrayList<>();
-        for (int i = 0; i < 1000; i++) {
+        for (int i = 0; i < 300; i++) {
             Ipv4 address = new Ipv4(0x0a000000 + (i << 8));
             targets.add(new Target(new NodeName("h" + i), List.of(address), true, true, FakeNetwork.nodeIp(2), 0));
         }

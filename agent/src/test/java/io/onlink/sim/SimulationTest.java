@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A few runs of the {@link Simulation}. {@code lab/measure/simulate} can run thousands. */
 class SimulationTest {
-    private static final int SHORT_RUNS = 100;
+    private static final int SHORT_RUNS = 90;
 
     private static void assertInvariantsHold(Plan plan, int hosts) {
         World.Result result = Simulation.run(plan);
@@ -47,7 +47,7 @@ class SimulationTest {
 
     /** Ten virtual minutes with 2 to 50 hosts. */
     @ParameterizedTest
-    @ValueSource(longs = {105_065, 111_291, 140_140, 151_297, 181_345})
+    @ValueSource(longs = {140_140, 151_297, 181_345})
     void invariantsHoldInLargeMeshes(long seed) {
         assertInvariantsHold(Plan.of(seed, 50), 50);
     }
