@@ -46,7 +46,7 @@ final class RouteRetentionChecks {
 
     /**
      * Checks that the peer was not lost because the host is isolated. With fewer than three peers the host cannot notice
-     * that; one more is needed here because a route may be of the previous run.
+     * that; one more is needed here because a route may be of the previous run. Routes for false claims do not count.
      */
     private void checkIsolation(SimHost host, SimHost peer, Prefix dst, Map<Prefix, Ipv4> before) {
         SimAgent agent = Objects.requireNonNull(host.agent);
@@ -57,7 +57,10 @@ final class RouteRetentionChecks {
                         : world.network().path(host, other).unhealthyFor(now()))
                 .min()
                 .orElse(-1);
-        boolean severalPeers = before.values().stream().distinct().count() >= 4;
+        boolean severalPeers = world.hosts().stream()
+                        .filter(other -> before.containsValue(other.ip))
+                        .count()
+                >= 4;
         boolean noFalseMessage = world.invariants().sinceFalseMessage() > isolatedFor;
         // A peer that was unreachable before that may be removed.
         boolean lostTogether = world.network().path(host, peer).unhealthyFor(now()) == isolatedFor;
