@@ -51,7 +51,10 @@ final class HostReachability {
     /** How often it is checked whether the waiting time is over. */
     private static final int STEP_MILLIS = 100;
 
-    /** If a question ends this much too late, this process was paused and may have missed the answer. */
+    /**
+     * If one step is this late, this process was paused and may have missed the answer. Delays do not add up: a busy host
+     * would discard every question, and stay busy with asking again.
+     */
     static final int LATE_MILLIS = 300;
 
     private final EventLoop loop;
@@ -61,7 +64,7 @@ final class HostReachability {
     private final LongConsumer took;
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final List<ChannelFuture> attempts = new ArrayList<>();
-    private final long began = System.nanoTime();
+    private boolean paused;
 
     /** Milliseconds that would have passed until now if no step had been late. */
     private int waited;
@@ -96,10 +99,12 @@ final class HostReachability {
     }
 
     private void then(int millis, Runnable step) {
+        long scheduled = System.nanoTime();
         try {
             var unused = loop.schedule(
                     () -> {
                         waited += millis;
+                        paused |= millisSince(scheduled) > millis + LATE_MILLIS;
                         step.run();
                     },
                     millis,
@@ -182,8 +187,7 @@ final class HostReachability {
         if (left > 0) {
             then(Math.min(left, STEP_MILLIS), this::listen);
         } else {
-            boolean unknown = failedHere || millisSince(began) > waited + LATE_MILLIS;
-            answer.complete(unknown ? Answer.NOT_SENT : Answer.SILENT);
+            answer.complete(failedHere || paused ? Answer.NOT_SENT : Answer.SILENT);
         }
     }
 

@@ -258,4 +258,18 @@ class HostReachabilityTest {
         });
         assertThat(verdict.join()).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
     }
+
+    /** Each step is late by about 100 ms, and all together by more than the limit. */
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void busyLoopStillFindsSilence() throws IOException {
+        var busy = group.next()
+                .scheduleWithFixedDelay(
+                        () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(115)), 0, 1, TimeUnit.MILLISECONDS);
+        try (Full full = new Full()) {
+            assertThat(heardOut(() -> ask("127.0.0.1", full.where()))).isEqualTo(Answer.SILENT);
+        } finally {
+            busy.cancel(false);
+        }
+    }
 }
