@@ -1,11 +1,5 @@
 package io.onlink.observe.metrics;
 
-import io.micrometer.core.instrument.Clock;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Tags;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.ipsec.PairStatus;
@@ -14,51 +8,45 @@ import io.onlink.probe.Path;
 import io.onlink.probe.Prober;
 import io.onlink.route.Failure;
 import io.onlink.route.LinkCounters;
-import io.prometheus.metrics.core.metrics.Histogram;
-import io.prometheus.metrics.expositionformats.ExpositionFormats;
-import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
-import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
-import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
-import io.prometheus.metrics.instrumentation.jvm.JvmRuntimeInfoMetric;
-import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
-import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The agent's metrics, and those of the process and the JVM ({@code process_*}, {@code jvm_*}).
  *
- * <p>The agent's thread reports passes. Any thread may scrape.
+ * <p>The agent's thread reports passes. Any thread may scrape. The libraries are loaded at the first scrape, so
+ * that they do not delay the first route.
  */
 public final class AgentMetrics {
     private static final double[] DURATION_BUCKETS = {.001, .005, .025, .1, .5, 2};
     private static final double[] CONVERGENCE_BUCKETS = {.01, .05, .1, .25, .5, 1, 2.5, 5, 10};
     private static final double[] RTT_BUCKETS = {.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1};
-    private static final double NANOS_PER_SECOND = 1e9;
 
-    private final PrometheusMeterRegistry meters =
-            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, new PrometheusRegistry(), Clock.SYSTEM);
-    private final ExpositionFormats formats = ExpositionFormats.init();
+    private record Series(Metric metric, List<String> labels) {}
+
+    private final Map<Series, AtomicLong> counters = new ConcurrentHashMap<>();
     private final InstantSource clock;
     private final ScrapeTime scrapeTime;
     private final PerPeer perPeer = new PerPeer();
     private final GuardSeries guardSeries = new GuardSeries();
     private final Readings readings = new Readings();
-    private final Histogram durations;
-    private final Histogram convergence;
-    private final Histogram roundTrips;
+    private final Durations durations = new Durations(Metric.RECONCILE_DURATION, DURATION_BUCKETS);
+    private final Durations convergence = new Durations(Metric.CONVERGENCE, CONVERGENCE_BUCKETS);
+    private final Durations roundTrips = new Durations(Metric.GOSSIP_PROBE_RTT, RTT_BUCKETS);
     private volatile Gauges gauges = Gauges.NONE;
-    private final AtomicBoolean scraped = new AtomicBoolean();
+    private volatile @Nullable BooleanSupplier probing;
+    private final AtomicBoolean probingAdded = new AtomicBoolean();
+    private @Nullable Exposition exposition;
     private volatile long lastSuccessMillis;
 
     /**
@@ -70,40 +58,37 @@ public final class AgentMetrics {
      */
     public AgentMetrics(String version, String revision, Supplier<LinkCounters> tunnelCounters, InstantSource clock) {
         this.clock = clock;
-        String java = Runtime.version().toString();
-        Labels build = Labels.of("version", version, "revision", revision, "java", java);
-        this.scrapeTime = new ScrapeTime(build, tunnelCounters, () -> gauges);
-        PrometheusRegistry registry = meters.getPrometheusRegistry();
-        registry.register(scrapeTime);
-        registry.register(perPeer);
-        registry.register(guardSeries);
-        registry.register(readings);
-        this.durations = histogram(registry, Metric.RECONCILE_DURATION, DURATION_BUCKETS);
-        this.convergence = histogram(registry, Metric.CONVERGENCE, CONVERGENCE_BUCKETS);
-        this.roundTrips = histogram(registry, Metric.GOSSIP_PROBE_RTT, RTT_BUCKETS);
-        registerGauges();
-        registerCounters();
+        this.scrapeTime = new ScrapeTime(
+                () -> Labels.of(
+                        "version",
+                        version,
+                        "revision",
+                        revision,
+                        "java",
+                        Runtime.version().toString()),
+                tunnelCounters,
+                () -> gauges);
     }
 
     public void record(Pass pass) {
-        durations.labelValues(pass.trigger()).observe(pass.nanos() / NANOS_PER_SECOND);
-        counter(Metric.RECONCILES, pass.ok() ? "ok" : "error").increment();
+        durations.observe(pass.trigger(), pass.nanos());
+        counter(Metric.RECONCILES, pass.ok() ? "ok" : "error").incrementAndGet();
         if (pass.ok()) {
             lastSuccessMillis = clock.millis();
         }
         pass.appliedByOp()
-                .forEach((op, n) -> counter(Metric.ROUTE_OPERATIONS, op, "ok").increment(n));
+                .forEach((op, n) -> counter(Metric.ROUTE_OPERATIONS, op, "ok").addAndGet(n));
         pass.driftByKind()
-                .forEach((kind, n) -> counter(Metric.ROUTE_DRIFT_REPAIRS, kind).increment(n));
+                .forEach((kind, n) -> counter(Metric.ROUTE_DRIFT_REPAIRS, kind).addAndGet(n));
         pass.failures().forEach(this::count);
     }
 
     private void count(Failure failure) {
         String errno = Metric.ROUTE_ERRORS.knows(0, failure.errno()) ? failure.errno() : Label.OTHER;
-        counter(Metric.ROUTE_ERRORS, errno).increment();
+        counter(Metric.ROUTE_ERRORS, errno).incrementAndGet();
         String op = failure.change().operation();
         if (!op.isEmpty()) {
-            counter(Metric.ROUTE_OPERATIONS, op, "error").increment();
+            counter(Metric.ROUTE_OPERATIONS, op, "error").incrementAndGet();
         }
     }
 
@@ -113,22 +98,22 @@ public final class AgentMetrics {
 
     /** Counts a pass that was triggered by lost kernel notifications. */
     public void resync() {
-        counter(Metric.NETLINK_RESYNCS).increment();
+        counter(Metric.NETLINK_RESYNCS).incrementAndGet();
     }
 
     /** Records the time from news to route. The kind is join or leave. Any thread. */
     public void converged(String kind, long nanos) {
-        convergence.labelValues(kind).observe(nanos / NANOS_PER_SECOND);
+        convergence.observe(kind, nanos);
     }
 
     /** Records the round-trip time of a gossip probe. Any thread. */
     public void roundTrip(long nanos) {
-        roundTrips.observe(nanos / NANOS_PER_SECOND);
+        roundTrips.observe(Durations.NO_LABEL, nanos);
     }
 
     public void node(String name, Ipv4 nodeIp, List<Prefix> subnets) {
         String all = subnets.stream().map(Prefix::toString).collect(Collectors.joining(","));
-        scrapeTime.node(Labels.of("node", name, "node_ip", nodeIp.toString(), "subnet", all));
+        scrapeTime.node(() -> Labels.of("node", name, "node_ip", nodeIp.toString(), "subnet", all));
     }
 
     // The suppliers below are called at each scrape, on the scraping thread. Until they are set, the metrics are 0.
@@ -185,9 +170,7 @@ public final class AgentMetrics {
 
     /** Whether the prober works. Without a prober there is no series. */
     public void probing(BooleanSupplier up) {
-        Gauge.builder(Metric.PROBE_UP.family(), () -> up.getAsBoolean() ? 1 : 0)
-                .description(Metric.PROBE_UP.help())
-                .register(meters);
+        probing = up;
     }
 
     public void keys(Supplier<KeyState> keys) {
@@ -215,62 +198,43 @@ public final class AgentMetrics {
 
     /** Returns the page in the format of the Accept header: OpenMetrics 1.0 or the Prometheus text format 0.0.4. */
     public String scrape(String acceptHeader) {
-        if (scraped.compareAndSet(false, true)) {
-            registerProcess(meters.getPrometheusRegistry());
+        Exposition page = exposition();
+        BooleanSupplier up = probing;
+        if (up != null && probingAdded.compareAndSet(false, true)) {
+            page.gauge(Metric.PROBE_UP, () -> up.getAsBoolean() ? 1 : 0);
         }
-        return meters.scrape(texts(acceptHeader));
+        return page.scrape(acceptHeader);
     }
 
     /** Content type of {@link #scrape} for this header. */
     public String contentType(String acceptHeader) {
-        return formats.findWriter(texts(acceptHeader)).getContentType();
+        return exposition().contentType(acceptHeader);
     }
 
-    /**
-     * Removes protobuf from the header. Prometheus asks for it first if native histograms are enabled, and the client
-     * library would choose it, but the code to write it is not included.
-     */
-    private static String texts(String acceptHeader) {
-        return Arrays.stream(acceptHeader.split(","))
-                .filter(type -> !type.contains("protobuf"))
-                .collect(Collectors.joining(","));
+    private synchronized Exposition exposition() {
+        if (exposition == null) {
+            exposition = new Exposition(
+                    List.of(scrapeTime, perPeer, guardSeries, readings, durations, convergence, roundTrips));
+            addGauges(exposition);
+            addCounters(exposition);
+        }
+        return exposition;
     }
 
-    private static Histogram histogram(PrometheusRegistry registry, Metric metric, double... bounds) {
-        Histogram histogram = Histogram.builder()
-                .name(metric.family())
-                .help(metric.help())
-                .labelNames(metric.labels().stream().map(Label::name).toArray(String[]::new))
-                .classicOnly()
-                .classicUpperBounds(bounds)
-                .register(registry);
-        metric.labels().forEach(label -> label.values().forEach(histogram::initLabelValues));
-        return histogram;
+    private void addGauges(Exposition page) {
+        page.gauge(Metric.MEMBERS, () -> gauges.alive(), "alive");
+        page.gauge(Metric.MEMBERS, () -> gauges.held(), "held");
+        page.gauge(Metric.MEMBERS, () -> gauges.left(), "left");
+        page.gauge(Metric.MEMBERS_GUARDED, () -> gauges.guarded());
+        page.gauge(Metric.ROUTES_DESIRED, () -> gauges.routesDesired());
+        page.gauge(Metric.ROUTES_INSTALLED, () -> gauges.routesInstalled());
+        page.gauge(Metric.ROUTE_CONFLICTS, () -> gauges.foreignConflicts(), "foreign_proto");
+        page.gauge(Metric.TUNNEL_UP, () -> gauges.tunnelUp() ? 1 : 0);
+        page.gauge(Metric.TUNNEL_MTU, () -> gauges.tunnelMtu());
+        page.gauge(Metric.RECONCILE_LAST_SUCCESS, () -> lastSuccessMillis / 1e3);
     }
 
-    private void registerGauges() {
-        gauge(Metric.MEMBERS, Tags.of("state", "alive"), Gauges::alive);
-        gauge(Metric.MEMBERS, Tags.of("state", "held"), Gauges::held);
-        gauge(Metric.MEMBERS, Tags.of("state", "left"), Gauges::left);
-        gauge(Metric.MEMBERS_GUARDED, Tags.empty(), Gauges::guarded);
-        gauge(Metric.ROUTES_DESIRED, Tags.empty(), Gauges::routesDesired);
-        gauge(Metric.ROUTES_INSTALLED, Tags.empty(), Gauges::routesInstalled);
-        gauge(Metric.ROUTE_CONFLICTS, Tags.of("reason", "foreign_proto"), Gauges::foreignConflicts);
-        gauge(Metric.TUNNEL_UP, Tags.empty(), now -> now.tunnelUp() ? 1 : 0);
-        gauge(Metric.TUNNEL_MTU, Tags.empty(), Gauges::tunnelMtu);
-        Gauge.builder(Metric.RECONCILE_LAST_SUCCESS.family(), () -> lastSuccessMillis / 1e3)
-                .description(Metric.RECONCILE_LAST_SUCCESS.help())
-                .register(meters);
-    }
-
-    private void gauge(Metric metric, Tags tags, ToIntFunction<Gauges> figure) {
-        Gauge.builder(metric.family(), () -> figure.applyAsInt(gauges))
-                .description(metric.help())
-                .tags(tags)
-                .register(meters);
-    }
-
-    private void registerCounters() {
+    private void addCounters(Exposition page) {
         for (String result : Metric.RECONCILES.labels().get(0).values()) {
             counter(Metric.RECONCILES, result);
             for (String op : Metric.ROUTE_OPERATIONS.labels().get(0).values()) {
@@ -280,30 +244,11 @@ public final class AgentMetrics {
         Metric.ROUTE_ERRORS.labels().get(0).values().forEach(errno -> counter(Metric.ROUTE_ERRORS, errno));
         Metric.ROUTE_DRIFT_REPAIRS.labels().get(0).values().forEach(kind -> counter(Metric.ROUTE_DRIFT_REPAIRS, kind));
         counter(Metric.NETLINK_RESYNCS);
+        counters.forEach((series, count) -> page.counter(series.metric(), count, series.labels()));
     }
 
-    /** Returns the counter with these label values. */
-    private Counter counter(Metric metric, String... values) {
-        Tags tags = Tags.empty();
-        for (int i = 0; i < values.length; i++) {
-            tags = tags.and(metric.labels().get(i).name(), values[i]);
-        }
-        return Counter.builder(metric.family())
-                .description(metric.help())
-                .tags(tags)
-                .register(meters);
-    }
-
-    /**
-     * Called at the first scrape, because loading java.management would slow down the start. Native memory tracking and
-     * allocation listeners are left out to save memory.
-     */
-    private static void registerProcess(PrometheusRegistry registry) {
-        ProcessMetrics.builder().register(registry);
-        JvmRuntimeInfoMetric.builder().register(registry);
-        JvmMemoryMetrics.builder().register(registry);
-        JvmBufferPoolMetrics.builder().register(registry);
-        JvmGarbageCollectorMetrics.builder().register(registry);
-        JvmThreadsMetrics.builder().register(registry);
+    /** Returns the counter with these label values, which {@link Metric} must list. */
+    private AtomicLong counter(Metric metric, String... values) {
+        return counters.computeIfAbsent(new Series(metric, List.of(values)), series -> new AtomicLong());
     }
 }

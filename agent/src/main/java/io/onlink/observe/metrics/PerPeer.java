@@ -24,7 +24,8 @@ final class PerPeer implements MultiCollector {
     private final Set<PeerSource> failed = new HashSet<>();
 
     private volatile int limit = Integer.MAX_VALUE;
-    private volatile PeerSeries.Peers peers = PeerSeries.Peers.NONE;
+    private volatile List<PeerRoutes> peers = List.of();
+    private PeerSeries.Peers labelled = PeerSeries.Peers.NONE;
 
     void limit(int most) {
         limit = most;
@@ -35,14 +36,15 @@ final class PerPeer implements MultiCollector {
     }
 
     void peers(List<PeerRoutes> now) {
-        if (!now.equals(peers.all())) {
-            peers = PeerSeries.Peers.of(now);
-        }
+        peers = List.copyOf(now);
     }
 
     @Override
     public synchronized MetricSnapshots collect() {
-        PeerSeries.Peers now = peers;
+        if (!peers.equals(labelled.all())) {
+            labelled = PeerSeries.Peers.of(peers);
+        }
+        PeerSeries.Peers now = labelled;
         boolean limited = now.all().size() > limit;
         MetricSnapshots.Builder all = MetricSnapshots.builder();
         all.metricSnapshot(GaugeSnapshot.builder()

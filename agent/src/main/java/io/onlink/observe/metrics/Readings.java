@@ -49,13 +49,6 @@ final class Readings implements MultiCollector {
     private final Map<Metric, Supplier<? extends Map<String, ? extends Number>>> sources = new ConcurrentHashMap<>();
     private final Map<Metric, Map<String, Labels>> points = new EnumMap<>(Metric.class);
 
-    Readings() {
-        for (Metric metric : READ) {
-            points.put(metric, pointsOf(metric));
-            sources.put(metric, Map::of);
-        }
-    }
-
     private static Map<String, Labels> pointsOf(Metric metric) {
         Map<String, Labels> all = Map.of("", Labels.EMPTY);
         for (Label label : metric.labels()) {
@@ -69,14 +62,15 @@ final class Readings implements MultiCollector {
     }
 
     void source(Metric metric, Supplier<? extends Map<String, ? extends Number>> source) {
-        if (!points.containsKey(metric)) {
+        if (!READ.contains(metric)) {
             throw new IllegalArgumentException(metric.series() + " is not read from other parts");
         }
         sources.put(metric, source);
     }
 
     @Override
-    public MetricSnapshots collect() {
+    public synchronized MetricSnapshots collect() {
+        READ.forEach(metric -> points.computeIfAbsent(metric, Readings::pointsOf));
         MetricSnapshots.Builder all = MetricSnapshots.builder();
         points.forEach((metric, labels) -> {
             MetricMetadata about = new MetricMetadata(metric.family(), metric.help());

@@ -33,20 +33,17 @@ final class ScrapeTime implements MultiCollector {
     /** Bytes of the outer IPv4 header (RFC 2003 section 3.1). */
     private static final long OUTER_HEADER = 20;
 
-    private static final Labels RECEIVE = Labels.of("direction", "receive");
-    private static final Labels TRANSMIT = Labels.of("direction", "transmit");
-
-    private final Labels build;
+    private final Supplier<Labels> build;
     private final Supplier<LinkCounters> tunnel;
     private final Supplier<Gauges> gauges;
     private volatile Supplier<GossipCounts> gossip = () -> GossipCounts.ZERO;
     private volatile Supplier<Map<String, Integer>> obstacles = Map::of;
     private volatile Supplier<KeyState> keys = () -> KeyState.NONE;
     private volatile Supplier<MemoryCounts> memory = () -> MemoryCounts.NONE;
-    private volatile List<Labels> node = List.of();
+    private volatile List<Supplier<Labels>> node = List.of();
     private boolean tunnelReadable = true;
 
-    ScrapeTime(Labels build, Supplier<LinkCounters> tunnel, Supplier<Gauges> gauges) {
+    ScrapeTime(Supplier<Labels> build, Supplier<LinkCounters> tunnel, Supplier<Gauges> gauges) {
         this.build = build;
         this.tunnel = tunnel;
         this.gauges = gauges;
@@ -64,7 +61,7 @@ final class ScrapeTime implements MultiCollector {
         memory = counts;
     }
 
-    void node(Labels labels) {
+    void node(Supplier<Labels> labels) {
         node = List.of(labels);
     }
 
@@ -76,8 +73,8 @@ final class ScrapeTime implements MultiCollector {
     public synchronized MetricSnapshots collect() {
         MetricSnapshots.Builder all = MetricSnapshots.builder();
         Gauges now = gauges.get();
-        all.metricSnapshot(info(Metric.BUILD_INFO, build));
-        node.forEach(labels -> all.metricSnapshot(info(Metric.NODE_INFO, labels)));
+        all.metricSnapshot(info(Metric.BUILD_INFO, build.get()));
+        node.forEach(labels -> all.metricSnapshot(info(Metric.NODE_INFO, labels.get())));
         String hash = String.format("%016x", now.membershipViewHash());
         all.metricSnapshot(info(Metric.MEMBERSHIP_VIEW_INFO, Labels.of("hash", hash)));
         all.metricSnapshot(Points.gauges(Metric.CLAIMS_REJECTED, now.rejectedByReason()));
@@ -112,19 +109,19 @@ final class ScrapeTime implements MultiCollector {
         }
         TUNNEL.forEach((metric, figure) -> all.metricSnapshot(Points.counter(metric, figure.applyAsLong(counters))));
         all.metricSnapshot(Points.counter(Metric.TUNNEL_OVERHEAD)
-                .dataPoint(Points.point(OUTER_HEADER * counters.receivePackets(), RECEIVE))
-                .dataPoint(Points.point(OUTER_HEADER * counters.transmitPackets(), TRANSMIT))
+                .dataPoint(Points.point(OUTER_HEADER * counters.receivePackets(), direction("receive")))
+                .dataPoint(Points.point(OUTER_HEADER * counters.transmitPackets(), direction("transmit")))
                 .build());
     }
 
     private static void gossip(MetricSnapshots.Builder all, GossipCounts counts) {
         all.metricSnapshot(Points.counter(Metric.GOSSIP_DATAGRAMS)
-                .dataPoint(Points.point(counts.datagramsReceived(), RECEIVE))
-                .dataPoint(Points.point(counts.datagramsSent(), TRANSMIT))
+                .dataPoint(Points.point(counts.datagramsReceived(), direction("receive")))
+                .dataPoint(Points.point(counts.datagramsSent(), direction("transmit")))
                 .build());
         all.metricSnapshot(Points.counter(Metric.GOSSIP_BYTES)
-                .dataPoint(Points.point(counts.bytesReceived(), RECEIVE))
-                .dataPoint(Points.point(counts.bytesSent(), TRANSMIT))
+                .dataPoint(Points.point(counts.bytesReceived(), direction("receive")))
+                .dataPoint(Points.point(counts.bytesSent(), direction("transmit")))
                 .build());
         all.metricSnapshot(Points.counter(Metric.GOSSIP_SESSIONS, counts.sessions()));
         suspicions(all, counts.suspicions());
@@ -162,5 +159,9 @@ final class ScrapeTime implements MultiCollector {
     private static void memory(MetricSnapshots.Builder all, MemoryCounts counts) {
         all.metricSnapshot(Points.gauge(Metric.MEMBERS_REMEMBERED, counts.remembered()));
         all.metricSnapshot(Points.counter(Metric.STATE_WRITE_ERRORS, counts.writeFailures()));
+    }
+
+    private static Labels direction(String value) {
+        return Labels.of("direction", value);
     }
 }
