@@ -17,7 +17,10 @@ import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.log.Logging;
 import io.onlink.route.KernelException;
+import java.security.Security;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,14 +39,15 @@ public final class Main {
     }
 
     public static void main(String[] args) {
-        Version version = Version.read();
+
         if (args.length == 1 && args[0].equals(CdsWarmup.COMMAND)) {
-            System.exit(new CdsWarmup(version).run());
+            preferCipherProvider();
+            System.exit(new CdsWarmup(Version.read()).run());
         }
 
         Commands commands = new Commands(
-                version.toString(),
-                config -> agent(config, version),
+                () -> Version.read().toString(),
+                config -> agent(config, Version.read()),
                 Main::cleanup,
                 Doctor::run,
                 ConfigFileCheck::problems);
@@ -62,6 +66,7 @@ public final class Main {
 
     private static int agent(Config config, Version version) {
         exitOnError();
+        preferCipherProvider();
         return Daemon.run(config, version);
     }
 
@@ -83,6 +88,23 @@ public final class Main {
                 }
             }
         });
+    }
+
+    /**
+     * Moves the JDK's provider of HMAC and ChaCha20 ahead of those for RSA, elliptic curves and TLS, which Java would load in
+     * vain. An order that an administrator has changed stays.
+     */
+    private static void preferCipherProvider() {
+        List<String> order = new ArrayList<>(List.of("SUN", "SunRsaSign", "SunEC", "SunJSSE", "SunJCE"));
+        for (int i = 0; i < order.size(); i++) {
+            if (!order.get(i).equals(Security.getProperty("security.provider." + (i + 1)))) {
+                return;
+            }
+        }
+        order.add(1, order.remove(order.size() - 1));
+        for (int i = 0; i < order.size(); i++) {
+            Security.setProperty("security.provider." + (i + 1), order.get(i));
+        }
     }
 
     private static int cleanup(AgentLocation agent) {

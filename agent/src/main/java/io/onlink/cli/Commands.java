@@ -6,6 +6,7 @@ import io.onlink.config.StartupException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -18,7 +19,7 @@ import java.util.function.ToIntFunction;
  * @param check returns the problems of the files that the settings name, one line each
  */
 public record Commands(
-        String version,
+        Supplier<String> version,
         ToIntFunction<Config> agent,
         ToIntFunction<AgentLocation> cleanup,
         Doctor doctor,

@@ -101,7 +101,7 @@ public final class OnlinkCommand {
             if (parsed.hasSubcommand()) {
                 parsed.subcommand().commandSpec().commandLine().usage(out);
             } else if (parsed.isVersionHelpRequested()) {
-                out.println(commands.version());
+                out.println(commands.version().get());
             } else {
                 root.usage(out);
             }

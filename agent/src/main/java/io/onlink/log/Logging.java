@@ -1,6 +1,5 @@
 package io.onlink.log;
 
-import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -22,9 +21,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.TimeZone;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -32,10 +29,6 @@ import org.slf4j.LoggerFactory;
  * options, in tests, Logback finds it as a service.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
-    /** The largest number of lines that wait for standard error. */
-    private static final int QUEUE_SIZE = 1024;
-
-    private static final int MAX_WAIT_SECONDS = 1;
 
     private static final LongAdder WARNINGS = new LongAdder();
     private static final LongAdder ERRORS = new LongAdder();
@@ -52,9 +45,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * Sets level and format, and queues lines from now on, so that a blocked journal cannot block the agent. Up to {@value
-     * #QUEUE_SIZE} lines wait for standard error. If it accepts none for {@value #MAX_WAIT_SECONDS} s, further lines are
-     * dropped and counted.
+     * Sets level and format, and queues lines from now on; see {@link LineQueue}.
      *
      * @param level the least severe level of Onlink's own lines; libraries log warnings and errors
      * @param json whether to write JSON instead of text
@@ -63,9 +54,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
         LoggerContext context = context();
         context.getLogger("io.onlink").setLevel(Level.toLevel(level, Level.INFO));
         jsonFormat = json;
-        LineQueue queue = new LineQueue();
+        LineQueue queue = new LineQueue(console(context, json ? json(context) : text(context)), Logging::dropped);
         queue.setContext(context);
-        queue.addAppender(console(context, json ? json(context) : text(context)));
+
         queue.start();
         install(context, queue);
     }
@@ -74,6 +65,17 @@ public final class Logging extends ContextAwareBase implements Configurator {
     public static void end() {
         LoggerContext context = context();
         install(context, console(context, jsonFormat ? json(context) : text(context)));
+    }
+
+    private static ILoggingEvent dropped(long lines) {
+        WARNINGS.increment();
+        return new LoggingEvent(
+                Logging.class.getName(),
+                context().getLogger(Logging.class),
+                Level.WARN,
+                "{} log lines were dropped because standard error was blocked",
+                null,
+                new Object[] {lines});
     }
 
     private static LoggerContext context() {
@@ -161,63 +163,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
         protected void appendCustomFields(StringBuilder line, ILoggingEvent event) {
             appendValueSeparator(line, true);
             appenderMember(line, "message", JsonEscapeUtil.jsonEscapeString(event.getFormattedMessage()));
-        }
-    }
-
-    /** Hands lines to a thread that writes them. */
-    private static final class LineQueue extends AsyncAppender {
-        private long dropped;
-        private boolean blocked;
-
-        LineQueue() {
-            setQueueSize(QUEUE_SIZE);
-            setDiscardingThreshold(0);
-            setNeverBlock(true);
-        }
-
-        /** Synchronized, so that the count of dropped lines is exact. */
-        @Override
-        protected synchronized void append(ILoggingEvent event) {
-            if (!hasRoom()) {
-                dropped++;
-                return;
-            }
-            reportDropped();
-            super.append(event);
-        }
-
-        /** Waits until there is room for the line and a report of dropped ones, unless the output is blocked. */
-        private boolean hasRoom() {
-            blocked &= getRemainingCapacity() < QUEUE_SIZE / 2;
-            long start = System.nanoTime();
-            while (getRemainingCapacity() < 2 && !blocked) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-                blocked = System.nanoTime() - start >= TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS);
-            }
-            return getRemainingCapacity() >= 2;
-        }
-
-        private void reportDropped() {
-            if (dropped == 0 || getRemainingCapacity() == 0) {
-                return;
-            }
-            WARNINGS.increment();
-            super.append(new LoggingEvent(
-                    Logging.class.getName(),
-                    context().getLogger(Logging.class),
-                    Level.WARN,
-                    "{} log lines were dropped because standard error was blocked",
-                    null,
-                    new Object[] {dropped}));
-            dropped = 0;
-        }
-
-        @Override
-        public void stop() {
-            synchronized (this) {
-                reportDropped();
-            }
-            super.stop();
         }
     }
 

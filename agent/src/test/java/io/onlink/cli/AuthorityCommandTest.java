@@ -31,7 +31,7 @@ class AuthorityCommandTest {
                 .map(word -> word.replace("DIR", directory.toString()))
                 .toArray(String[]::new);
         Commands commands = new Commands(
-                "onlink 0.1.0", config -> 1, agent -> 1, (config, fix, json, out) -> 1, config -> List.of());
+                () -> "onlink 0.1.0", config -> 1, agent -> 1, (config, fix, json, out) -> 1, config -> List.of());
         return new OnlinkCommand(commands, InputStream.nullInputStream(), stream(out), stream(err))
                 .run(arguments, Map.of());
     }
@@ -140,7 +140,7 @@ class AuthorityCommandTest {
     @Test
     void usageIsPrintedWithoutACommand() {
         Commands commands = new Commands(
-                "onlink 0.1.0", config -> 1, agent -> 1, (config, fix, json, out) -> 1, config -> List.of());
+                () -> "onlink 0.1.0", config -> 1, agent -> 1, (config, fix, json, out) -> 1, config -> List.of());
         int status = new OnlinkCommand(commands, InputStream.nullInputStream(), stream(out), stream(err))
                 .run(new String[] {"authority"}, Map.of());
         assertThat(status).isEqualTo(64);

@@ -296,7 +296,7 @@ class NewHostTest {
                             : List.of("--key-file", file(host + "/key").toString()));
         }
         Commands commands =
-                new Commands("", config -> 0, agent -> 0, (config, fix, json, to) -> 0, config -> List.of());
+                new Commands(() -> "", config -> 0, agent -> 0, (config, fix, json, to) -> 0, config -> List.of());
         return new OnlinkCommand(
                         commands,
                         new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),

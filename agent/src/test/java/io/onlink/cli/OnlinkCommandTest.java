@@ -369,7 +369,7 @@ class OnlinkCommandTest {
 
     private int run(PrintStream to, String... arguments) {
         Commands commands = new Commands(
-                "onlink 0.1.0 (unknown)",
+                () -> "onlink 0.1.0 (unknown)",
                 config -> {
                     agents.add(config);
                     return 7;

@@ -61,7 +61,7 @@ class ReleasedNamesTest {
         System.setOut(new PrintStream(output, true, UTF_8));
         try {
             Commands commands =
-                    new Commands("", config -> 0, place -> 0, (config, fix, json, out) -> 0, config -> List.of());
+                    new Commands(() -> "", config -> 0, place -> 0, (config, fix, json, out) -> 0, config -> List.of());
             int status = new OnlinkCommand(commands).run(arguments.toArray(String[]::new), Map.of());
             assertThat(status).as("%s", arguments).isZero();
         } finally {

@@ -9,11 +9,14 @@ import io.onlink.daemon.Daemon;
 import io.onlink.daemon.preflight.ConfigFileCheck;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.linux.netlink.LibC;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URISyntaxException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -54,13 +57,20 @@ public final class CdsWarmup {
     /** Returns the exit status. */
     public int run() {
         try {
-            loadOwnClasses();
+            loadAll(CdsWarmup.class);
+            loadAll(Class.forName("io.onlink.proto.v1.Gossip"));
+            LibC.close(-1); // for the classes that read errno
             Path directory = Files.createTempDirectory("onlink");
             Files.createFile(directory.resolve(NO_SETTINGS));
-            int[] ports = {freePort(), freePort()};
+            int[] ports = {freePort(), freePort(), freePort(), freePort()};
             Thread first = agent(directory, 1, ports);
             Thread second = agent(directory, 2, ports);
             boolean joined = routed.await(LIMIT_SECONDS, TimeUnit.SECONDS);
+            // Larger meshes use TCP too.
+            try (SocketChannel stream =
+                    SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[0]))) {
+                stream.write(ByteBuffer.allocate(1));
+            }
             for (String node : List.of("1", "2")) {
                 ControlClient client = new ControlClient(directory.resolve(node).resolve("onlink.sock"));
                 for (String page : List.of("/livez", "/readyz", "/metrics")) {
@@ -83,13 +93,11 @@ public final class CdsWarmup {
         }
     }
 
-    /** Loads all classes of Onlink, also those that the two agents do not use, such as the packet guard. */
-    private static void loadOwnClasses() throws IOException, ReflectiveOperationException, URISyntaxException {
-        Path jar = Path.of(CdsWarmup.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
+    /** Loads all classes of one jar, also those that the two agents do not use, such as the packet guard. */
+    private static void loadAll(Class<?> inJar) throws IOException, ReflectiveOperationException, URISyntaxException {
+        Path jar = Path.of(
+                inJar.getProtectionDomain().getCodeSource().getLocation().toURI());
+
         try (JarFile classes = new JarFile(jar.toFile())) {
             for (JarEntry entry : Collections.list(classes.entries())) {
                 Matcher name = CLASS.matcher(entry.getName());
@@ -121,12 +129,12 @@ public final class CdsWarmup {
             "--gossip-port=" + ports[number - 1],
             "--seed=127.0.0.1:" + ports[0] + ",127.0.0.1:" + ports[1],
             "--insecure",
-            "--http=off",
+            "--http=127.0.0.1:" + ports[number + 1],
             "--run-dir=" + own,
             "--state-dir=" + own
         };
         Commands commands = new Commands(
-                build.toString(),
+                build::toString,
                 config -> new Daemon(
                                 config,
                                 build,
@@ -144,7 +152,7 @@ public final class CdsWarmup {
 
     private void command(String... arguments) {
         new OnlinkCommand(new Commands(
-                        build.toString(),
+                        build::toString,
                         config -> 0,
                         place -> 0,
                         (config, fix, json, out) -> 0,
