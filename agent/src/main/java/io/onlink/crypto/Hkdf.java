@@ -1,7 +1,6 @@
 package io.onlink.crypto;
 
 import java.security.GeneralSecurityException;
-import java.util.Arrays;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -14,21 +13,25 @@ final class Hkdf {
 
     /** HKDF-Extract (section 2.2). */
     static byte[] extract(byte[] salt, byte[] secret) {
-        return hmac(salt, secret);
+        return hmac(salt).doFinal(secret);
     }
 
     /** HKDF-Expand (section 2.3) to {@value #BYTES} bytes. The purpose is the RFC's "info". */
     static byte[] expand(byte[] extracted, byte[] purpose) {
-        byte[] input = Arrays.copyOf(purpose, purpose.length + 1);
-        input[purpose.length] = 1;
-        return hmac(extracted, input);
+        return expand(hmac(extracted), purpose);
     }
 
-    private static byte[] hmac(byte[] key, byte[] input) {
+    /** The same with the result of {@link #hmac}, which can be used again. */
+    static byte[] expand(Mac extracted, byte[] purpose) {
+        extracted.update(purpose);
+        return extracted.doFinal(new byte[] {1});
+    }
+
+    static Mac hmac(byte[] key) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac.doFinal(input);
+            return mac;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has HmacSHA256", e);
         }

@@ -7,6 +7,8 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
+import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,9 @@ public final class Key {
     private final int id;
     private final byte[] extracted;
 
+    /** Has {@link #extracted} as its key. Each handshake derives several keys with it. */
+    private final Mac expander;
+
     /** The key of {@link SipHash} for packets made with this key, as two little-endian halves. */
     final long mac0;
 
@@ -34,7 +39,8 @@ public final class Key {
     private Key(byte[] bytes) {
         id = ByteBuffer.wrap(sha256(bytes)).getInt();
         extracted = Hkdf.extract(SALT, bytes);
-        byte[] mac = Hkdf.expand(extracted, MAC);
+        expander = Hkdf.hmac(extracted);
+        byte[] mac = expand(MAC);
         mac0 = SipHash.little(mac, 0, 8);
         mac1 = SipHash.little(mac, 8, 8);
     }
@@ -85,7 +91,7 @@ public final class Key {
 
     /** The fingerprint of the key with this id, which need not be in the keyring. */
     public static String fingerprint(int id) {
-        return String.format("%08x", id);
+        return HexFormat.of().toHexDigits(id);
     }
 
     /**
@@ -100,12 +106,16 @@ public final class Key {
                 .putLong(from)
                 .putLong(to)
                 .array();
-        return new SecretKeySpec(Hkdf.expand(extracted, purpose), "ChaCha20");
+        return new SecretKeySpec(expand(purpose), "ChaCha20");
     }
 
     /** A key for another purpose than packets, 32 bytes. It does not reveal the mesh key. */
     byte[] derive(String purpose) {
-        return Hkdf.expand(extracted, ascii(purpose));
+        return expand(ascii(purpose));
+    }
+
+    private synchronized byte[] expand(byte[] purpose) {
+        return Hkdf.expand(expander, purpose);
     }
 
     @Override

@@ -33,6 +33,10 @@ public final class GuardReconciler implements TunnelFilter {
     /** The carriers' rules after the last call; null if they are not known. */
     private @Nullable CarrierTable lastCarriers;
 
+    /** The guard that {@link #lastView} needs. Most passes need the same again. */
+    private @Nullable GuardTable forLastView;
+
+    private PeerView lastView = PeerView.EMPTY;
     private boolean repaired;
     private volatile State state = new State(false, 0);
 
@@ -167,6 +171,19 @@ public final class GuardReconciler implements TunnelFilter {
 
     /** The table for plain IPIP, which carries only IPv4. */
     private GuardTable table(PeerView view, Collection<Route> routes) {
+        if (forLastView == null || !view.equals(lastView)) {
+            forLastView = newTable(view, List.of());
+        }
+        lastView = view;
+        for (Route route : routes) {
+            if (!forLastView.pairs().contains(new AllowedSource(route.gateway(), route.dst()))) {
+                return newTable(view, routes);
+            }
+        }
+        return forLastView;
+    }
+
+    private GuardTable newTable(PeerView view, Collection<Route> routes) {
         SortedSet<AllowedSource> pairs = sources(view, routes);
         pairs.removeIf(pair -> pair.inner().family() != Family.IPV4);
         return new GuardTable(pairs, new TreeSet<>(Family.IPV4.among(own)));

@@ -45,6 +45,8 @@ public final class HttpServer implements AutoCloseable {
      */
     public HttpServer(List<Endpoint> endpoints) {
         this.router = Router.of(endpoints);
+        // Without any timer, Netty wakes its thread every second.
+        var unused = loop.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.HOURS);
     }
 
     /**

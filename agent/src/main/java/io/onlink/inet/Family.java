@@ -35,7 +35,14 @@ public enum Family {
 
     /** The prefixes of this family, in the same order. */
     public List<Prefix> among(Collection<Prefix> prefixes) {
-        return prefixes.stream().filter(prefix -> prefix.family() == this).toList();
+        for (Prefix one : prefixes) {
+            if (one.family() != this) {
+                return prefixes.stream()
+                        .filter(prefix -> prefix.family() == this)
+                        .toList();
+            }
+        }
+        return List.copyOf(prefixes);
     }
 
     @Override

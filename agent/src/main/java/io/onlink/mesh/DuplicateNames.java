@@ -4,6 +4,7 @@ import io.onlink.inet.Ipv4;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,13 +29,18 @@ record DuplicateNames(Map<NodeName, Advertisement> keepers, List<Advertisement> 
             .thenComparing(Advertisement::nodeIp);
 
     static DuplicateNames resolve(Collection<Advertisement> live) {
+        Map<NodeName, Advertisement> keepers = new LinkedHashMap<>();
+        live.forEach(one -> keepers.put(one.name(), one));
+        if (keepers.size() == live.size()) {
+            return new DuplicateNames(keepers, List.of());
+        }
         Map<NodeName, Map<Ipv4, Advertisement>> hosts = new TreeMap<>();
         for (Advertisement one : live) {
             // Of several runs on one host, the newest counts.
             hosts.computeIfAbsent(one.name(), name -> new TreeMap<>())
                     .merge(one.nodeIp(), one, (a, b) -> b.supersedes(a) ? b : a);
         }
-        Map<NodeName, Advertisement> keepers = new TreeMap<>();
+
         List<Advertisement> others = new ArrayList<>();
         hosts.forEach((name, runs) -> {
             List<Advertisement> ranked =

@@ -59,9 +59,8 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
                 if (seen++ > PeerView.MAX_MEMBERS) {
                     reject(claim, Reason.TOO_MANY, "there are more than " + PeerView.MAX_MEMBERS + " members");
                 } else if (claimNodeIp(claim)) {
-                    List<Prefix> subnets = claim.subnets().stream()
-                            .filter(subnet -> claimSubnet(claim, subnet))
-                            .toList();
+                    List<Prefix> subnets = new ArrayList<>(claim.subnets());
+                    subnets.removeIf(subnet -> !claimSubnet(claim, subnet));
                     owners.put(claim.name(), new Peer(claim.name(), claim.nodeIp(), subnets, 0, claim.features()));
                 }
             }
@@ -102,7 +101,7 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
         }
 
         private boolean claimSubnet(Advertisement claim, Prefix subnet) {
-            if (rules.overlay().stream().noneMatch(allowed -> allowed.contains(subnet))) {
+            if (!isInOverlay(subnet)) {
                 return reject(claim, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is not inside " + rules.overlay());
             }
             // Agents of version 0.1.0 have no such rule for IPv4, and all nodes must agree on the owners.
@@ -124,6 +123,15 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
             }
             subnetOwners.put(subnet, claim.name());
             return true;
+        }
+
+        private boolean isInOverlay(Prefix subnet) {
+            for (Prefix allowed : rules.overlay()) {
+                if (allowed.contains(subnet)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         private static String claimedFirst(Map.Entry<Prefix, NodeName> owned) {

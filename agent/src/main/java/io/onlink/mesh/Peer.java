@@ -32,6 +32,6 @@ public record Peer(NodeName name, Ipv4 nodeIp, List<Prefix> subnets, int mtu, Se
 
     /** The same peer with other subnets. */
     public Peer withSubnets(List<Prefix> others) {
-        return new Peer(name, nodeIp, others, mtu, features);
+        return others.equals(subnets) ? this : new Peer(name, nodeIp, others, mtu, features);
     }
 }

@@ -87,9 +87,9 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
                 reject(owner, owner.subnets(), Reason.NODE_IP, "node IP " + owner.nodeIp() + " belongs to this host");
                 return List.of();
             }
-            return owner.subnets().stream()
-                    .filter(subnet -> isUsable(owner, subnet))
-                    .toList();
+            List<Prefix> usable = new ArrayList<>(owner.subnets());
+            usable.removeIf(subnet -> !isUsable(owner, subnet));
+            return usable;
         }
 
         private boolean isUsable(Peer owner, Prefix subnet) {

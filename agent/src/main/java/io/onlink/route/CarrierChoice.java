@@ -66,10 +66,7 @@ final class CarrierChoice {
         List<Hop> hops = new ArrayList<>();
         for (Candidates one : candidates) {
             Peer peer = one.peer;
-            Optional<Route> installed = peer.subnets().stream()
-                    .map(routes::get)
-                    .filter(route -> route != null && route.gateway().equals(peer.nodeIp()))
-                    .findFirst();
+            Optional<Route> installed = firstRoute(peer, routes);
             List<Way> ways = ready(one.ways, links);
             Way way = ways.size() == 1
                     ? ways.get(0)
@@ -88,6 +85,16 @@ final class CarrierChoice {
             hops.add(new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max));
         }
         return hops;
+    }
+
+    private static Optional<Route> firstRoute(Peer peer, Map<Prefix, Route> routes) {
+        for (Prefix subnet : peer.subnets()) {
+            Route route = routes.get(subnet);
+            if (route != null && route.gateway().equals(peer.nodeIp())) {
+                return Optional.of(route);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Until it is measured again, a reduced MTU stays, corrected for the overhead of another carrier. */

@@ -67,7 +67,7 @@ public final class RouteDiff {
             List<Route> found = have.remove(want.dst());
             if (found == null) {
                 changes.add(new Change.AddRoute(want));
-            } else {
+            } else if (found.size() > 1 || !matches(found.get(0), want)) {
                 replace(found, want, changes);
             }
         }

@@ -189,10 +189,12 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
                 new InputLink(LinkProperty.NAME),
                 Compare.link(Comparison.NEQ, tunnel),
                 ACCEPT));
+        // Good packets end here, before the rules that only find the reason for the others.
+        rules.add(rule(inner, PROTOCOL, Compare.u8(Comparison.NEQ, IPIP), DESTINATION, new Lookup(OWN.name()), ACCEPT));
         // IPsec's vti links have the same hardware type.
         rules.add(rule(inner, new InputLink(LinkProperty.KIND), Compare.link(Comparison.EQ, "vti"), ACCEPT));
         rules.add(drop(inner, DropReason.NESTED, PROTOCOL, Compare.u8(Comparison.EQ, IPIP)));
-        rules.add(rule(inner, DESTINATION, new Lookup(OWN.name()), ACCEPT));
+
         rules.add(drop(inner, DropReason.NOT_OURS));
         rules.add(rule(sent, PROTOCOL, Compare.u8(Comparison.EQ, IPIP), DESTINATION, new Lookup(SENT.name()), ACCEPT));
         return new NftLayout(List.of(outer, inner, sent), rules);
