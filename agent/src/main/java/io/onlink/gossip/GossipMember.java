@@ -16,11 +16,23 @@ final class GossipMember extends Member {
 
     final String malformed;
 
-    private GossipMember(io.onlink.gossip.swim.Member held, @Nullable Advertisement advertisement, String malformed) {
+    /** Whether it has been a suspect ever since this node learned of it. */
+    final boolean alwaysSuspected;
+
+    /** Atomix computes it from all fields, for each member in each report. */
+    private final int hash;
+
+    private GossipMember(
+            io.onlink.gossip.swim.Member held,
+            @Nullable Advertisement advertisement,
+            String malformed,
+            boolean neverAlive) {
         super(id(held.boot()), Endpoint.of(held.contact()).address(), "", "", "", new Properties());
         this.held = held;
         this.advertisement = advertisement;
         this.malformed = malformed;
+        this.alwaysSuspected = neverAlive && !isReachable();
+        this.hash = super.hashCode();
     }
 
     /** Converts a member. Reuses the former object if nothing has changed, and its advertisement if that is the same. */
@@ -31,12 +43,12 @@ final class GossipMember extends Member {
         if (before != null
                 && before.held.boot() == held.boot()
                 && before.held.payload().equals(held.payload())) {
-            return new GossipMember(held, before.advertisement, before.malformed);
+            return new GossipMember(held, before.advertisement, before.malformed, before.alwaysSuspected);
         }
-        return read(held);
+        return read(held, before == null || before.alwaysSuspected);
     }
 
-    private static GossipMember read(io.onlink.gossip.swim.Member held) {
+    private static GossipMember read(io.onlink.gossip.swim.Member held, boolean neverAlive) {
         Advertisement read = null;
         String reason = "";
         try {
@@ -49,7 +61,7 @@ final class GossipMember extends Member {
         } catch (MalformedAdvertisementException e) {
             reason = String.valueOf(e.getMessage());
         }
-        return new GossipMember(held, read, reason);
+        return new GossipMember(held, read, reason, neverAlive);
     }
 
     /** The address of its gossip socket. */
@@ -74,5 +86,15 @@ final class GossipMember extends Member {
     @Override
     public boolean isReachable() {
         return held.state() == io.onlink.gossip.swim.State.ALIVE;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return super.equals(other);
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
     }
 }

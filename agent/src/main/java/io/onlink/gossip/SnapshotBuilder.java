@@ -24,6 +24,7 @@ final class SnapshotBuilder {
      */
     static MembershipSnapshot of(Collection<Member> members, Set<Long> left, boolean complete) {
         List<Advertisement> alive = new ArrayList<>();
+        List<Advertisement> doubtful = new ArrayList<>();
         List<MembershipSnapshot.Malformed> malformed = new ArrayList<>();
         for (Member member : members) {
             if (member instanceof GossipMember other) {
@@ -31,12 +32,26 @@ final class SnapshotBuilder {
                 if (advertisement == null) {
                     malformed.add(new MembershipSnapshot.Malformed(other.text(), other.malformed));
                 } else {
-                    alive.add(advertisement);
+                    (other.alwaysSuspected ? doubtful : alive).add(advertisement);
                 }
             }
         }
+        doubtful.removeIf(run -> hasMoved(run, alive));
+        alive.addAll(doubtful);
         alive.sort(BY_NAME);
         malformed.sort((a, b) -> a.member().compareTo(b.member()));
         return new MembershipSnapshot(alive, left, malformed, complete);
+    }
+
+    /**
+     * Whether the node of this run claims its subnets at another address now. Agents that restart one after the other pass an
+     * ended run on as a suspect, and it must not get the routes back.
+     */
+    private static boolean hasMoved(Advertisement run, List<Advertisement> alive) {
+        return alive.stream()
+                .anyMatch(other -> other.name().equals(run.name())
+                        && !other.nodeIp().equals(run.nodeIp())
+                        && other.established()
+                        && other.subnets().equals(run.subnets()));
     }
 }

@@ -44,4 +44,10 @@ public final class Claims {
                 Set.of(Ipv4.parse("172.16.168.113")),
                 Set.of());
     }
+
+    /** The claim of a node that has seen the whole mesh. */
+    public static Advertisement established(String line) {
+        Advertisement claim = one(line);
+        return claim.claiming(claim.subnets(), true);
+    }
 }
