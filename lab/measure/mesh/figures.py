@@ -2,6 +2,7 @@
 
 A value is the median over the hosts unless stated otherwise. It is infinite if the time limit was reached.
 """
+import socket
 import time
 from math import inf
 from statistics import median
@@ -9,7 +10,7 @@ from statistics import median
 from hosts import Failure, run
 from systems import Onlink
 
-FIGURES = ["cold", "memory", "idle", "late", "status", "join", "silent", "restore"]
+FIGURES = ["cold", "memory", "idle", "late", "status", "scrape", "join", "silent", "restore"]
 SETTLE_SECONDS, IDLE_SECONDS, LATE_SECONDS, RESTORE_SECONDS = 3, 30, 120, 5
 
 
@@ -55,6 +56,19 @@ class Mesh:
                     run(self.system.launcher, "status", "--run-dir", host.directory)
                     durations.append(time.monotonic() - start)
             yield "`onlink status`, s", median(durations)
+
+    def scrape(self):
+        """The first scrape loads the metrics libraries."""
+        if isinstance(self.system, Onlink):
+            for host in self.members:
+                with socket.socket(socket.AF_UNIX) as control:
+                    control.settimeout(self.timeout)
+                    control.connect(str(host.directory / "onlink.sock"))
+                    control.sendall(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+                    if b"onlink_members" not in control.makefile("rb").read():
+                        raise Failure(f"no metrics from {host.name}")
+            yield "RSS after a scrape, MiB", median(host.memory_mib("Rss") for host in self.members)
+            time.sleep(SETTLE_SECONDS)
 
     def join(self):
         """From the start of one more agent, which then stays. Its view is full when it has a route to every member."""

@@ -1,17 +1,14 @@
 """Hosts as network namespaces on one bridge, each with one agent. Host N has the address 172.31.0.N and the subnet 10.42.N.0/24."""
 import contextlib
 import ctypes
-import fcntl
 import os
 import re
 import signal
-import struct
 import subprocess
 import time
 from pathlib import Path
 
 LIBC = ctypes.CDLL(None, use_errno=True)
-TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x1, 0x1000
 SYSCTLS = {"ipv6/conf/default/disable_ipv6": 1, "ipv4/ip_forward": 1, "ipv4/conf/all/rp_filter": 0, "ipv4/conf/default/rp_filter": 0}
 
 
@@ -62,7 +59,7 @@ class Host(Namespace):
         super().__init__(f"h{number}", cleanup)
         self.number, self.switch, self.agent = number, switch, None
         self.address, self.subnet, self.mac = f"172.31.0.{number}", f"10.42.{number}.0/24", f"02:6d:62:00:00:{number:02x}"
-        self.files = cleanup.enter_context(contextlib.ExitStack())  # closed after the agents have stopped
+        self.ports, self.peers = [self.name], []
         self.directory = work / self.name
         self.directory.mkdir(mode=0o700)
         self.log = work / f"{self.name}.log"
@@ -70,17 +67,22 @@ class Host(Namespace):
         self.ip("link set lo up", "link set eth0 up", f"address add {self.address}/16 dev eth0",
                 "link add cni0 up type veth peer name pod0", "link set pod0 up", f"address add 10.42.{number}.1/24 dev cni0")
 
+    def add_neighbours(self, link):
+        """All namespaces share one neighbour table, which 100 hosts would overflow. This also keeps ARP out of the byte counts."""
+        self.ip(*(f"neighbour add {peer.address} lladdr {peer.mac} dev {link} nud permanent" for peer in self.peers))
+
     def add_tunnel(self):
-        """Without ipip in the kernel, tunl0 is a TUN device: it accepts routes and drops packets."""
+        """Without ipip in the kernel, tunl0 is a veth on a second bridge. It accepts the same routes and delivers the probes."""
         if "tunl0" not in self.ip("link show"):
-            with self.entered():
-                tun = self.files.enter_context(open("/dev/net/tun", "r+b", buffering=0))
-                fcntl.ioctl(tun, TUNSETIFF, struct.pack("16sH22x", b"tunl0", IFF_TUN | IFF_NO_PI))
+            self.ports.append(f"t{self.number}")
+            self.switch.ip(f"link add t{self.number} up master br1 type veth peer name tunl0 address {self.mac} netns {self.netns}")
+            self.ip("link set tunl0 up")
+            self.add_neighbours("tunl0")
         self.ip(f"address add {self.address}/32 dev tunl0", "link set tunl0 up")
 
     def unplug(self):
         """The link stays up, so no host is notified."""
-        self.switch.ip(f"link set {self.name} nomaster")
+        self.switch.ip(*(f"link set {port} nomaster" for port in self.ports))
 
     def start(self, command):
         with self.log.open("w") as log:
@@ -110,7 +112,8 @@ class Host(Namespace):
         return int(re.search(rf"^{field}: +(\d+)", self.proc("smaps_rollup"), re.MULTILINE)[1]) / 1024
 
     def bytes_sent(self):
-        return int(self.proc("net/dev").split("eth0:")[1].split()[8])
+        links = ["eth0", "tunl0"][:len(self.ports)]
+        return sum(int(self.proc("net/dev").split(f"{link}:")[1].split()[8]) for link in links)
 
 
 def stop_agents(hosts):
@@ -123,10 +126,10 @@ def stop_agents(hosts):
 
 def create_hosts(count, work, cleanup):
     switch = Namespace("switch", cleanup)
-    switch.ip("link add br0 up type bridge mcast_snooping 0")
+    switch.ip(*(f"link add {bridge} up type bridge mcast_snooping 0" for bridge in ("br0", "br1")))
     hosts = [Host(number, switch, work, cleanup) for number in range(1, count + 1)]
     for host in hosts:
-        # All namespaces share one neighbour table, which 100 hosts would overflow. This also keeps ARP out of the byte counts.
-        host.ip(*(f"neighbour add {peer.address} lladdr {peer.mac} dev eth0 nud permanent" for peer in hosts if peer is not host))
+        host.peers = [peer for peer in hosts if peer is not host]
+        host.add_neighbours("eth0")
     cleanup.callback(stop_agents, hosts)
     return hosts
