@@ -192,6 +192,7 @@ public final class Agent {
     private void update(MembershipSnapshot snapshot) {
         long now = context.clock.getAsLong();
         heard = snapshot;
+        duplicates.waitLonger(context.membership.agreementDelay());
         MembershipSnapshot others = claim.others(snapshot, duplicates.among(snapshot.alive(), now));
         if (others.complete() && !gossip.complete()) {
             adoptingUntil = now + settings.hold().toNanos();

@@ -93,6 +93,7 @@ public final class SubnetSearch {
         if (now - due > STEP.toNanos()) {
             choice.restart(now);
         }
+        choice.waitLonger(membership.agreementDelay(), now);
         mesh = batch.gossip() == null ? mesh : batch.gossip();
         String trouble = "";
         try {

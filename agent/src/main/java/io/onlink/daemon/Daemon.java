@@ -354,7 +354,7 @@ public final class Daemon {
                 dryRun == null
                         ? PathProbing.start(config, links, keys.keyring(), probeCallbacks())
                         : PathProbing.none());
-        sockets.tunnel(probing::ask);
+        probing.connect(sockets, driver);
         page.paths = () -> probing.text() + page.pairLines();
         page.measured = probing::paths;
         page.pathProblems = probing::troubles;
@@ -370,7 +370,7 @@ public final class Daemon {
                 .storePeers(peerCache::keep)
                 .reportTo(report -> {
                     page.update(report);
-                    page.workloads.update(report);
+
                     encryption.update(report);
                     monitor.watch(report.conflicts());
                     monitor.watchRoutesTo(
@@ -400,7 +400,7 @@ public final class Daemon {
                 self.subnets(),
                 version.version(),
                 config.seeds().size());
-        CompletableFuture.delayedExecutor(SeedReport.WARN_AFTER_SECONDS, TimeUnit.SECONDS)
+        CompletableFuture.delayedExecutor(SeedReport.WARN_AFTER_SECONDS, TimeUnit.SECONDS, Runnable::run)
                 .execute(seeds::warn);
         stopOnSignal();
     }
@@ -537,19 +537,25 @@ public final class Daemon {
                         "shutdown"));
     }
 
-    /** Looks for changes of the host that the pass itself does not handle. */
+    /** Maintains and checks the parts of the host that the pass itself does not handle. */
     private void checkHost(PassReport report) {
         HostWatch watch = hostWatch;
         if (watch == null || report.result() == null) {
             return;
         }
-        if (report.trigger().equals("startup")) {
+        boolean startup = report.trigger().equals("startup");
+        if (!startup || report.status().ready()) {
+            page.workloads.update(report);
+        }
+        if (startup) {
             // The first routes come first.
             passLater(TimeUnit.SECONDS.toNanos(1));
             return;
         }
+
         Set<NodeName> heard =
                 probing.paths().stream().filter(Path::up).map(Path::peer).collect(Collectors.toUnmodifiableSet());
+        watch.slowDown(10 * membership.overloadDelay());
         watch.check(report.result(), heard, System.nanoTime());
         nodeIpWatch
                 .check(report.result().dump(), report.status().viewComplete(), System.nanoTime())
@@ -565,7 +571,8 @@ public final class Daemon {
     }
 
     private void passLater(long nanos) {
-        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS).execute(events::kernelChanged);
+        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(events::kernelChanged);
     }
 
     private ProbeThread.Callbacks probeCallbacks() {

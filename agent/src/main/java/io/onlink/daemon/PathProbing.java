@@ -4,6 +4,8 @@ import io.onlink.agent.PassReport;
 import io.onlink.agent.ProbeTargets;
 import io.onlink.config.Config;
 import io.onlink.crypto.Keyring;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Membership;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -123,6 +125,12 @@ final class PathProbing implements AutoCloseable {
                 .flatMap(prober -> prober.ask(nodeIp, subnets).stream())
                 .findFirst()
                 .orElseGet(CompletableFuture::new);
+    }
+
+    /** Lets gossip ask hosts through the tunnel, and slow the probes down under overload. */
+    void connect(GossipSockets sockets, Membership membership) {
+        sockets.tunnel(this::ask);
+        probers.values().forEach(prober -> prober.overloadDelay(membership::overloadDelay));
     }
 
     void keyring(Keyring keys) {

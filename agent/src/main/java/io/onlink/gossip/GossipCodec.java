@@ -58,7 +58,9 @@ final class GossipCodec {
     }
 
     private static List<io.onlink.proto.v1.Member> all(List<Member> members) {
-        return members.stream().map(GossipCodec::member).toList();
+        return members.isEmpty()
+                ? List.of()
+                : members.stream().map(GossipCodec::member).toList();
     }
 
     private static io.onlink.proto.v1.Member member(Member member) {
@@ -138,7 +140,9 @@ final class GossipCodec {
         if (members.size() > Message.MAX_MEMBERS) {
             throw new IllegalArgumentException(members.size() + " members are more than " + Message.MAX_MEMBERS);
         }
-        return members.stream().map(this::member).toList();
+        return members.isEmpty()
+                ? List.of()
+                : members.stream().map(this::member).toList();
     }
 
     private Member member(io.onlink.proto.v1.Member member) {

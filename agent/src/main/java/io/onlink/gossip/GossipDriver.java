@@ -74,6 +74,7 @@ public final class GossipDriver implements Membership {
     /** When the first change of the present report came in. */
     private long eventAt;
 
+    private volatile long overloadDelay;
     private volatile SuspicionStats suspicions = SuspicionStats.NONE;
     private MembershipSnapshot last = MembershipSnapshot.NONE;
 
@@ -169,6 +170,8 @@ public final class GossipDriver implements Membership {
     private void step(LongConsumer input) {
         try {
             input.accept(io.now());
+            overloadDelay = swim.overloadDelay();
+            io.overloaded(overloadDelay);
             for (Send send : swim.drain()) {
                 swim.counts().sent(send.message().kind(), io.send(send.to(), send.message()));
             }
@@ -208,9 +211,11 @@ public final class GossipDriver implements Membership {
 
     /** Hands the members to Atomix's service and reports them. */
     private void update() {
-        long settling = swim.settling(io.now());
-        if (settling > 0) {
-            var unused = io.schedule(this::update, settling);
+        // An overloaded host collects changes for longer, because each report causes a pass.
+        long collecting = eventAt + 2 * overloadDelay - io.now();
+        long wait = Math.max(swim.settling(io.now()), Math.min(collecting, TimeUnit.SECONDS.toNanos(1)));
+        if (wait > 0) {
+            var unused = io.schedule(this::update, wait);
             return;
         }
         reporting = false;
@@ -220,7 +225,7 @@ public final class GossipDriver implements Membership {
         report();
     }
 
-    /** A suspected peer may be declared dead soon: its host is asked now. */
+    /** A suspected peer may be declared dead soon: its host is asked now. Under overload, most suspicions are wrong. */
     private void changed(ClusterMembershipEvent event) {
         if (event.type() == ClusterMembershipEvent.Type.MEMBER_ADDED) {
             hosts.forgetAll();
@@ -229,7 +234,7 @@ public final class GossipDriver implements Membership {
                 && member.advertisement != null) {
             if (member.isReachable()) {
                 hosts.forget(Endpoint.of(member.held.contact()));
-            } else {
+            } else if (swim.overloadDelay() == 0) {
                 hosts.suspected(member.advertisement);
             }
         }
@@ -282,6 +287,11 @@ public final class GossipDriver implements Membership {
     @Override
     public Set<Ipv4> seeds() {
         return seeds.addresses();
+    }
+
+    @Override
+    public long overloadDelay() {
+        return overloadDelay;
     }
 
     /** What the protocol counts. */

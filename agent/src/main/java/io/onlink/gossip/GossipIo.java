@@ -81,4 +81,7 @@ public interface GossipIo {
     default void expect(Set<InetAddress> addresses) {}
 
     void close();
+
+    /** This process gets too little CPU time: repetitions should wait this many nanoseconds longer. 0 ends that. */
+    default void overloaded(long delay) {}
 }

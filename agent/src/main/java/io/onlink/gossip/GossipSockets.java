@@ -175,6 +175,11 @@ public final class GossipSockets implements GossipIo {
         transport.expect(addresses);
     }
 
+    @Override
+    public void overloaded(long delay) {
+        transport.overloaded(delay);
+    }
+
     /** After {@link #close}, waits up to two minutes until the port is free. A busy host may need that. */
     public void awaitClosed() throws InterruptedException {
         boolean unused = transport.loop().awaitTermination(2, TimeUnit.MINUTES);

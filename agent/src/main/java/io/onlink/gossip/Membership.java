@@ -31,6 +31,16 @@ public interface Membership extends AutoCloseable {
      */
     Set<Ipv4> seeds();
 
+    /** How much longer each step of gossip takes because this host is overloaded, in nanoseconds: 0 to 4 s. Any thread. */
+    default long overloadDelay() {
+        return 0;
+    }
+
+    /** How much longer the mesh needs for that reason to agree on a change, in nanoseconds: 0 to 60 s. Any thread. */
+    default long agreementDelay() {
+        return 15 * overloadDelay();
+    }
+
     /** Announces to every member that this node leaves. Returns when that is sent, after 1 s at most. */
     void leave();
 

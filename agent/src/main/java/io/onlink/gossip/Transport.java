@@ -62,6 +62,10 @@ final class Transport implements PacketSink {
     final GossipStats stats;
     final ConnectionLimits limits = new ConnectionLimits();
     final Sessions sessions;
+
+    /** Of the event loop, in nanoseconds. Handshakes wait twice as much longer, because the answer may be delayed too. */
+    private long overloadDelay;
+
     private final Inbox inbox;
     private final GossipSettings settings;
     private final CompletableFuture<IoHandler> io = new CompletableFuture<>();
@@ -206,12 +210,21 @@ final class Transport implements PacketSink {
         updateTimer();
     }
 
+    /** See {@link GossipIo#overloaded}. */
+    void overloaded(long delay) {
+        boolean ended = delay == 0 && overloadDelay > 0;
+        overloadDelay = delay;
+        if (ended) {
+            updateTimer();
+        }
+    }
+
     /** Sets the timer for the next {@link Sessions#tick}, if a handshake is under way. */
     private void updateTimer() {
         if (!sessions.isWaiting()) {
             return;
         }
-        long deadline = sessions.deadline();
+        long deadline = sessions.deadline() + 2 * overloadDelay;
         Future<?> current = timer;
         if (current != null) {
             if (deadline - timerAt >= 0) {

@@ -62,7 +62,8 @@ public final class HostWatch {
 
     private boolean checked;
     private long checkedAt;
-    private boolean checkScheduled;
+    private long extraInterval;
+    private long scheduledAt;
     private boolean unreadable;
 
     /** As last read. They count until the firewall can be read again. */
@@ -100,16 +101,16 @@ public final class HostWatch {
             enableForwarding(settings.tunnel());
             enableForwarding(settings.bridge());
         }
-        long wait = checkedAt + MIN_INTERVAL - now;
+        long wait = checkedAt + MIN_INTERVAL + extraInterval - now;
         if (checked && wait > 0) {
-            if (!checkScheduled) {
-                checkScheduled = true;
+            if (now - scheduledAt >= 0) {
+                scheduledAt = now + wait;
                 checkLater.accept(wait);
             }
             return;
         }
         checked = true;
-        checkScheduled = false;
+        scheduledAt = now;
         checkedAt = now;
         List<HostProblem> found = problems(result, heard);
         List<HostProblem> known = problems;
@@ -121,6 +122,11 @@ public final class HostWatch {
                 .filter(problem -> !found.contains(problem))
                 .forEach(problem -> LOG.info("host: solved: {}", problem.text()));
         problems = found;
+    }
+
+    /** Adds this many nanoseconds to the least time between two checks. */
+    public void slowDown(long nanos) {
+        extraInterval = nanos;
     }
 
     /** The problems that this host has now. Changes nothing. */

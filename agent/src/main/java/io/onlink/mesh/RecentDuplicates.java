@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Live hosts that have just begun to use the name of another one. They do not count for {@link #SETTLE}: after a network
@@ -26,16 +28,24 @@ public final class RecentDuplicates {
 
     private final Host self;
     private Map<Host, Long> since = Map.of();
+    private Set<Host> waiting = Set.of();
+    private long settle = SETTLE.toNanos();
     private OptionalLong until = OptionalLong.empty();
 
     public RecentDuplicates(Advertisement self) {
         this.self = Host.of(self);
     }
 
+    /** Gossip needs this many nanoseconds longer at present. The time does not get shorter while a host waits for it. */
+    public void waitLonger(long nanos) {
+        settle = Math.max(until.isPresent() ? settle : 0, SETTLE.toNanos() + nanos);
+    }
+
     /** Those of the live hosts that do not count yet. */
     public List<Advertisement> among(Collection<Advertisement> live, long now) {
         Map<Host, Long> heard = new HashMap<>();
         live.forEach(one -> heard.put(Host.of(one), since.getOrDefault(Host.of(one), now)));
+        Set<Host> known = since.keySet();
         since = heard;
         Map<NodeName, Long> first = new HashMap<>();
         heard.forEach((host, at) -> first.merge(host.name, at, (a, b) -> a - b < 0 ? a : b));
@@ -46,11 +56,13 @@ public final class RecentDuplicates {
                     boolean second = host.name.equals(self.name)
                             ? !host.equals(self)
                             : at - first.getOrDefault(host.name, at) > 0;
-                    return second && now - at < SETTLE.toNanos();
+                    boolean counted = known.contains(host) && !waiting.contains(host);
+                    return second && !counted && now - at < settle;
                 })
                 .toList();
+        waiting = recent.stream().map(Host::of).collect(Collectors.toSet());
         until = recent.stream()
-                .mapToLong(one -> heard.getOrDefault(Host.of(one), now) + SETTLE.toNanos())
+                .mapToLong(one -> heard.getOrDefault(Host.of(one), now) + settle)
                 .min();
         return recent;
     }

@@ -64,6 +64,8 @@ public final class SubnetChoice {
     private boolean complete;
 
     private long since;
+    private long extra;
+    private long slowAt;
 
     /** A node that has heard nothing yet. */
     public SubnetChoice(Options options, Optional<Prefix> former, long now) {
@@ -95,7 +97,16 @@ public final class SubnetChoice {
     public long untilSettled(long now) {
         return wanted.isEmpty() || nameUsedBy.isPresent() || !(complete || alone)
                 ? Long.MAX_VALUE
-                : since + (alone ? SETTLE_ALONE : SETTLE).toNanos() - now;
+                : since
+                        + (alone ? SETTLE_ALONE : SETTLE).toNanos()
+                        + Math.max(0, Math.min(extra, slowAt - since))
+                        - now;
+    }
+
+    /** Gossip needs this many nanoseconds longer. The time for objections starts after that, or when gossip is fast again. */
+    public void waitLonger(long nanos, long now) {
+        extra = Math.max(extra, nanos);
+        slowAt = nanos > 0 ? now : slowAt;
     }
 
     /** This process was paused, so objections may be unread. */

@@ -41,11 +41,14 @@ final class FallbackWindows {
 
     /** Forgets the peers whose paths are not blocked. */
     void retain(Predicate<NodeName> blocked) {
-        openedAt.keySet().removeIf(blocked.negate());
+        openedAt.keySet().removeIf(peer -> !blocked.test(peer));
     }
 
     /** Opens and closes windows; returns whether any has changed. */
     boolean advance(long now) {
+        if (openedAt.isEmpty() && open.isEmpty()) {
+            return false;
+        }
         Set<NodeName> before = open;
         open = new HashSet<>();
         for (Map.Entry<NodeName, Long> window : openedAt.entrySet()) {

@@ -67,11 +67,13 @@ final class HostQuestions {
 
     /** Nanoseconds until {@link #due} gives something; {@link Long#MAX_VALUE} if nothing is open. */
     long idle(long now) {
-        return questions.values().stream()
-                .filter(question -> question.sent < ATTEMPTS)
-                .mapToLong(question -> Math.max(0, question.nextAt - now))
-                .min()
-                .orElse(Long.MAX_VALUE);
+        long idle = Long.MAX_VALUE;
+        for (Question question : questions.values()) {
+            if (question.sent < ATTEMPTS) {
+                idle = Math.min(idle, Math.max(0, question.nextAt - now));
+            }
+        }
+        return idle;
     }
 
     /** A packet or a refusal came from this address through the tunnel. */

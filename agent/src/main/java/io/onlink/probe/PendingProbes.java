@@ -62,11 +62,12 @@ final class PendingProbes {
 
     /** When the oldest probe that waits for a reply was sent; {@link Long#MAX_VALUE} if there is none. */
     long oldestWaiting() {
-        return probes.stream()
-                .filter(probe -> !probe.lost)
-                .mapToLong(probe -> probe.sentAt)
-                .findFirst()
-                .orElse(Long.MAX_VALUE);
+        for (Probe probe : probes) {
+            if (!probe.lost) {
+                return probe.sentAt;
+            }
+        }
+        return Long.MAX_VALUE;
     }
 
     /** Marks probes without a reply as lost after {@code timeout} nanoseconds, and returns them. */

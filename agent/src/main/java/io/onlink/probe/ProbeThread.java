@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,7 @@ public final class ProbeThread implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "onlink-probe");
     private final Trials trials = new Trials(new SecureRandom(), System.nanoTime());
     private final FallbackWindows fallbacks = new FallbackWindows();
+    private LongSupplier overloadDelay = () -> 0;
     private ProbeMac mac;
     private ProbeMac trialMac;
 
@@ -95,6 +97,11 @@ public final class ProbeThread implements AutoCloseable {
         probing.thread.setDaemon(true);
         probing.thread.start();
         return probing;
+    }
+
+    /** Sets the source of the least time between two probes, in nanoseconds. It is 0 unless this host is overloaded. */
+    public synchronized void overloadDelay(LongSupplier nanos) {
+        overloadDelay = nanos;
     }
 
     /** Replaces the keys. */
@@ -272,6 +279,7 @@ public final class ProbeThread implements AutoCloseable {
         List<NodeName> missingReplies;
         askGuard();
         synchronized (this) {
+            prober.minInterval(overloadDelay.getAsLong());
             Receiver receiver = new Receiver(open);
             open.receive(receiver);
             if (receiver.failure != null) {
@@ -288,11 +296,7 @@ public final class ProbeThread implements AutoCloseable {
             List<Path> changes = prober.changes();
             changes.forEach(ProbeThread::log);
             missingReplies = prober.missingReplies();
-            changed = prober.revision() != revision;
-            if (changed) {
-                revision = prober.revision();
-                routeMtus = prober.routeMtus();
-            }
+            changed = takeMtus();
             long now = System.nanoTime();
             changes.forEach(path -> fallbacks.blocked(path.peer(), isBlocked(path), now));
             trials.invitations().forEach(peer -> fallbacks.invited(peer, now));
@@ -303,6 +307,25 @@ public final class ProbeThread implements AutoCloseable {
             callbacks.changed().run();
         }
         missingReplies.forEach(callbacks.missesReplies());
+    }
+
+    /**
+     * Takes over new measurements, and returns whether they need a pass. Most only confirm the tunnel's MTU. Of these,
+     * the first and the last get a pass, in which the host check learns that packets arrive.
+     */
+    private boolean takeMtus() {
+        if (prober.revision() == revision) {
+            return false;
+        }
+        revision = prober.revision();
+        Map<NodeName, Integer> before = routeMtus;
+        routeMtus = prober.routeMtus();
+        return before.isEmpty()
+                || routeMtus.size() == targets.size()
+                || targets.stream().anyMatch(target -> {
+                    Integer measured = routeMtus.get(target.name());
+                    return measured != null && !measured.equals(before.getOrDefault(target.name(), target.mtu()));
+                });
     }
 
     /** Reads the kernel without the lock, so that no other thread has to wait. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,6 +57,7 @@ public final class Prober {
     private final long run;
     private final TokenBucket probeTokens;
     private final TokenBucket replyTokens;
+
     private final Map<NodeName, PathState> byName = new LinkedHashMap<>();
     private final Map<Ip, PathState> byAddress = new HashMap<>();
     private final List<PathState> all = new ArrayList<>();
@@ -74,6 +76,8 @@ public final class Prober {
     private long lastRetryAt;
 
     private long wakeAt;
+    private long lastProbeAt;
+    private long minInterval;
     private long sentCount;
     private long answeredCount;
     private long servedCount;
@@ -89,6 +93,7 @@ public final class Prober {
         this.nextTurnAt = now;
         this.lastRetryAt = now;
         this.wakeAt = now;
+        this.lastProbeAt = now;
     }
 
     /**
@@ -130,7 +135,7 @@ public final class Prober {
             target.addresses().forEach(address -> byAddress.put(address, path));
         }
         routeMtus.keySet().retainAll(byName.keySet());
-        busy.retainAll(byName.values());
+        busy.retainAll(new HashSet<>(byName.values()));
         all.clear();
         all.addAll(byName.values());
         for (PathState path : all) {
@@ -142,7 +147,11 @@ public final class Prober {
     /** The probes to send now. Call {@link #received} first for all packets that have arrived. */
     public List<ProbeRequest> tick(long now) {
         boolean paused = now - wakeAt > PAUSED;
-        int unresponsive = (int) busy.stream().filter(PathState::isUnresponsive).count();
+
+        int unresponsive = 0;
+        for (PathState path : busy) {
+            unresponsive += path.isUnresponsive() ? 1 : 0;
+        }
         long interval = Math.max(SAME_PEER, unresponsive * TURN);
         for (PathState path : List.copyOf(busy)) {
             if (paused) {
@@ -152,7 +161,7 @@ public final class Prober {
             update(path, now);
         }
         List<ProbeRequest> probes = new ArrayList<>();
-        if (now - nextTurnAt >= 0 && probeTokens.hasToken(now)) {
+        if (now - nextTurnAt >= 0 && now - allowedAt() >= 0) {
             takeTurn(probes, interval, now);
         }
         for (PathState path : due(now)) {
@@ -164,10 +173,12 @@ public final class Prober {
 
     /** The busy peers whose probe is due: the urgent ones first, then those that have waited longest. */
     private List<PathState> due(long now) {
-        return busy.stream()
-                .filter(path -> now - path.dueAt() >= 0)
-                .sorted(Comparator.comparingLong(path -> path.isUrgent() ? Long.MIN_VALUE : path.dueAt() - now))
-                .toList();
+        List<PathState> due = new ArrayList<>(busy);
+        due.removeIf(path -> now - path.dueAt() < 0);
+        if (due.size() > 1) {
+            due.sort(Comparator.comparingLong(path -> path.isUrgent() ? Long.MIN_VALUE : path.dueAt() - now));
+        }
+        return due;
     }
 
     /**
@@ -175,7 +186,7 @@ public final class Prober {
      * found.
      */
     private void takeTurn(List<ProbeRequest> probes, long interval, long now) {
-        nextTurnAt = now + Math.max(TURN, SAME_PEER / Math.max(1, all.size()));
+        nextTurnAt = now + Math.max(TURN, SAME_PEER / Math.max(1, all.size())) + 2 * minInterval;
         for (int i = 0; i < all.size(); i++) {
             lastTurn = (lastTurn + 1) % all.size();
             PathState path = all.get(lastTurn);
@@ -187,7 +198,8 @@ public final class Prober {
     }
 
     private void probe(PathState path, List<ProbeRequest> probes, long interval, long now) {
-        if (probeTokens.take(now)) {
+        if (now - allowedAt() >= 0 && probeTokens.take(now)) {
+            lastProbeAt = now;
             probeNumber++;
             sentCount++;
             probes.add(path.probe(probeNumber, now, path.isUnresponsive() ? retryDelay(interval, now) : interval));
@@ -221,9 +233,20 @@ public final class Prober {
         }
     }
 
+    /** Sets the least time between two probes in nanoseconds, for an overloaded host. */
+    void minInterval(long nanos) {
+        minInterval = nanos;
+    }
+
+    /** When the rate limit and the load of this host allow the next probe. */
+    private long allowedAt() {
+        long rested = lastProbeAt + minInterval;
+        return rested - probeTokens.nextTokenAt() > 0 ? rested : probeTokens.nextTokenAt();
+    }
+
     /** Sets the time of the next tick: the next turn, a due probe or a timeout, whichever is first. */
     private void schedule(long now) {
-        long tokenAt = probeTokens.nextTokenAt();
+        long tokenAt = allowedAt();
         long turn = nextTurnAt - tokenAt < 0 ? tokenAt : nextTurnAt;
         long next = all.isEmpty() ? now + TimeUnit.HOURS.toNanos(1) : turn;
         for (PathState path : busy) {
@@ -298,7 +321,12 @@ public final class Prober {
 
     /** Whether a probe was lost, so that {@link #dropped} can help to find the reason. */
     public boolean hasSuspects() {
-        return busy.stream().anyMatch(PathState::isSuspected);
+        for (PathState path : busy) {
+            if (path.isSuspected()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** What this host's packet guard has dropped lately. Call it before {@link #tick}, with all there is. */

@@ -46,4 +46,17 @@ class RecentDuplicatesTest {
         assertThat(among(0, "a 172.16.165.9 10.42.9.0/24", B)).isEqualTo("172.16.165.9");
         assertThat(among(10, "a 172.16.165.9 10.42.9.0/24", B)).isEmpty();
     }
+
+    @Test
+    void overloadedHostWaitsLonger() {
+        duplicates.waitLonger(TimeUnit.SECONDS.toNanos(30));
+        among(0, B);
+        among(5, B, B_ELSEWHERE);
+        duplicates.waitLonger(0);
+        assertThat(among(44, B, B_ELSEWHERE)).isEqualTo("172.16.165.9");
+        assertThat(among(45, B, B_ELSEWHERE)).isEmpty();
+
+        duplicates.waitLonger(TimeUnit.SECONDS.toNanos(60));
+        assertThat(among(46, B, B_ELSEWHERE)).as("a host that counts already").isEmpty();
+    }
 }

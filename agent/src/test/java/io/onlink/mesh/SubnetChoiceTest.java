@@ -155,4 +155,15 @@ class SubnetChoiceTest {
         assertThat(hear(1)).isEqualTo("10.42.1.0/24");
         assertThat(hear(2, Claims.one("a 172.16.0.1 fd42:0:0:100::/64"))).isEqualTo("10.42.2.0/24");
     }
+
+    @Test
+    void overloadedNodeWaitsLongerForObjections() {
+        hear(1, Claims.one("a 172.16.0.1 10.42.0.0/24"));
+        choice.waitLonger(nanos(30), nanos(4));
+        choice.waitLonger(0, nanos(5));
+        assertThat(settlesIn(5)).isEqualTo(4);
+
+        choice.waitLonger(nanos(30), nanos(35));
+        assertThat(settlesIn(35)).isEqualTo(1);
+    }
 }

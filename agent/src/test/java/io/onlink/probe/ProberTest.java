@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -288,5 +289,27 @@ class ProberTest {
             replies += reply.isPresent() ? 1 : 0;
         }
         assertThat(replies).isEqualTo(Prober.REPLY_RATE);
+    }
+
+    @Test
+    void overloadedHostSendsFewProbes() {
+        Prober prober = new Prober(new Random(1), 0);
+        prober.minInterval(Duration.ofSeconds(4).toNanos());
+        prober.peers(
+                IntStream.range(2, 100)
+                        .mapToObj(i -> new Target(
+                                new NodeName("h" + i),
+                                List.of(new Ipv4(0x0a2a0000 + (i << 8))),
+                                true,
+                                true,
+                                FakeNetwork.nodeIp(i),
+                                0))
+                        .toList(),
+                FakeNetwork.MTU,
+                0);
+        while (prober.next() <= Duration.ofMinutes(1).toNanos()) {
+            prober.tick(prober.next());
+        }
+        assertThat(prober.counts().sent()).isEqualTo(15);
     }
 }

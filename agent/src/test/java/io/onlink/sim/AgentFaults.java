@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Faults of agents, hosts and their disks. */
@@ -25,6 +26,7 @@ final class AgentFaults {
         return List.of(
                 this::crash,
                 this::pause,
+                this::starve,
                 this::powerCut,
                 this::leave,
                 this::remove,
@@ -86,6 +88,25 @@ final class AgentFaults {
         world.log(() -> "SIGSTOP " + host);
         host.pause();
         faults.scheduleEnd(host::resume);
+    }
+
+    /** The agent gets the CPU only for moments, as on an overloaded host. */
+    private void starve() {
+        SimHost host = faults.randomHost();
+        world.log(() -> host + " is overloaded");
+        AtomicBoolean over = new AtomicBoolean();
+        starve(host, over);
+        faults.scheduleEnd(() -> over.set(true));
+    }
+
+    private void starve(SimHost host, AtomicBoolean over) {
+        if (!over.get()) {
+            host.pause();
+            world.time().in(faults.random.nextLong(SECOND / 10, 2 * SECOND), () -> {
+                host.resume();
+                world.time().in(20 * VirtualTime.MILLI, () -> starve(host, over));
+            });
+        }
     }
 
     private void powerCut() {

@@ -438,11 +438,15 @@ final class Invariants {
     }
 
     /**
-     * Whether the prefix is the peer's, or part of a false claim with the peer's first subnet. The peer's kernel answers for
+     * Whether the prefix is the peer's, or part of a false claim with the peer's tunnel address. The peer's kernel answers for
      * that claim too, and without an agent nothing refutes it.
      */
     private static boolean isClaimedFor(SimHost host, SimHost peer, Prefix dst) {
-        NodeName owner = agentOf(host).agent().owner(peer.subnet());
+        NodeName owner = host.kernel.gateways().keySet().stream()
+                .filter(routed -> routed.contains(peer.subnet().tunnelAddress()))
+                .findFirst()
+                .map(agentOf(host).agent()::owner)
+                .orElse(null);
         return peer.subnets.contains(dst)
                 || (owner != null
                         && !owner.equals(peer.name)

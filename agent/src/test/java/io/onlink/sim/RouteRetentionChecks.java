@@ -46,7 +46,8 @@ final class RouteRetentionChecks {
 
     /**
      * Checks that the peer was not lost because the host is isolated. With fewer than three peers the host cannot notice
-     * that; one more is needed here because a route may be of the previous run. Routes for false claims do not count.
+     * that; one more is needed here because a route may be of the previous run. Routes for false claims do not count, nor
+     * do those of peers that this run does not know.
      */
     private void checkIsolation(SimHost host, SimHost peer, Prefix dst, Map<Prefix, Ipv4> before) {
         SimAgent agent = Objects.requireNonNull(host.agent);
@@ -58,7 +59,7 @@ final class RouteRetentionChecks {
                 .min()
                 .orElse(-1);
         boolean severalPeers = world.hosts().stream()
-                        .filter(other -> before.containsValue(other.ip))
+                        .filter(other -> before.containsValue(other.ip) && agent.knows(other.name))
                         .count()
                 >= 4;
         boolean noFalseMessage = world.invariants().sinceFalseMessage() > isolatedFor;

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ final class AntiEntropy {
 
     private final MembershipRules membership;
     private final Outbox outbox;
+    private final RandomGenerator random;
     private final Map<Long, Long> answeredAt = new LinkedHashMap<>();
 
     /**
@@ -43,7 +45,8 @@ final class AntiEntropy {
     private long lastSyncAt;
     private long differentSince = Timing.NEVER;
 
-    AntiEntropy(long now, MembershipRules membership, Outbox outbox) {
+    AntiEntropy(long now, MembershipRules membership, Outbox outbox, RandomGenerator random) {
+        this.random = random;
         this.membership = membership;
         this.outbox = outbox;
         this.lastSyncAt = now - Timing.SYNC_INTERVAL;
@@ -62,7 +65,8 @@ final class AntiEntropy {
     /** An ack contains the hash of the sender's list: starts a sync if it has differed for long enough. */
     void compareHash(long now, Contact other, long hash) {
         // In a mesh that starts all at once, no member has a complete list to send. Do not wait for one for ever.
-        complete |= lastGrowthAt != Timing.NEVER && now - lastGrowthAt >= Timing.PARTIAL_VIEW;
+        complete |= lastGrowthAt != Timing.NEVER
+                && now - lastGrowthAt >= Timing.PARTIAL_VIEW + 2 * membership.health.overload.delay();
         if (!complete) {
             sync(now, other);
             return;
@@ -74,7 +78,11 @@ final class AntiEntropy {
         }
         differentSince = differentSince == Timing.NEVER ? now : differentSince;
         boolean quiet = now - membership.changedAt() >= Timing.QUIET;
-        if (quiet || now - differentSince >= Timing.MAX_DIFFERENT) {
+        if (membership.health.overload.isHeavy()) {
+            // Syncs then do the work of gossip rounds. Along the ring, news would take too many steps.
+            long self = membership.self().boot();
+            membership.members.random(1, self, self, random).forEach(member -> sync(now, member.contact()));
+        } else if (quiet || now - differentSince >= Timing.MAX_DIFFERENT) {
             differentSince = Timing.NEVER;
             sync(now, other);
         }
@@ -82,7 +90,7 @@ final class AntiEntropy {
 
     /** Starts a sync, unless this node has started one within {@link Timing#SYNC_INTERVAL}. */
     void sync(long now, Contact other) {
-        if (now - lastSyncAt >= Timing.SYNC_INTERVAL) {
+        if (now - lastSyncAt >= Timing.SYNC_INTERVAL + membership.health.overload.delay()) {
             lastSyncAt = now;
             sendDigest(other);
         }

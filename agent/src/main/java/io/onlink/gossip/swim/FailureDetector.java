@@ -109,8 +109,10 @@ final class FailureDetector {
         failProbes(now);
         probes.forEach((seq, probe) -> repeat(now, seq, probe));
         sendNacks(now);
-        membership.suspicions().forEach(entry -> pingSuspect(now, entry.getKey(), entry.getValue()));
-        confirmSuspicions(now);
+        if (!membership.suspicions().isEmpty()) {
+            membership.suspicions().forEach(entry -> pingSuspect(now, entry.getKey(), entry.getValue()));
+            confirmSuspicions(now);
+        }
         verifyRecords(now);
         startPeriod(now);
     }
@@ -204,7 +206,9 @@ final class FailureDetector {
         if (!Timing.due(nextPeriodAt, now) || membership.isAlone()) {
             return;
         }
-        nextPeriodAt = now + membership.health.scaled(Timing.PROBE_INTERVAL);
+        // Not as long as the timeouts under overload: acks show which member lists need a sync.
+        nextPeriodAt = now
+                + Math.max(Timing.PROBE_INTERVAL * (membership.health.score() + 1), membership.health.overload.delay());
         stalled = false;
         Set<Long> skip = new HashSet<>();
         probes.values().forEach(probe -> skip.add(probe.target.boot()));
@@ -243,7 +247,7 @@ final class FailureDetector {
     /** Usually queued broadcasts; but what concerns the sender's ping or the sender itself goes first, and alone. */
     private List<Member> newsFor(Contact from, Message.Ping ping) {
         Member self = membership.self();
-        if (ping.news().stream().anyMatch(member -> member.boot() == self.boot())) {
+        if (!ping.news().isEmpty() && ping.news().stream().anyMatch(member -> member.boot() == self.boot())) {
             return List.of(self);
         }
         Member sender = membership.members.get(from.boot());

@@ -32,12 +32,21 @@ final class GossipRounds {
             return;
         }
         lastAt = now;
-        for (Member member : randomMembers(FANOUT)) {
+        for (Member member : randomMembers(fewerUnderOverload(FANOUT))) {
             List<Member> updates = membership.broadcasts.take();
             if (!updates.isEmpty()) {
                 outbox.send(member.contact(), new Message.News(updates));
             }
         }
+    }
+
+    /** Tells some members at once about a change of this node's own record. */
+    void announceSelf() {
+        announceSelf(fewerUnderOverload(ANNOUNCE_TO));
+    }
+
+    private int fewerUnderOverload(int members) {
+        return membership.health.overload.isHeavy() ? 1 : members;
     }
 
     /** Sends this node's own record to up to {@code max} members at once. */
@@ -63,6 +72,8 @@ final class GossipRounds {
         if (membership.broadcasts.isEmpty() || membership.isAlone()) {
             return Timing.NEVER;
         }
-        return lastAt + (membership.broadcasts.isUrgent() ? Timing.URGENT_GOSSIP_INTERVAL : Timing.GOSSIP_INTERVAL);
+        return lastAt
+                + 2 * membership.health.overload.delay()
+                + (membership.broadcasts.isUrgent() ? Timing.URGENT_GOSSIP_INTERVAL : Timing.GOSSIP_INTERVAL);
     }
 }

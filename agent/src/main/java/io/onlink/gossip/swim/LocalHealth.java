@@ -10,6 +10,11 @@ final class LocalHealth {
     /** Highest score. */
     static final int WORST = 4;
 
+    /** Factor of timeouts at the highest overload. */
+    private static final double OVERLOADED = 10;
+
+    final Overload overload = new Overload();
+
     private int score;
 
     void better() {
@@ -20,9 +25,9 @@ final class LocalHealth {
         score = Math.min(WORST, score + 1);
     }
 
-    /** The timeout multiplied by 1 to {@value #WORST} + 1. */
+    /** The timeout multiplied by 1 to {@value #WORST} + 1, or by up to {@value #OVERLOADED} under overload. */
     long scaled(long nanos) {
-        return nanos * (score + 1);
+        return Math.max(nanos * (score + 1), (long) (nanos * OVERLOADED * overload.delay() / Overload.MAX_DELAY));
     }
 
     /** From 0, healthy, to {@value #WORST}. */

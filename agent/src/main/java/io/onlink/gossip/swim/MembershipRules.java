@@ -273,7 +273,7 @@ final class MembershipRules {
         Suspicion suspicion = suspicions.get(known.boot());
         boolean started = suspicion == null;
         if (suspicion == null) {
-            suspicion = new Suspicion(now, members.size());
+            suspicion = new Suspicion(now + 2 * health.overload.delay(), members.size());
             suspicions.put(known.boot(), suspicion);
             boolean own = accusers.equals(List.of(self.boot()));
             suspicionStats = own ? suspicionStats.plusOwn() : suspicionStats.plusReported();

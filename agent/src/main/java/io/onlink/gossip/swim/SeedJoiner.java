@@ -47,16 +47,20 @@ final class SeedJoiner {
         List<Contact> wanted =
                 addresses.stream().map(Contact::anyBoot).distinct().toList();
         seeds.keySet().retainAll(wanted);
-        wanted.forEach(address -> seeds.computeIfAbsent(address, a -> new Seed(now)));
+        for (int i = 0; i < wanted.size(); i++) {
+            // Under overload, only one seed is asked at once. Its answer usually includes the others.
+            boolean first = i == Math.floorMod(membership.self().boot(), wanted.size());
+            seeds.putIfAbsent(wanted.get(i), new Seed(first ? now - overloadDelay() : now));
+        }
     }
 
     void tick(long now) {
         seeds.forEach((address, seed) -> {
-            if (Timing.due(seed.nextAt, now)) {
+            if (Timing.due(seed.nextAt + overloadDelay(), now)) {
                 tryToJoin(now, address, seed);
             }
         });
-        if (Timing.due(rejoinAt, now)) {
+        if (Timing.due(rejoinAt + overloadDelay(), now)) {
             rejoinAt = now + jittered(Timing.REJOIN);
             membership.members.expireTombstones(now);
             tryToRejoin(now);
@@ -130,6 +134,11 @@ final class SeedJoiner {
         for (Seed seed : seeds.values()) {
             next = Timing.earlier(next, seed.nextAt);
         }
-        return next;
+        return next == Timing.NEVER ? next : next + overloadDelay();
+    }
+
+    /** How much later attempts are made at present. It is the time that an overloaded seed may need for its answer. */
+    private long overloadDelay() {
+        return 3 * membership.health.overload.delay();
     }
 }

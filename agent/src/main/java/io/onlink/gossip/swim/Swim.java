@@ -42,7 +42,7 @@ public final class Swim {
         this.membership = new MembershipRules(now, member, leaveToken);
         this.detector = new FailureDetector(now, membership, outbox, random);
         this.gossip = new GossipRounds(now, membership, outbox, random);
-        this.antiEntropy = new AntiEntropy(now, membership, outbox);
+        this.antiEntropy = new AntiEntropy(now, membership, outbox, random);
         this.joiner = new SeedJoiner(now, membership, antiEntropy, random);
         this.nextTickAt = now;
         this.settledAt = now;
@@ -66,7 +66,7 @@ public final class Swim {
             tellReturnedMember(from.boot());
             tellMissedLeaves(replyAddress(from));
             if (wasAlone && !membership.isAlone()) {
-                gossip.announceSelf(GossipRounds.ANNOUNCE_TO);
+                gossip.announceSelf();
             } else if (membership.self().incarnation() != incarnation && !(message instanceof Message.Ping)) {
                 // The message reported this node as suspect or dead: its sender gets the refutation first. The ack to a
                 // ping already contains it.
@@ -135,7 +135,7 @@ public final class Swim {
         detectStall(now);
         if (!left && !payload.equals(membership.self().payload())) {
             membership.updateSelf(now, payload, membership.self().incarnation());
-            gossip.announceSelf(GossipRounds.ANNOUNCE_TO);
+            gossip.announceSelf();
             work(now);
         }
     }
@@ -180,11 +180,14 @@ public final class Swim {
      * deadlines (Lifeguard section IV-A).
      */
     private void detectStall(long now) {
+
         if (nextTickAt == Timing.NEVER) {
             return;
         }
         long late = now - nextTickAt;
         membership.counts.lag().late(now, late);
+        membership.health.overload.woke(now, late);
+
         if (late > Timing.STALL) {
             detector.postpone(late);
             membership.health.worse();
@@ -224,6 +227,7 @@ public final class Swim {
             return Timing.NEVER;
         }
         long next = Timing.earlier(detector.deadline(), gossip.deadline());
+        next = Timing.earlier(next, membership.health.overload.deadline());
         return Timing.earlier(next, joiner.deadline());
     }
 
@@ -233,6 +237,11 @@ public final class Swim {
      */
     public long settling(long now) {
         return settledAt - now;
+    }
+
+    /** What to add to the interval of work that can wait, in nanoseconds: 0 to 4 s. See {@link Overload}. */
+    public long overloadDelay() {
+        return membership.health.overload.delay();
     }
 
     /** The messages to send since the last call, in order. */

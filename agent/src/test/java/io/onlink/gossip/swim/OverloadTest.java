@@ -2,6 +2,8 @@ package io.onlink.gossip.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A hundred agents on too few processors: each runs every 2.5 s, and handles 20 messages at most. */
@@ -48,7 +50,52 @@ class OverloadTest {
         }
         double perSecond = pings / (rounds * ROUND_SECONDS) / HOSTS;
         System.out.printf("measured pings of an overloaded member: %.1f per second%n", perSecond);
-        assertThat(perSecond).isLessThan(2);
+        assertThat(perSecond).isLessThan(0.5);
         assertThat(mesh.falseDeaths).isEmpty();
+    }
+
+    private Mesh.Host pausedRepeatedly(int times, int millis) {
+        Mesh.Host host = mesh.connected(5).hosts.get(0);
+        mesh.run(3000);
+        for (int i = 0; i < times; i++) {
+            host.paused = true;
+            mesh.run(millis);
+            host.resume();
+        }
+        return host;
+    }
+
+    @Test
+    void onePauseIsNoOverload() {
+        assertThat(pausedRepeatedly(1, 20_000).swim.overloadDelay()).isZero();
+    }
+
+    @Test
+    void cpuQuotaIsNoOverload() {
+        assertThat(pausedRepeatedly(200, 90).swim.overloadDelay()).isZero();
+    }
+
+    @Test
+    void agentRecoversSoonAfterOverload() {
+        Mesh.Host host = pausedRepeatedly(10, 2500);
+        assertThat(host.swim.overloadDelay()).isGreaterThan(3000 * Mesh.MILLI);
+        mesh.run(2000);
+        assertThat(host.swim.overloadDelay()).isZero();
+        assertThat(mesh.allSeeAll()).isTrue();
+    }
+
+    @Test
+    void overloadedAgentAsksOneSeedFirst() {
+        Mesh.Host[] seeds = mesh.connected(3).hosts.toArray(Mesh.Host[]::new);
+        Mesh.Host host = mesh.add();
+        for (int i = 0; i < 3; i++) {
+            host.swim.tick(mesh.now);
+            host.swim.addRejoinTargets(mesh.now, List.of(seeds[0].contact));
+            mesh.run(10_000);
+        }
+        host.swim.tick(mesh.now);
+        host.swim.drain();
+        host.swim.seeds(mesh.now, Stream.of(seeds).map(seed -> seed.contact).toList());
+        assertThat(host.swim.drain()).hasSize(1);
     }
 }
