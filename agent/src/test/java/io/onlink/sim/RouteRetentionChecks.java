@@ -68,7 +68,7 @@ final class RouteRetentionChecks {
         if (lostTogether
                 && severalPeers
                 && noFalseMessage
-                && isolatedFor > Math.max(0, agent.lostFor(peer.name)) + PROBE_TIME) {
+                && Math.min(isolatedFor, agent.sinceReceived()) > Math.max(0, agent.lostFor(peer.name)) + PROBE_TIME) {
             world.invariants()
                     .violated("I13: " + host + " removes " + dst + " via " + peer.ip + " while it is isolated");
         }

@@ -76,6 +76,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private long isolatedAt = Long.MIN_VALUE / 2;
     private final DelayedFile<Advertisement> view = new DelayedFile<>(BareFiles::write);
     private final DelayedFile<Contact> rejoinTargets = new DelayedFile<>(BareFiles::writePlaces);
+    private final Set<Advertisement> everAlive = new HashSet<>();
+    private long receivedAt;
     private boolean ended;
     private boolean ranked;
     private boolean paused;
@@ -241,6 +243,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         if (to.boot() != 0 && to.boot() != boot()) {
             return;
         }
+        receivedAt = world.time().now();
         if (!paused || received.size() < SOCKET_BUFFER) {
             runOrDefer(() -> Objects.requireNonNull(receiver).message(from, message), received);
         }
@@ -332,6 +335,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         long now = world.time().now();
         lostAt.replaceAll((name, at) -> at == Long.MAX_VALUE ? now : at);
         alive = snapshot.alive();
+        alive.stream().filter(member -> !knownBoots.contains(member.boot())).forEach(everAlive::add);
         snapshot.alive().forEach(member -> {
             lostAt.put(member.name(), Long.MAX_VALUE);
             knownBoots.add(member.boot());
@@ -388,11 +392,17 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                         || cachedPeers.stream().anyMatch(peer -> peer.subnets().contains(dst)));
     }
 
-    /** Whether a living member with another name claims the node IP. */
+    /** Whether a member with another name claims the node IP, or did so after gossip lost the node. */
     boolean knowsOtherNodeAt(Ipv4 nodeIp, NodeName node) {
-        return alive.stream()
-                .anyMatch(member ->
-                        member.nodeIp().equals(nodeIp) && !member.name().equals(node));
+        return everAlive.stream()
+                .filter(member ->
+                        member.nodeIp().equals(nodeIp) && !member.name().equals(node))
+                .anyMatch(member -> lostFor(member.name()) < Math.max(0, lostFor(node)));
+    }
+
+    /** Time since a message arrived at the agent's socket. */
+    long sinceReceived() {
+        return world.time().now() - receivedAt;
     }
 
     /** Whether this agent considers another node the owner of the prefix. That node may claim the same node IP. */
