@@ -74,7 +74,7 @@ final class MaliciousMember {
         Prefix own = victim.subnet();
         List<Prefix> candidates = List.of(
                 Prefix.parse("0.0.0.0/0"),
-                Prefix.parse("0.0.0.0/1"),
+                Prefix.parse("192.168.7.0/24"),
                 Prefix.parse("10.42.0.0/15"),
                 Prefix.parse("172.16.0.0/16"),
                 Prefix.of(victim.ip, 32),
