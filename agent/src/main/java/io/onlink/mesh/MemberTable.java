@@ -82,9 +82,8 @@ public final class MemberTable {
         /** Whether the peer is known only from the previous run. */
         boolean cached;
 
-        /** The run that chose the peer's subnet. It claims nothing, and gossip may lose it later than the run after it. */
-        @Nullable
-        Advertisement endedSearch;
+        /** Runs that chose the peer's subnet. They claim nothing, and gossip may lose them later than the run after them. */
+        List<Advertisement> endedSearches = List.of();
 
         Entry(Advertisement advertisement) {
             this.advertisement = advertisement;
@@ -144,6 +143,7 @@ public final class MemberTable {
         Map<NodeName, Advertisement> alive = names.keepers();
         namesakes = names.others();
         alive.values().forEach(this::hear);
+        noteEndedSearches(heard);
         Map<Ipv4, NodeName> places = new HashMap<>();
         alive.values().forEach(one -> places.put(one.nodeIp(), one.name()));
         for (Entry entry : List.copyOf(entries.values())) {
@@ -184,14 +184,29 @@ public final class MemberTable {
         previous = boots;
     }
 
+    /** A node that has just started hears of a search and of the run after it at the same time. */
+    private void noteEndedSearches(List<Advertisement> heard) {
+        heard.stream()
+                .filter(run -> run.reservations().wanted().isPresent())
+                .collect(Collectors.groupingBy(Advertisement::name))
+                .forEach((name, searches) -> {
+                    Entry entry = entries.get(name);
+                    if (entry != null && !entry.advertisement.subnets().isEmpty()) {
+                        entry.endedSearches = searches.stream()
+                                .filter(run -> run.nodeIp().equals(entry.advertisement.nodeIp()))
+                                .toList();
+                    }
+                });
+    }
+
     private void hear(Advertisement heard) {
         Entry entry = entries.computeIfAbsent(heard.name(), name -> new Entry(heard));
         Advertisement before = entry.advertisement;
-        if (heard.equals(entry.endedSearch)) {
+        if (entry.endedSearches.contains(heard)) {
             return;
         }
         if (before.reservations().wanted().isPresent() && !heard.subnets().isEmpty()) {
-            entry.endedSearch = before;
+            entry.endedSearches = List.of(before);
         }
         if (heard.subnets().isEmpty()) {
             remember(before);

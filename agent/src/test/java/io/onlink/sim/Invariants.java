@@ -360,12 +360,12 @@ final class Invariants {
         }
     }
 
-    /** Whether the route leads to another host that chose this subnet too, and that was lost less than a hold ago. */
+    /** Whether the route leads to another host that chose this subnet too, and that is alive or was lost less than a hold ago. */
     private boolean isHeldForFormerOwner(SimHost host, Prefix subnet, Map<Prefix, Ipv4> routes) {
         return world.hosts().stream()
                 .filter(owner -> owner.subnets.contains(subnet) && owner.ip.equals(routes.get(subnet)))
                 .mapToLong(owner -> agentOf(host).lostFor(owner.name))
-                .anyMatch(lostFor -> lostFor >= 0 && lostFor <= HOLD + SECOND);
+                .anyMatch(lostFor -> lostFor <= HOLD + SECOND);
     }
 
     /**

@@ -22,6 +22,11 @@ final class RouteRetentionChecks {
         this.world = world;
     }
 
+    /** On a slow or lossy network, a question can take 5 s. It may have begun before the host was isolated. */
+    private long probeTime() {
+        return world.network().withinLimits.healthyFor(now()) > REACHABLE ? PROBE_TIME : 5 * SECOND;
+    }
+
     private long now() {
         return world.time().now();
     }
@@ -68,7 +73,7 @@ final class RouteRetentionChecks {
         if (lostTogether
                 && severalPeers
                 && noFalseMessage
-                && Math.min(isolatedFor, agent.sinceReceived()) > Math.max(0, agent.lostFor(peer.name)) + PROBE_TIME) {
+                && Math.min(isolatedFor, agent.sinceReceived()) > Math.max(0, agent.lostFor(peer.name)) + probeTime()) {
             world.invariants()
                     .violated("I13: " + host + " removes " + dst + " via " + peer.ip + " while it is isolated");
         }
