@@ -139,10 +139,16 @@ final class ReachabilityCache {
         private void waitForTunnel() {
             long left = began + TimeUnit.MILLISECONDS.toNanos(ReachabilityCache.this.patience(place)) - io.now();
             if (left <= 0) {
-                end(Reachability.UNDERLAY);
+                endWithoutTunnel();
             } else {
-                var unused = io.schedule(() -> end(Reachability.UNDERLAY), left);
+                var unused = io.schedule(() -> endWithoutTunnel(), left);
             }
+        }
+
+        /** If this process was paused meanwhile, the result is out of date. It must not end the peer's {@code hold}. */
+        private void endWithoutTunnel() {
+            boolean paused = io.now() - began > TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS + LEAST_MILLIS);
+            end(paused ? Reachability.NOT_ASKED : Reachability.UNDERLAY);
         }
 
         /** Remembers how long this host takes. */

@@ -117,6 +117,14 @@ class ReachabilityCacheTest {
     }
 
     @Test
+    void underlayAnswerFromBeforeAPauseIsDiscarded() {
+        CompletableFuture<Reachability> result = hosts.ask(B);
+        asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
+        io.at(140);
+        assertThat(result).isCompletedWithValue(Reachability.NOT_ASKED);
+    }
+
+    @Test
     void silenceCountsIfAnotherNodeIsHeard() {
         CompletableFuture<Reachability> result = hosts.ask(B);
         io.at(0.5);

@@ -115,6 +115,15 @@ class MemberTableTest {
     }
 
     @Test
+    void searchHeardTogetherWithTheClaimIsEnded() {
+        Advertisement search = wanting("b 172.16.165.244", "10.42.2.0/24");
+        Advertisement claim = run(B, search.boot() + 1, search.generation() + 1, "172.16.165.244");
+        gossip(0, search, claim);
+        gossip(2, search);
+        assertThat(peers.peers()).containsExactly(claim);
+    }
+
+    @Test
     void hostReachableOnUnderlayOnlyGoesAfterHold() {
         gossip(0, B, C, D);
         gossip(10, C, D);

@@ -51,10 +51,4 @@ class SimulationTest {
     void invariantsHoldInLargeMeshes(long seed) {
         assertInvariantsHold(Plan.of(seed, 50), 50);
     }
-
-    /** A new agent hears of a node's search and of its claim together, and loses the claim's run first. */
-    @Test
-    void endedSearchDoesNotRemoveRoutes() {
-        assertInvariantsHold(Plan.of(1817, 12).withAutoSubnets(), 12);
-    }
 }
