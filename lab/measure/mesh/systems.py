@@ -44,6 +44,7 @@ done | ip -force -batch -
         handler.touch(mode=0o700)
         handler.write_text(self.HANDLER)
         return ["serf", "agent", f"-node={host.name}", f"-bind={host.address}", f"-tag=subnet={host.subnet}",
+                "-retry-interval=1s",  # the default is 30 s, and a seed may start a moment later
                 "-event-handler=member-join,member-update,member-leave,member-failed,member-reap=./handler",
                 *(f"-retry-join={seed.address}" for seed in members[:SEEDS] if seed is not host)]
 
