@@ -1,10 +1,12 @@
 package io.onlink.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
@@ -18,7 +20,12 @@ final class LineQueue extends AppenderBase<ILoggingEvent> {
 
     private static final int MAX_WAIT_MILLIS = 1000;
 
-    private final BlockingQueue<ILoggingEvent> lines = new ArrayBlockingQueue<>(SIZE);
+    private final BlockingQueue<ILoggingEvent> lines = new LinkedBlockingQueue<>();
+
+    /** Limits ordinary lines. The last report of dropped ones and {@link #end} always fit. */
+    private final Semaphore room = new Semaphore(SIZE);
+
+    private final ILoggingEvent end = new LoggingEvent();
     private final Thread writer = new Thread(this::write, "onlink-log");
     private final Appender<ILoggingEvent> output;
     private final LongFunction<ILoggingEvent> report;
@@ -39,8 +46,8 @@ final class LineQueue extends AppenderBase<ILoggingEvent> {
 
     @Override
     protected synchronized void append(ILoggingEvent line) {
-        if (lines.size() <= SIZE / 2) {
-            reportDropped();
+        if (dropped > 0 && lines.size() <= SIZE / 2 && add(report.apply(dropped))) {
+            dropped = 0;
         }
         line.prepareForDeferredProcessing();
         if (dropped > 0 || !add(line)) {
@@ -50,27 +57,28 @@ final class LineQueue extends AppenderBase<ILoggingEvent> {
 
     private boolean add(ILoggingEvent line) {
         try {
-            return lines.offer(line) || lines.offer(line, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            return (room.tryAcquire() || room.tryAcquire(MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS)) && lines.add(line);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         }
     }
 
-    private synchronized void reportDropped() {
-        if (dropped > 0 && lines.remainingCapacity() > 0) {
+    private synchronized void addEnd() {
+        if (dropped > 0) {
             lines.add(report.apply(dropped));
-            dropped = 0;
         }
+        lines.add(end);
     }
 
     private void write() {
         try {
-            while (true) {
-                output.doAppend(lines.take());
+            for (ILoggingEvent line = lines.take(); !line.equals(end); line = lines.take()) {
+                room.release();
+                output.doAppend(line);
             }
-        } catch (InterruptedException stopped) {
-            lines.forEach(output::doAppend);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -78,8 +86,7 @@ final class LineQueue extends AppenderBase<ILoggingEvent> {
     @Override
     public void stop() {
         super.stop();
-        reportDropped();
-        writer.interrupt();
+        addEnd();
         boolean interrupted = Thread.interrupted();
         try {
             writer.join(MAX_WAIT_MILLIS);
