@@ -8,6 +8,9 @@ import io.onlink.config.Setting;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -269,7 +272,10 @@ class OnlinkCommandTest {
     @Test
     void statusWithoutAnAgentEndsWith69() throws Exception {
         assertThat(run("status", "--run-dir", directory.toString())).isEqualTo(69);
-        new OneAnswer(directory, "").close(); // leaves a stale socket
+        // Leaves a stale socket.
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(directory.resolve("onlink.sock")))
+                .close();
         assertThat(run("status", "--run-dir", directory.toString())).isEqualTo(69);
         assertThat(printed(err).lines())
                 .hasSize(2)
