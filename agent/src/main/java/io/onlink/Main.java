@@ -39,7 +39,6 @@ public final class Main {
     }
 
     public static void main(String[] args) {
-
         if (args.length == 1 && args[0].equals(CdsWarmup.COMMAND)) {
             preferCipherProvider();
             System.exit(new CdsWarmup(Version.read()).run());

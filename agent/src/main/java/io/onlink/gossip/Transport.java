@@ -63,7 +63,7 @@ final class Transport implements PacketSink {
     final ConnectionLimits limits = new ConnectionLimits();
     final Sessions sessions;
 
-    /** Of the event loop, in nanoseconds. Handshakes wait twice as much longer, because the answer may be delayed too. */
+    /** Of the event loop, in nanoseconds. Handshakes add it twice, because the answer may be delayed too. */
     private long overloadDelay;
 
     private final Inbox inbox;

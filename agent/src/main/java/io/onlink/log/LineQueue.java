@@ -13,6 +13,8 @@ import java.util.function.LongFunction;
 /**
  * Hands log lines to a thread that writes them, so that a blocked journal cannot block the agent. If the output accepts no
  * line for a second, further ones are dropped and counted.
+ *
+ * <p>Logback's {@code AsyncAppender} would add about 2 % to each start.
  */
 final class LineQueue extends AppenderBase<ILoggingEvent> {
     /** The largest number of lines that wait. */

@@ -64,7 +64,10 @@ public final class SubnetChoice {
     private boolean complete;
 
     private long since;
+
+    /** The longest time given to {@link #waitLonger}, and when gossip was last slow. */
     private long extra;
+
     private long slowAt;
 
     /** A node that has heard nothing yet. */

@@ -180,7 +180,6 @@ public final class Swim {
      * deadlines (Lifeguard section IV-A).
      */
     private void detectStall(long now) {
-
         if (nextTickAt == Timing.NEVER) {
             return;
         }
