@@ -40,16 +40,26 @@ final class CarrierChoice {
             List<Carrier> able = carriers.list().stream()
                     .filter(carrier -> carrier.format().families().contains(family))
                     .toList();
-            for (Peer peer : view.peers()) {
-                List<Prefix> subnets = family.among(peer.subnets());
-                if (!subnets.isEmpty() && !able.isEmpty()) {
-                    List<Way> ways = new ArrayList<>();
-                    able.forEach(carrier -> carrier.to(peer, facts, routedLinks).ifPresent(ways::add));
-                    ways.forEach(way -> way.device().ifPresent(device -> devices.put(device, way.carrier())));
-                    candidates.add(new Candidates(peer.withSubnets(subnets), family, ways));
-                }
+            if (!able.isEmpty()) {
+                view.peers().forEach(peer -> addCandidates(peer, family, able, routedLinks));
             }
         }
+    }
+
+    private void addCandidates(Peer peer, Family family, List<Carrier> able, Set<String> routedLinks) {
+        List<Prefix> subnets = family.among(peer.subnets());
+        if (subnets.isEmpty()) {
+            return;
+        }
+        List<Way> ways = new ArrayList<>(able.size());
+        for (Carrier carrier : able) {
+            Way way = carrier.to(peer, facts, routedLinks).orElse(null);
+            if (way != null) {
+                ways.add(way);
+                way.device().ifPresent(device -> devices.put(device, way.carrier()));
+            }
+        }
+        candidates.add(new Candidates(peer.withSubnets(subnets), family, List.copyOf(ways)));
     }
 
     /** The links that the candidates need. */
@@ -63,28 +73,28 @@ final class CarrierChoice {
         dump.links().forEach(link -> links.put(link.name(), link));
         Map<Prefix, Route> routes = new HashMap<>();
         dump.table().routes().stream().filter(Route::intact).forEach(route -> routes.put(route.dst(), route));
-        List<Hop> hops = new ArrayList<>();
-        for (Candidates one : candidates) {
-            Peer peer = one.peer;
-            Optional<Route> installed = firstRoute(peer, routes);
-            List<Way> ways = ready(one.ways, links);
-            Way way = ways.size() == 1
-                    ? ways.get(0)
-                    : choose(one, ways, installed.map(route -> route.via().link()));
-            String name = way.via().linkOr(settings.tunnel());
-            Link link = links.get(name);
-            boolean encrypted = way.carrier().format().overhead() > 0 && facts.encrypted(peer.nodeIp());
-            int linkMtu = link == null ? 0 : link.mtu();
-            int max =
-                    Math.min(linkMtu, Math.max(one.family.minMtu(), Carriers.mtu(way.carrier(), tunnelMtu, encrypted)));
-            int measured = facts.mtu(peer, one.family, name)
-                    .orElseGet(() -> installed
-                            .map(route -> inheritedMtu(route, way, ways))
-                            .orElse(0));
-            int mtu = measured == 0 ? max : Math.min(max, Math.max(one.family.minMtu(), measured));
-            hops.add(new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max));
-        }
-        return hops;
+        return candidates.stream()
+                .map(one -> hop(one, links, routes, tunnelMtu))
+                .toList();
+    }
+
+    private Hop hop(Candidates one, Map<String, Link> links, Map<Prefix, Route> routes, int tunnelMtu) {
+        Peer peer = one.peer;
+        Optional<Route> installed = firstRoute(peer, routes);
+        List<Way> ways = ready(one.ways, links);
+        Way way = ways.size() == 1
+                ? ways.get(0)
+                : choose(one, ways, installed.map(route -> route.via().link()));
+        String name = way.via().linkOr(settings.tunnel());
+        Link link = links.get(name);
+        boolean encrypted = way.carrier().format().overhead() > 0 && facts.encrypted(peer.nodeIp());
+        int linkMtu = link == null ? 0 : link.mtu();
+        int max = Math.min(linkMtu, Math.max(one.family.minMtu(), Carriers.mtu(way.carrier(), tunnelMtu, encrypted)));
+        int measured = facts.mtu(peer, one.family, name)
+                .orElseGet(() ->
+                        installed.map(route -> inheritedMtu(route, way, ways)).orElse(0));
+        int mtu = measured == 0 ? max : Math.min(max, Math.max(one.family.minMtu(), measured));
+        return new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max);
     }
 
     private static Optional<Route> firstRoute(Peer peer, Map<Prefix, Route> routes) {
@@ -111,6 +121,9 @@ final class CarrierChoice {
 
     /** The ways whose links exist as desired, and only the first for each format. */
     private static List<Way> ready(List<Way> ways, Map<String, Link> links) {
+        if (ways.size() == 1 && ways.get(0).device().isEmpty()) {
+            return ways;
+        }
         Map<Integer, Way> byFormat = new LinkedHashMap<>();
         for (Way way : ways) {
             Link link = links.get(way.via().link());

@@ -31,22 +31,31 @@ public final class DesiredTable {
         List<Peer> tunnelled = new ArrayList<>();
         List<Route> routes = new ArrayList<>();
         for (Hop hop : hops) {
-            Peer peer = hop.peer();
-            for (Carrier.Way way : hop.ways()) {
-                boolean standby = !way.via().link().equals(hop.way().via().link());
-                if (!standby && way.via().isTunnel()) {
-                    tunnelled.add(peer);
-                } else {
-                    peer.subnets()
-                            .forEach(subnet -> routes.add(new Route(
-                                    subnet, peer.nodeIp(), 0, standby ? 0 : peer.mtu(), true, way.via(), standby)));
-                }
+            if (hop.way().via().isTunnel()) {
+                tunnelled.add(hop.peer());
             }
+            addOtherRoutes(hop, routes);
         }
         PeerView view = new PeerView(tunnelled, List.of());
         Table tunnel = nexthops ? throughNexthops(view, dump) : plain(view);
+        if (routes.isEmpty()) {
+            return tunnel;
+        }
         routes.addAll(tunnel.routes());
         return Table.of(routes, tunnel.nexthops());
+    }
+
+    /** Adds all routes of a hop, except those in use through the tunnel. */
+    private static void addOtherRoutes(Hop hop, List<Route> routes) {
+        Peer peer = hop.peer();
+        for (Carrier.Way way : hop.ways()) {
+            boolean standby = !way.via().link().equals(hop.way().via().link());
+            if (standby || !way.via().isTunnel()) {
+                for (Prefix subnet : peer.subnets()) {
+                    routes.add(new Route(subnet, peer.nodeIp(), 0, standby ? 0 : peer.mtu(), true, way.via(), standby));
+                }
+            }
+        }
     }
 
     /** A plain route for each subnet of each peer, as an administrator would add it. */
@@ -74,8 +83,10 @@ public final class DesiredTable {
         Table intact = new Table(
                 dump.table().routes(),
                 dump.table().nexthops().stream().filter(Nexthop::intact).toList());
-        reuseByGateway(peers, intact.nexthops(), ids, used);
-        reuseByRoute(peers, intact, ids, used);
+        if (!intact.nexthops().isEmpty()) {
+            reuseByGateway(peers, intact.nexthops(), ids, used);
+            reuseByRoute(peers, intact, ids, used);
+        }
         long next = FIRST_NEXTHOP;
         List<Route> routes = new ArrayList<>();
         List<Nexthop> nexthops = new ArrayList<>();
@@ -83,10 +94,10 @@ public final class DesiredTable {
         for (int i = 0; i < ids.length; i++) {
             Peer peer = peers.get(i);
             if (ids[i] == NO_ID) {
-                while (!used.add(next)) {
+                while (used.contains(next)) {
                     next++;
                 }
-                ids[i] = next;
+                ids[i] = next++;
             }
             Nexthop nexthop = new Nexthop(ids[i], peer.nodeIp(), true);
             nexthops.add(nexthop);
@@ -108,7 +119,7 @@ public final class DesiredTable {
     }
 
     private static void reuseByRoute(List<Peer> peers, Table table, long[] ids, Set<Long> used) {
-        if (table.nexthops().isEmpty() || Arrays.stream(ids).noneMatch(id -> id == NO_ID)) {
+        if (Arrays.stream(ids).noneMatch(id -> id == NO_ID)) {
             return;
         }
         Map<Prefix, Long> byDst = new HashMap<>();

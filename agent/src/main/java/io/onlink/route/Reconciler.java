@@ -157,6 +157,10 @@ public final class Reconciler {
 
     /** Gives each peer the MTU of its first routes. */
     private static PeerView withMtus(PeerView view, List<Hop> hops) {
+        if (hops.stream().allMatch(hop -> hop.peer().mtu() == 0)
+                && view.peers().stream().allMatch(peer -> peer.mtu() == 0)) {
+            return view;
+        }
         Map<NodeName, Integer> mtus = new HashMap<>();
         hops.forEach(hop -> mtus.putIfAbsent(hop.peer().name(), hop.peer().mtu()));
         return new PeerView(

@@ -10,6 +10,8 @@ public final class SharedIpip implements Carrier {
     public static final Format FORMAT =
             new Format(1, "ipip", LinkPlan.OVERHEAD, Set.of(Family.IPV4), "IP protocol 4 (IPIP)");
 
+    private final Optional<Way> way = Optional.of(new Way(this, Via.TUNNEL, Optional.empty()));
+
     @Override
     public Format format() {
         return FORMAT;
@@ -17,7 +19,7 @@ public final class SharedIpip implements Carrier {
 
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
-        return Optional.of(new Way(this, Via.TUNNEL, Optional.empty()));
+        return way;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.onlink.route;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,10 +29,14 @@ public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> stan
 
     /** Sorts both collections, and sets the standby routes apart. */
     public static Table of(Collection<Route> routes, Collection<Nexthop> nexthops) {
-        return new Table(
-                routes.stream().filter(route -> !route.standby()).sorted().toList(),
-                nexthops.stream().sorted().toList(),
-                routes.stream().filter(Route::standby).sorted().toList());
+        List<Route> active = new ArrayList<>(routes.size());
+        List<Route> standby = new ArrayList<>();
+        routes.forEach(route -> (route.standby() ? standby : active).add(route));
+        List<Nexthop> byId = new ArrayList<>(nexthops);
+        Collections.sort(active);
+        Collections.sort(standby);
+        Collections.sort(byId);
+        return new Table(active, byId, standby);
     }
 
     /** All routes that do not use the tunnel, standby routes too. */

@@ -1,6 +1,7 @@
 package io.onlink.linux.netlink;
 
 import io.onlink.inet.Ip;
+import io.onlink.inet.Ipv4;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -102,9 +103,9 @@ public final class MessageWriter {
         return bytes(value, 0, 0, 0);
     }
 
-    /** Writes an attribute with an IPv4 address. */
+    /** Writes an attribute with an IP address. */
     public MessageWriter address(int type, Ip address) {
-        return bytes(type, address.bytes());
+        return address instanceof Ipv4 ipv4 ? be32(type, ipv4.bits()) : bytes(type, address.bytes());
     }
 
     /** Writes a 16-bit attribute in the host's byte order. */

@@ -29,15 +29,20 @@ public final class NetlinkCounts {
     void sent(ByteBuffer messages, int length) {
         int at = 0;
         while (length - at >= MessageReader.HEADER_BYTES) {
-            String type = TYPES.get(Short.toUnsignedInt(messages.getShort(at + 4)));
-            count(requests, type == null ? "other" : type);
-            at += Math.max(MessageReader.HEADER_BYTES, messages.getInt(at)) + 3 & ~3;
+            // A batch has mostly one type, so each series of one type is counted at once.
+            short type = messages.getShort(at + 4);
+            int series = 0;
+            while (length - at >= MessageReader.HEADER_BYTES && messages.getShort(at + 4) == type) {
+                at += Math.max(MessageReader.HEADER_BYTES, messages.getInt(at)) + 3 & ~3;
+                series++;
+            }
+            count(requests, TYPES.getOrDefault(Short.toUnsignedInt(type), "other"), series);
         }
     }
 
     /** Counts an error of a request or of the connection. {@code errno} is its symbolic name, or empty. */
     void failed(String errno) {
-        count(errors, errno.isEmpty() ? "other" : errno);
+        count(errors, errno.isEmpty() ? "other" : errno, 1);
     }
 
     /** Counts an interrupted dump. */
@@ -45,8 +50,8 @@ public final class NetlinkCounts {
         interrupted.increment();
     }
 
-    private static void count(Map<String, LongAdder> counts, String name) {
-        counts.computeIfAbsent(name, n -> new LongAdder()).increment();
+    private static void count(Map<String, LongAdder> counts, String name, int number) {
+        counts.computeIfAbsent(name, n -> new LongAdder()).add(number);
     }
 
     /** Messages sent, by type in lower case without {@code RTM_}. All dumps and look-ups count as {@code get}. */

@@ -44,6 +44,9 @@ final class RouteChanges {
     /** Nexthop objects that are still in use, because the kernel rejected the replacement of a route. */
     private final Set<Long> keptNexthops = new HashSet<>();
 
+    /** Whether a pending change replaces a route. */
+    private boolean replacing;
+
     private @Nullable MessageWriter writer;
 
     /**
@@ -85,6 +88,7 @@ final class RouteChanges {
         }
         write(writer, change);
         pending.add(change);
+        replacing |= change instanceof Change.ReplaceRoute;
         if (writer.count() >= NetlinkConnection.BATCH) {
             flush();
         }
@@ -99,6 +103,15 @@ final class RouteChanges {
             return;
         }
         Map<Integer, NetlinkError> errors = connection.execute(message -> null);
+        List<Change.ReplaceRoute> replaced = errors.isEmpty() && !replacing ? List.of() : evaluate(errors);
+        pending.clear();
+        replacing = false;
+        writer = null;
+        deleteReplaced(replaced);
+    }
+
+    /** Records the failures of the pending changes. Returns the replacements whose old route must be deleted. */
+    private List<Change.ReplaceRoute> evaluate(Map<Integer, NetlinkError> errors) {
         List<Change.ReplaceRoute> replaced = new ArrayList<>();
         for (int index = 0; index < pending.size(); index++) {
             Change change = pending.get(index);
@@ -115,9 +128,7 @@ final class RouteChanges {
                 }
             }
         }
-        pending.clear();
-        writer = null;
-        deleteReplaced(replaced);
+        return replaced;
     }
 
     private void deleteReplaced(List<Change.ReplaceRoute> replaced) throws KernelException {
@@ -138,7 +149,7 @@ final class RouteChanges {
      * can be.
      */
     private String reasonToKeep(Nexthop nexthop) throws KernelException {
-        if (pending.stream().anyMatch(Change.ReplaceRoute.class::isInstance)) {
+        if (replacing) {
             flush();
         }
         if (keptNexthops.contains(nexthop.id())) {
