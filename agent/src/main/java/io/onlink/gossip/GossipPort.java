@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.DatagramSocket;
-import java.net.ServerSocket;
 import java.net.SocketException;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.ServerSocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,15 +25,15 @@ record GossipPort(Ipv4 bind, int port) {
      * @throws MembershipException if one of them cannot be opened
      */
     void tryOut() throws MembershipException {
-        try (ServerSocket tcp = new ServerSocket()) {
-            tcp.setReuseAddress(true);
+        try (ServerSocketChannel tcp = ServerSocketChannel.open(StandardProtocolFamily.INET)) {
+            tcp.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             tcp.bind(Endpoint.socket(bind, port));
         } catch (IOException e) {
             throw failed("TCP", e);
         }
-        try (DatagramSocket udp = new DatagramSocket(null)) {
+        try (DatagramChannel udp = DatagramChannel.open(StandardProtocolFamily.INET)) {
             udp.bind(Endpoint.socket(bind, port));
-        } catch (SocketException e) {
+        } catch (IOException e) {
             throw failed("UDP", e);
         }
     }

@@ -2,7 +2,6 @@ package io.onlink.gossip;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -82,9 +81,11 @@ final class OutboundStreams {
         }
         byte[] bytes = packet.get();
         transport.stats.bytesSent.add(bytes.length);
-        ByteBuf length = stream.alloc().buffer(Integer.BYTES).writeInt(bytes.length);
-        var unused = stream.writeAndFlush(Unpooled.wrappedBuffer(length, Unpooled.wrappedBuffer(bytes)))
-                .addListener(sent -> callback.done(sent.cause()));
+        ByteBuf frame = stream.alloc()
+                .buffer(Integer.BYTES + bytes.length)
+                .writeInt(bytes.length)
+                .writeBytes(bytes);
+        var unused = stream.writeAndFlush(frame).addListener(sent -> callback.done(sent.cause()));
     }
 
     /** Closes the connection if it is idle, or if the peer sends anything on it. */

@@ -45,7 +45,12 @@ public final class CdsWarmup {
     /** An empty settings file, because this host's settings must not apply. */
     private static final String NO_SETTINGS = "onlink.yaml";
 
-    private static final Pattern CLASS = Pattern.compile("(io/onlink/.*)\\.class");
+    private static final String OWN_CLASSES = "io/onlink/.*";
+
+    /** Netty's classes for outbound TCP, which agents need for long messages and lost peers. */
+    private static final String TCP_CLASSES =
+            "io/netty/(bootstrap/Bootstrap.*|channel/ConnectTimeoutException|channel/nio/AbstractNioChannel.*"
+                    + "|handler/timeout/IdleState.*|resolver/(Default(Address|Name)|InetSocket).*|util/internal/SocketUtils.*)";
 
     private final Version build;
     private final CountDownLatch routed = new CountDownLatch(2);
@@ -57,8 +62,12 @@ public final class CdsWarmup {
     /** Returns the exit status. */
     public int run() {
         try {
-            loadAll(CdsWarmup.class);
-            loadAll(Class.forName("io.onlink.proto.v1.Gossip"));
+            load("io.onlink.Main", OWN_CLASSES);
+            load("io.onlink.proto.v1.Gossip", OWN_CLASSES);
+            for (String inJar :
+                    List.of("channel.Channel", "handler.timeout.IdleState", "resolver.NameResolver", "util.NetUtil")) {
+                load("io.netty." + inJar, TCP_CLASSES);
+            }
             LibC.close(-1); // for the classes that read errno
             Path directory = Files.createTempDirectory("onlink");
             Files.createFile(directory.resolve(NO_SETTINGS));
@@ -93,14 +102,24 @@ public final class CdsWarmup {
         }
     }
 
-    /** Loads all classes of one jar, also those that the two agents do not use, such as the packet guard. */
-    private static void loadAll(Class<?> inJar) throws IOException, ReflectiveOperationException, URISyntaxException {
-        Path jar = Path.of(
-                inJar.getProtectionDomain().getCodeSource().getLocation().toURI());
+    /**
+     * Loads classes that the two agents do not use, such as the packet guard.
+     *
+     * @param inJar name of any class in the jar
+     * @param paths regular expression for the paths in the jar, without {@code .class}
+     */
+    private static void load(String inJar, String paths)
+            throws IOException, ReflectiveOperationException, URISyntaxException {
+        Pattern wanted = Pattern.compile("(" + paths + ")\\.class");
+        Path jar = Path.of(Class.forName(inJar)
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
 
         try (JarFile classes = new JarFile(jar.toFile())) {
             for (JarEntry entry : Collections.list(classes.entries())) {
-                Matcher name = CLASS.matcher(entry.getName());
+                Matcher name = wanted.matcher(entry.getName());
                 if (name.matches()) {
                     Class.forName(name.group(1).replace('/', '.'), false, CdsWarmup.class.getClassLoader());
                 }

@@ -16,8 +16,10 @@ import jnr.ffi.Runtime;
  * <p>No function here takes six arguments: jnr-ffi 2.3.4 passes the sixth incorrectly on x86-64.
  */
 public final class LibC {
+    /** The JVM has loaded the C library. With a name, jnr-ffi would list all library directories to find it. */
     private static final Calls CALLS =
-            LibraryLoader.create(Calls.class).failImmediately().load("c");
+            LibraryLoader.create(Calls.class).failImmediately().searchDefault().load();
+
     private static final Runtime RUNTIME = Runtime.getRuntime(CALLS);
 
     private LibC() {}
