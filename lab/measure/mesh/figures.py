@@ -11,13 +11,14 @@ from hosts import Failure, run
 from systems import Onlink
 
 FIGURES = ["cold", "memory", "idle", "late", "status", "scrape", "join", "silent", "restore"]
-SETTLE_SECONDS, IDLE_SECONDS, LATE_SECONDS, RESTORE_SECONDS = 3, 30, 120, 5
+SETTLE_SECONDS, IDLE_SECONDS, RESTORE_SECONDS = 3, 30, 5
 
 
 class Mesh:
-    def __init__(self, system, hosts, routes, timeout):
+    def __init__(self, system, hosts, routes, timeout, late_minutes):
         self.system, self.routes, self.timeout = system, routes, timeout
         *self.members, self.newcomer = hosts
+        self.late_minutes = late_minutes
         self.started_at = None
 
     def cold(self):
@@ -42,9 +43,11 @@ class Mesh:
         yield "sent when idle, B/s", sent
 
     def late(self):
-        time.sleep(max(0, self.started_at + LATE_SECONDS - time.monotonic()))
-        yield "idle CPU after two minutes, ms/min", self.idle_rates()[0]
-        yield "RSS after two minutes, MiB", median(host.memory_mib("Rss") for host in self.members)
+        """Idle CPU time falls as the JVM compiles the code that runs once a second."""
+        for minute in self.late_minutes:
+            time.sleep(max(0, self.started_at + 60 * minute - time.monotonic()))
+            yield f"idle CPU after {minute} min, ms/min", self.idle_rates()[0]
+            yield f"RSS after {minute} min, MiB", median(host.memory_mib("Rss") for host in self.members)
 
     def status(self):
         """One call on each of up to five hosts."""
