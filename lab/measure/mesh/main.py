@@ -48,12 +48,15 @@ def parse_options():
     add("--also", action="append", default=[], metavar="NAME=LAUNCHER", help="another build of Onlink; may be repeated")
     add("--figures", type=some_of(FIGURES), default=set(FIGURES) - {"late"},
         help=f"'all' or some of {','.join(FIGURES)}; default: all except late")
-    add("--late", type=between(1, 1440), nargs="+", default=[2], metavar="MINUTE",
-        help="when the figure late measures idle CPU and RSS; default: 2")
+    add("--late", type=between(1, 1440), nargs="+", metavar="MINUTE",
+        help="adds the figure late: idle CPU and RSS at these times; its default: 2")
     add("--timeout", type=between(1, 3600), default=120, metavar="SECONDS", help="limit for cold, join and silent; default: 120")
     add("--logs", type=Path, metavar="DIRECTORY", help="keep the agents' logs as DIRECTORY/SYSTEM-RUN/HOST.log")
     add("--print-systems", action="store_true", help=argparse.SUPPRESS)  # tells compare what to install
     options = parser.parse_args()
+    if options.late:
+        options.figures = {*options.figures, "late"}
+    options.late = sorted(set(options.late or [2]))
     options.systems = {name: SYSTEMS[name] for name in options.systems}
     for text in options.also:
         name, _, launcher = text.partition("=")
@@ -82,7 +85,7 @@ def measure(name, run, options, results):
         if options.logs:
             cleanup.callback(copy_logs, work, options.logs / f"{name}-{run}")
         hosts = create_hosts(options.nodes + 1, work, cleanup)
-        mesh = Mesh(options.systems[name], hosts, Routes(hosts, cleanup), options.timeout, sorted(set(options.late)))
+        mesh = Mesh(options.systems[name], hosts, Routes(hosts, cleanup), options.timeout, options.late)
         for title, value in mesh.measure(options.figures):
             print(f"{name}, run {run}: {title}: {number(value)}", file=sys.stderr)
             results.setdefault(title, {}).setdefault(name, []).append(value)
