@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.onlink</groupId>
     <artifactId>onlink</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>onlink-agent</artifactId>
@@ -442,19 +442,19 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Creates the class archive for the Java that builds. If that fails, the agent only starts more slowly; see
-                 class-archive.log. -->
-            <id>class-archive</id>
+            <!-- After the archive without Java has been made. -->
+            <id>bundle-java</id>
             <phase>package</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
               <target>
-                <exec executable="${layout}/bin/onlink" failonerror="false" failifexecutionfails="false"
-                      output="${project.build.directory}/class-archive.log" timeout="120000">
-                  <env key="JAVA_HOME" value="${java.home}"/>
-                  <env key="ONLINK_CDS_DUMP" value="1"/>
+                <exec executable="bash" failonerror="true">
+                  <arg value="${project.basedir}/src/build/bundle-java"/>
+                  <arg value="${java.home}"/>
+                  <arg value="${layout}"/>
+                  <arg value="${project.build.outputTimestamp}"/>
                 </exec>
               </target>
             </configuration>
@@ -466,7 +466,10 @@
         <configuration>
           <systemPropertyVariables>
             <onlink.home>${layout}</onlink.home>
+            <onlink.archive>${project.build.directory}/onlink-${project.version}.tar.gz</onlink.archive>
           </systemPropertyVariables>
+          <!-- Agents run on the bundled Java. -->
+          <excludedEnvironmentVariables>JAVA_HOME</excludedEnvironmentVariables>
         </configuration>
         <executions>
           <execution>

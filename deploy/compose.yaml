@@ -1,6 +1,6 @@
 # Runs the agent in a container that changes the routes of this host. Before the first start:
 #
-#   podman load -i onlink-0.2.0-image-amd64.tar       (or: docker load)
+#   podman load -i onlink-0.3.0-image-amd64.tar       (or: docker load)
 #   sysctl -w net.ipv4.ip_forward=1                   (a container cannot change it)
 #   modprobe fou                                      (optional, for IPIP in UDP)
 #
@@ -8,7 +8,7 @@
 services:
   onlink:
     container_name: onlink
-    image: localhost/onlink:0.2.0
+    image: localhost/onlink:0.3.0
     command: agent
     network_mode: host
     cap_drop: [ALL]

@@ -1,4 +1,4 @@
-<!-- onlink-VERSION.tar.gz: target/onlink, without class archives, which fit one JVM only, and deploy/, the files
+<!-- onlink-VERSION.tar.gz: target/onlink, before bundle-java adds a Java runtime to it, and deploy/, the files
      that an installation needs beside the program. The top directory has no version in its name, so that the archive unpacked
      in /opt is where the systemd unit expects it. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
@@ -43,7 +43,6 @@
       <outputDirectory>.</outputDirectory>
       <excludes>
         <exclude>bin/**</exclude>
-        <exclude>cds/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

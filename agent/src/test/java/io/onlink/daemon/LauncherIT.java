@@ -7,12 +7,15 @@ import io.onlink.daemon.warmup.CdsWarmup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code bin/onlink} of the packaged distribution. */
 class LauncherIT {
@@ -39,20 +42,49 @@ class LauncherIT {
     }
 
     @Test
+    void runsOnTheBundledJava() throws Exception {
+        assertThat(javaUsed(Map.of())).isEqualTo(bundledJava());
+    }
+
+    @Test
+    void aUsableJavaHomeIsUsed() throws Exception {
+        String jdk = System.getProperty("java.home");
+
+        assertThat(javaUsed(Map.of("JAVA_HOME", jdk))).isEqualTo(jdk);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "JAVA_VERSION=\"1.8.0_402\"", "JAVA_VERSION=\"21\"\nMODULES=\"java.base java.xml\""})
+    void bundledJavaReplacesAnUnusableOne(String release) throws Exception {
+        java11();
+        Files.writeString(directory.resolve("release"), release);
+
+        assertThat(javaUsed(Map.of("JAVA_HOME", directory.toString()))).isEqualTo(bundledJava());
+    }
+
+    @Test
+    void bundledJavaReplacesAMissingOne() throws Exception {
+        assertThat(javaUsed(Map.of("JAVA_HOME", "/nonexistent"))).isEqualTo(bundledJava());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void optionsForOtherProgramsAreIgnored(String variable) throws Exception {
+        assertThat(run(LAUNCHER, Map.of(variable, "-XX:+UseG1GC"))).matches("0: onlink \\d+\\.\\d+\\.\\d+.*\n");
+    }
+
+    @Test
     void aWrongJavaHomeIsExplained() throws Exception {
-        assertThat(run(LAUNCHER, Map.of("JAVA_HOME", "/nonexistent")))
+        assertThat(run(withoutJava(), Map.of("JAVA_HOME", "/nonexistent")))
                 .isEqualTo(
                         "1: onlink: JAVA_HOME is /nonexistent, but there is no bin/java in it; correct or unset it\n");
     }
 
     @Test
     void anOldJavaIsRefused() throws Exception {
-        Path java = directory.resolve("bin/java");
-        Files.createDirectories(java.getParent());
-        Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"11.0.2\" 2019-01-15' >&2\n");
-        assertThat(java.toFile().setExecutable(true)).isTrue();
+        Path java = java11();
 
-        assertThat(run(LAUNCHER, Map.of("JAVA_HOME", directory.toString())))
+        assertThat(run(withoutJava(), Map.of("JAVA_HOME", directory.toString())))
                 .isEqualTo("1: onlink: " + java + " is version 11.0.2; install Java 17 or newer, or set JAVA_HOME\n");
     }
 
@@ -111,6 +143,32 @@ class LauncherIT {
                 .contains("NoSuchOption")
                 .endsWith("onlink: cannot create the class archive; the errors are above\n");
         assertThat(directory).isEmptyDirectory();
+    }
+
+    /** Makes the temporary directory the home of a Java that only prints its version. */
+    private Path java11() throws IOException {
+        Path java = Files.createDirectories(directory.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"11.0.2\" 2019-01-15' >&2\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        return java;
+    }
+
+    /** A copy of the launcher that has no bundled Java. */
+    private Path withoutJava() throws IOException {
+        return Files.copy(
+                LAUNCHER,
+                Files.createDirectories(directory.resolve("plain/bin")).resolve("onlink"));
+    }
+
+    private static String bundledJava() throws IOException {
+        return Path.of(System.getProperty("onlink.home"), "jre").toRealPath().toString();
+    }
+
+    /** The home of the Java that the launcher starts. */
+    private static String javaUsed(Map<String, String> environment) throws IOException, InterruptedException {
+        Map<String, String> verbose = new HashMap<>(environment);
+        verbose.put("ONLINK_JAVA_OPTS", "-XshowSettings:properties");
+        return run(LAUNCHER, verbose).replaceAll("(?s)^0: .* java\\.home = ([^\n]*).*", "$1");
     }
 
     /** Returns {@code status: output}. */

@@ -2,6 +2,7 @@ package io.onlink.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -11,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Agents on this Java and on those in the system property {@code onlink.test.java.homes}, separated by colons. */
+/**
+ * Agents from the archive without Java, on this JDK and on those in the system property {@code onlink.test.java.homes},
+ * separated by colons.
+ */
 @Tag("netns")
 @Timeout(600)
 class OtherJavaIT {
@@ -28,13 +32,16 @@ class OtherJavaIT {
     @ParameterizedTest(name = "Java of {0}")
     @MethodSource("homes")
     void agentsRunWithoutJvmWarnings(String home) throws Exception {
+        Netns.run("tar", "-C", work.toString(), "-xzf", System.getProperty("onlink.archive"));
+        assertThat(work.resolve("onlink/jre")).doesNotExist();
+        String launcher = work.resolve("onlink/bin/onlink").toString();
         try (Netns net = new Netns(2, work)) {
             net.joinTunnels();
             net.environment("JAVA_HOME", home);
-            net.start(1, Netns.LAUNCHER, "--version").waitFor();
+            net.start(1, launcher, "--version").waitFor();
             assertThat(net.log(1)).matches("onlink \\d+\\.\\d+\\.\\d+.*\n");
-            Process agent = net.agent(1);
-            net.agent(2);
+            Process agent = agent(net, 1, launcher);
+            agent(net, 2, launcher);
             net.awaitRoutes(1, net.routesTo(2));
             net.awaitRoutes(2, net.routesTo(1));
             String version = Netns.run("sed", "-n", "s/^JAVA_VERSION=\"\\(.*\\)\"/\\1/p", home + "/release")
@@ -46,5 +53,12 @@ class OtherJavaIT {
             assertThat(net.log(1).lines().skip(1).filter(line -> !line.contains("tunl0 is of kind veth")))
                     .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.* INFO  .*"));
         }
+    }
+
+    private static Process agent(Netns net, int host, String launcher) throws IOException {
+        String[] command = net.agentCommand(
+                host, "--node-ip", "172.31.7." + host, "--subnet", "10.42." + host + ".0/24", "--seed", "172.31.7.1");
+        command[0] = launcher;
+        return net.start(host, command);
     }
 }
