@@ -70,23 +70,21 @@ public final class Main {
     }
 
     /**
-     * Ends the process when a thread throws an {@link Error}, so that systemd restarts it. The cause, such as a replaced jar
-     * file, usually affects all threads, and the agent would continue without some of them. Exceptions are only logged.
+     * Ends the process with status 70 when a thread or one of its tasks throws, so that the service manager restarts it.
+     * Nothing is closed or announced, so routes stay here and on the peers.
      */
     public static void exitOnError() {
-        Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
-            boolean fatal = thrown instanceof Error;
-            try {
-                log().error("thread {} failed: {}", thread.getName(), BUG, thrown);
-                if (fatal) {
-                    Logging.end();
-                }
-            } finally { // logging may be broken too
-                if (fatal) {
-                    Runtime.getRuntime().halt(StartupException.FAULT);
-                }
-            }
-        });
+        Thread.setDefaultUncaughtExceptionHandler(Main::exit);
+    }
+
+    /** Synchronized, so that a second fault cannot end the process before the first is in the log. */
+    private static synchronized void exit(Thread thread, Throwable fault) {
+        try {
+            log().error("thread {} failed: {}", thread.getName(), BUG, fault);
+            Logging.end();
+        } finally { // logging may be broken too
+            Runtime.getRuntime().halt(StartupException.FAULT);
+        }
     }
 
     /**

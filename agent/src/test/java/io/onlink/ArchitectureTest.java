@@ -5,18 +5,25 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.Architectures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Timer;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +38,7 @@ class ArchitectureTest {
     /** From top to bottom, as in docs/architecture.md. A package may use only packages after it in this list. */
     private static final List<String> LAYERS = List.of(
             "daemon", "cli", "observe", "agent", "probe", "host", "state", "gossip", "linux", "ipsec", "guard", "route",
-            "mesh", "crypto", "config", "http", "log", "inet");
+            "mesh", "crypto", "config", "http", "thread", "log", "inet");
 
     @Test
     void packagesUseOnlyPackagesBelowThem() {
@@ -149,19 +156,98 @@ class ArchitectureTest {
     void onlyGossipAndHttpUseNetty() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.onlink.gossip", "io.onlink.http")
+                .resideOutsideOfPackages("io.onlink.gossip", "io.onlink.http", "io.onlink.thread")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
                 .check(MAIN);
     }
 
+    /** The log's thread is below that package. It is a plain thread, so its faults end the agent too. */
     @Test
-    void noClassSleepsOrReadsTheWallClock() {
-        noClasses().should().callMethod(Thread.class, "sleep", long.class).check(MAIN);
-        noClasses().should().callMethod(TimeUnit.class, "sleep", long.class).check(MAIN);
-        noClasses().should().callMethod(System.class, "currentTimeMillis").check(MAIN);
-        noClasses().should().callMethod(Instant.class, "now").check(MAIN);
+    void onlyTheThreadPackageStartsThreadsAndTasks() {
+        assertThat(users(ArchitectureTest::startsTask))
+                .containsExactly("EventLoops", "FatalErrors", "LineQueue", "Worker");
+    }
+
+    private static boolean startsTask(AccessTarget target) {
+        JavaClass owner = target.getOwner();
+        String name = target.getName();
+        if (owner.isAssignableTo(Thread.class) || owner.isAssignableTo(Timer.class)) {
+            return name.matches("<init>|setUncaughtExceptionHandler");
+        }
+        if (owner.isAssignableTo(ExecutorService.class)) {
+            return name.matches("<init>|commonPool|(lazyE|e)xecute.*|submit|schedule.*|invoke.*");
+        }
+        if (owner.isAssignableTo(CompletionStage.class) || owner.isAssignableTo(Future.class)) {
+            return name.matches("(then|when|handle|exceptionally|run|addListener).*|.*(Async|Either|Executor)");
+        }
+        return owner.isAssignableTo(Executors.class) || owner.isAssignableTo(ThreadFactory.class);
+    }
+
+    @Test
+    void unexpectedExceptionsAreCaughtOnlyToReportThem() {
+        assertThat(MAIN.stream()
+                        .flatMap(type -> type.getCodeUnits().stream())
+                        .filter(ArchitectureTest::catchesUnexpected)
+                        .map(method -> fileOf(method.getOwner()) + "." + method.getName()))
+                .containsExactlyInAnyOrder(
+                        // These end the agent or throw again.
+                        "Main.run",
+                        "FatalErrors.run",
+                        "Resources.close",
+                        // These drop one packet or request, and tell InputFaults.
+                        "GossipSocket.read",
+                        "Transport.message",
+                        "GossipMember.read",
+                        "ProbeThread.step",
+                        "EspReconciler.advanceOrDrop",
+                        "Router.respond",
+                        "Connection.contain",
+                        // These leave some series out of one scrape, and log it.
+                        "PerPeer.add",
+                        "ScrapeTime.tunnel");
+    }
+
+    private static boolean catchesUnexpected(JavaCodeUnit method) {
+        // For try-with-resources, the compiler catches Throwable and throws it again.
+        boolean closes = method.getMethodCallsFromSelf().stream()
+                .anyMatch(call -> call.getName().equals("addSuppressed"));
+        String unexpected = "Error|Exception|RuntimeException" + (closes ? "" : "|Throwable");
+        return method.getTryCatchBlocks().stream()
+                .flatMap(block -> block.getCaughtThrowables().stream())
+                .anyMatch(caught -> caught.getSimpleName().matches(unexpected));
+    }
+
+    /** Two wait for another process, and encryption limits the rate of its passes. All others wait for events. */
+    @Test
+    void onlyListedClassesSleep() {
+        assertThat(users(target -> target.getFullName().matches("java\\..*\\.(sleep|park\\w*)\\(.*")))
+                .containsExactly("AgentStarter", "EncryptionThread", "NamespaceLock");
+    }
+
+    /** No decision may depend on the wall clock, because it can jump. These classes only display it. */
+    @Test
+    void onlyListedClassesReadTheWallClock() {
+        String reads =
+                "java\\.(lang\\.System\\.currentTimeMillis|time\\.\\w+\\.now|time\\.(Clock|InstantSource)\\.(instant|millis)"
+                        + "|util\\.(Date|\\w*Calendar)\\.(<init>|getInstance))\\(.*";
+        assertThat(users(target -> target.getFullName().matches(reads)))
+                .containsExactly("AgentMetrics", "History", "KeyReloader");
+    }
+
+    /** The source files that call such a method or constructor, in alphabetical order. */
+    private static Stream<String> users(Predicate<AccessTarget> target) {
+        return MAIN.stream()
+                .filter(type ->
+                        type.getCodeUnitAccessesFromSelf().stream().anyMatch(access -> target.test(access.getTarget())))
+                .map(ArchitectureTest::fileOf)
+                .distinct()
+                .sorted();
+    }
+
+    private static String fileOf(JavaClass type) {
+        return type.getName().replaceAll(".*\\.|\\$.*", "");
     }
 
     /** Without a locale, which is common on servers, Java 17 prints other characters as question marks. */

@@ -21,6 +21,7 @@ public final class EphemeralKey {
     public static final int BYTES = 32;
 
     private static final byte[] SALT = "onlink esp 1".getBytes(StandardCharsets.US_ASCII);
+    private static final String MISSING = "this Java has no X25519; add the module jdk.crypto.ec";
     private static final BigInteger BASE_POINT = BigInteger.valueOf(9);
 
     private final byte[] secret = new byte[BYTES];
@@ -34,6 +35,17 @@ public final class EphemeralKey {
     public EphemeralKey(RandomGenerator random) {
         random.nextBytes(secret);
         publicKey = multiply(BASE_POINT).orElseThrow();
+    }
+
+    /** Why this Java cannot exchange keys; empty if it can. Computes no key, which would delay the start. */
+    public static Optional<String> problem() {
+        try {
+            var unusedFactory = KeyFactory.getInstance("X25519");
+            var unusedAgreement = KeyAgreement.getInstance("X25519");
+            return Optional.empty();
+        } catch (GeneralSecurityException e) {
+            return Optional.of(MISSING);
+        }
     }
 
     /** The public key in the encoding of RFC 7748 section 5, as 64 hexadecimal digits. */
@@ -80,7 +92,7 @@ public final class EphemeralKey {
         } catch (InvalidKeyException smallOrder) {
             return Optional.empty();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no X25519; add the module jdk.crypto.ec", e);
+            throw new IllegalStateException(MISSING, e);
         }
     }
 }

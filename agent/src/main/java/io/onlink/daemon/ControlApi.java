@@ -10,16 +10,15 @@ import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.http.Endpoint;
 import io.onlink.http.HttpServer;
 import io.onlink.http.Response;
-import io.onlink.log.FatalErrors;
 import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
+import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,11 +44,7 @@ final class ControlApi implements AutoCloseable {
     private final StatusPage page;
     private final Explanation explanation;
     private final HttpServer server;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread created = new Thread(task, "onlink-listen");
-        created.setDaemon(true);
-        return created;
-    });
+    private final Worker thread = new Worker("onlink-listen");
 
     private boolean listening;
     private String socketProblem = "";
@@ -177,11 +172,7 @@ final class ControlApi implements AutoCloseable {
     void open() throws IOException {
         server.bindUnix(socket);
         listen();
-        var unused = thread.scheduleWithFixedDelay(
-                FatalErrors.told(this::check),
-                LoopWatchdog.CHECK_SECONDS,
-                LoopWatchdog.CHECK_SECONDS,
-                TimeUnit.SECONDS);
+        thread.every(Duration.ofSeconds(LoopWatchdog.CHECK_SECONDS), this::check);
     }
 
     private void check() {
@@ -231,13 +222,9 @@ final class ControlApi implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        thread.shutdown();
-        try {
-            if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.debug("still trying to listen");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        thread.close();
+        if (!thread.await(Duration.ofSeconds(CLOSE_SECONDS))) {
+            LOG.debug("still trying to listen");
         }
         server.close();
     }

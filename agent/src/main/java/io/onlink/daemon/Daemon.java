@@ -54,8 +54,10 @@ import io.onlink.state.DiskWriter;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.state.RejoinFile;
+import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -98,6 +100,7 @@ public final class Daemon {
     private final @Nullable Function<LinuxKernel, Kernel> dryRun;
 
     private final Resources resources = new Resources();
+    private final Worker timer = resources.add(new Worker("onlink-timer"));
     private volatile EventQueue events = new EventQueue();
     private final History history = new History(InstantSource.system());
     private final ChangeAttribution attribution = new ChangeAttribution();
@@ -400,8 +403,7 @@ public final class Daemon {
                 self.subnets(),
                 version.version(),
                 config.seeds().size());
-        CompletableFuture.delayedExecutor(SeedReport.WARN_AFTER_SECONDS, TimeUnit.SECONDS, Runnable::run)
-                .execute(seeds::warn);
+        timer.after(Duration.ofSeconds(SeedReport.WARN_AFTER_SECONDS), seeds::warn);
         stopOnSignal();
     }
 
@@ -519,22 +521,17 @@ public final class Daemon {
 
     /** On SIGTERM and SIGINT, stops the loop and waits until everything is closed. */
     private void stopOnSignal() {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> {
-                            events.stop();
-                            try {
-                                if (!ended.await(STOP_SECONDS, TimeUnit.SECONDS)) {
-                                    LOG.warn(
-                                            "the agent did not stop within {} s; exiting without waiting for it",
-                                            STOP_SECONDS);
-                                    Logging.end();
-                                }
-                            } catch (InterruptedException e) {
-                                Thread.currentThread().interrupt();
-                            }
-                        },
-                        "shutdown"));
+        Runtime.getRuntime().addShutdownHook(Worker.thread("shutdown", () -> {
+            events.stop();
+            try {
+                if (!ended.await(STOP_SECONDS, TimeUnit.SECONDS)) {
+                    LOG.warn("the agent did not stop within {} s; exiting without waiting for it", STOP_SECONDS);
+                    Logging.end();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }));
     }
 
     /** Maintains and checks the parts of the host that the pass itself does not handle. */
@@ -571,8 +568,7 @@ public final class Daemon {
     }
 
     private void passLater(long nanos) {
-        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(events::kernelChanged);
+        timer.after(Duration.ofNanos(nanos), events::kernelChanged);
     }
 
     private ProbeThread.Callbacks probeCallbacks() {

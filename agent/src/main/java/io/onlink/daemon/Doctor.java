@@ -3,6 +3,7 @@ package io.onlink.daemon;
 import io.onlink.cli.ControlClient;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
+import io.onlink.crypto.EphemeralKey;
 import io.onlink.daemon.preflight.HostSetup;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.MembershipException;
@@ -154,7 +155,7 @@ public final class Doctor {
         checkModule(dump);
         checkGuard();
         if (config.encrypt() != Config.Encrypt.OFF) {
-            Xfrm.problem().ifPresent(text -> add("encrypt", text));
+            EphemeralKey.problem().or(Xfrm::problem).ifPresent(text -> add("encrypt", text));
         }
         checkForwarding(dump);
         checkManagers(config.tunnel(), config.tunnel());

@@ -4,6 +4,7 @@ import io.onlink.agent.PassReport;
 import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
+import io.onlink.crypto.EphemeralKey;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
@@ -62,7 +63,7 @@ final class Encryption implements AutoCloseable {
     private volatile List<Peer> view = List.of();
     private volatile Runnable mtusChanged = () -> {};
 
-    /** Why this kernel cannot encrypt, or empty. */
+    /** Why this host cannot encrypt, or empty. */
     private volatile String unsupported = "";
 
     /** The sysctl that makes the kernel ignore the policies, or empty. */
@@ -85,12 +86,12 @@ final class Encryption implements AutoCloseable {
     /**
      * Finds out what this node can advertise. Before any other thread uses this object.
      *
-     * @throws StartupException if encryption is required and the kernel cannot do it
+     * @throws StartupException if encryption is required and Java or the kernel cannot do it
      */
     void check(Kernel kernel, Ipv4 self) throws StartupException, KernelException {
         nodeIp = self;
         if (config.encrypt() != Config.Encrypt.OFF) {
-            unsupported = Xfrm.problem().orElse("");
+            unsupported = EphemeralKey.problem().or(Xfrm::problem).orElse("");
             boolean vti = config.carriers().mode() == CarrierSettings.Mode.VTI;
             if (unsupported.isEmpty()) {
                 features.add(Feature.ENCRYPT);
@@ -228,7 +229,7 @@ final class Encryption implements AutoCloseable {
 
     private PairStatus status(Peer peer) {
         if (!unsupported.isEmpty()) {
-            return PairStatus.plain(Kind.FAILED, "this kernel cannot encrypt");
+            return PairStatus.plain(Kind.FAILED, "this host cannot encrypt");
         }
         if (!bypassed.isEmpty()) {
             return PairStatus.plain(Kind.FAILED, bypassed);

@@ -12,6 +12,8 @@ import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.linux.xfrm.XfrmEvents;
 import io.onlink.mesh.Advertisement;
 import io.onlink.route.KernelException;
+import io.onlink.thread.InputFaults;
+import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,7 +53,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     private final DatagramChannel testSocket;
     private final EspReconciler reconciler;
     private final Map<Ipv4, EspReconciler.Received> inbox = new ConcurrentHashMap<>();
-    private final Thread thread = new Thread(this::run, "onlink-encrypt");
+    private final Thread thread = Worker.thread("onlink-encrypt", this::run);
     private volatile @Nullable GossipSockets gossip;
     private volatile boolean closed;
     private volatile String trouble = "";
@@ -91,7 +93,6 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     void start(GossipSockets sockets) {
         gossip = sockets;
         sockets.keyMessages(this::receive);
-        thread.setDaemon(true);
         thread.start();
     }
 
@@ -182,6 +183,11 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         } catch (IOException e) {
             LOG.debug("cannot send a test packet to {}: {}", to.name(), e.toString());
         }
+    }
+
+    @Override
+    public void dropped(Ipv4 from, Throwable fault) {
+        InputFaults.IPSEC.dropped("a key message from " + from, fault);
     }
 
     /** States and policies stay in the kernel. */

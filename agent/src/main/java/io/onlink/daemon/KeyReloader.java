@@ -4,14 +4,12 @@ import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
-import io.onlink.log.FatalErrors;
 import io.onlink.observe.metrics.KeyState;
+import io.onlink.thread.Worker;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +28,7 @@ final class KeyReloader implements AutoCloseable {
     private static final InstantSource CLOCK = InstantSource.system();
 
     private final @Nullable KeyFile file;
-    private final ScheduledThreadPoolExecutor thread;
+    private final Worker thread = new Worker("onlink-keys");
     private volatile Keyring keyring;
     private volatile boolean fileBad;
     private volatile long readMillis;
@@ -43,14 +41,6 @@ final class KeyReloader implements AutoCloseable {
         this.file = file;
         this.keyring = file == null ? Keyring.INSECURE : file.read();
         this.readMillis = file == null ? 0 : CLOCK.millis();
-        this.thread = new ScheduledThreadPoolExecutor(
-                1,
-                task -> {
-                    Thread created = new Thread(task, "onlink-keys");
-                    created.setDaemon(true);
-                    return created;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
         // By default SIGHUP ends the JVM. A change before watch() is found by the first check.
         onHangup(() -> {});
         if (file == null) {
@@ -80,8 +70,7 @@ final class KeyReloader implements AutoCloseable {
             read("SIGHUP", changed);
         }));
         if (file != null) {
-            var unused = thread.scheduleWithFixedDelay(
-                    FatalErrors.told(() -> check(changed)), CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+            thread.every(Duration.ofSeconds(CHECK_SECONDS), () -> check(changed));
         }
     }
 
@@ -158,6 +147,6 @@ final class KeyReloader implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        thread.close();
     }
 }

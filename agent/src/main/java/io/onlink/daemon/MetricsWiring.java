@@ -12,6 +12,7 @@ import io.onlink.log.Logging;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.GossipCounts;
 import io.onlink.observe.metrics.Metric;
+import io.onlink.thread.InputFaults;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -24,6 +25,7 @@ final class MetricsWiring {
     MetricsWiring(AgentMetrics metrics) {
         this.metrics = metrics;
         metrics.read(Metric.LOG_EVENTS, Logging::events);
+        metrics.read(Metric.INPUT_FAULTS, InputFaults::counts);
     }
 
     void keys(KeyReloader keys) {

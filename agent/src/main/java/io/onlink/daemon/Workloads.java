@@ -6,8 +6,8 @@ import io.onlink.config.IoErrors;
 import io.onlink.host.workload.NetworkFiles;
 import io.onlink.host.workload.NetworkSetup;
 import io.onlink.host.workload.Problem;
-import io.onlink.log.FatalErrors;
 import io.onlink.route.ReconcileResult;
+import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -44,8 +44,7 @@ final class Workloads implements AutoCloseable {
 
     /** Starts the thread. The settings must have this host's subnets. */
     void start(Config config) {
-        thread = new Thread(FatalErrors.told(() -> run(config)), "onlink-workloads");
-        thread.setDaemon(true);
+        thread = Worker.thread("onlink-workloads", () -> run(config));
         thread.start();
     }
 

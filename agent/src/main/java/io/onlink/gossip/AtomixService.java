@@ -19,6 +19,7 @@ import io.atomix.cluster.protocol.GroupMembershipProtocol;
 import io.atomix.cluster.protocol.GroupMembershipProtocolConfig;
 import io.atomix.utils.Version;
 import io.atomix.utils.event.AbstractListenerManager;
+import io.onlink.thread.FatalErrors;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -45,7 +46,8 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
                 .build();
         this.service = new DefaultClusterMembershipService(
                 local, Version.from("1.0.0"), new NoDiscovery(), new NoNetwork(), this);
-        service.addListener(changed::accept);
+        // Atomix would only log what a listener throws.
+        service.addListener(event -> FatalErrors.run(() -> changed.accept(event)));
         service.start().join();
     }
 

@@ -9,9 +9,9 @@ import io.onlink.gossip.swim.Send;
 import io.onlink.gossip.swim.SuspicionStats;
 import io.onlink.gossip.swim.Swim;
 import io.onlink.inet.Ipv4;
-import io.onlink.log.FatalErrors;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
+import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -175,11 +175,13 @@ public final class GossipDriver implements Membership {
             for (Send send : swim.drain()) {
                 swim.counts().sent(send.message().kind(), io.send(send.to(), send.message()));
             }
-        } catch (RuntimeException e) {
-            LOG.error("gossip failed at one step and continues with the next", e);
-        } catch (Error e) {
-            throw FatalErrors.told(e);
+        } finally {
+            // The protocol continues after a message that it failed to handle.
+            afterStep();
         }
+    }
+
+    private void afterStep() {
         suspicions = swim.suspicionStats();
         setAlarm();
         if (!reporting && (swim.version() != reportedVersion || swim.complete() != reportedComplete)) {
@@ -279,9 +281,8 @@ public final class GossipDriver implements Membership {
 
     @Override
     public void ask(Advertisement peer) {
-        io.execute(() -> {
-            var unused = hosts.ask(peer).thenAccept(answer -> listener.answered(peer.name(), peer.boot(), answer));
-        });
+        io.execute(() ->
+                FatalErrors.onResult(hosts.ask(peer), answer -> listener.answered(peer.name(), peer.boot(), answer)));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.onlink.gossip;
 import io.atomix.cluster.Member;
 import io.atomix.cluster.MemberId;
 import io.onlink.mesh.Advertisement;
+import io.onlink.thread.InputFaults;
 import java.net.InetSocketAddress;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,9 @@ final class GossipMember extends Member {
             }
         } catch (MalformedAdvertisementException e) {
             reason = String.valueOf(e.getMessage());
+        } catch (RuntimeException | Error fault) {
+            InputFaults.GOSSIP.dropped("the advertisement of " + held.contact(), fault);
+            reason = "it could not be read; see the log";
         }
         return new GossipMember(held, read, reason, neverAlive);
     }

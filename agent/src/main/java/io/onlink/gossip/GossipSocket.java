@@ -5,7 +5,8 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.nio.NioIoHandle;
 import io.netty.channel.nio.NioIoOps;
-import io.onlink.log.FatalErrors;
+import io.onlink.thread.EventLoops;
+import io.onlink.thread.InputFaults;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -64,11 +65,11 @@ final class GossipSocket implements NioIoHandle {
             throw e;
         }
         GossipSocket socket = new GossipSocket(channel, reader);
-        loop.register(socket).addListener(done -> {
+        EventLoops.onDone(loop.register(socket), done -> {
             if (done.isSuccess()) {
-                ((IoRegistration) done.getNow()).submit(NioIoOps.READ);
-            } else {
-                channel.close();
+                done.getNow().submit(NioIoOps.READ);
+            } else if (!loop.isShuttingDown()) {
+                throw new IllegalStateException("cannot receive gossip on " + local, done.cause());
             }
         });
         return socket;
@@ -104,10 +105,8 @@ final class GossipSocket implements NioIoHandle {
     private void read(int length, InetSocketAddress source) {
         try {
             reader.datagram(packet, length, source);
-        } catch (RuntimeException e) {
-            LOG.error("cannot handle a datagram from {}; this is a bug in Onlink", source, e);
-        } catch (Error e) {
-            throw FatalErrors.told(e);
+        } catch (RuntimeException | Error fault) {
+            InputFaults.GOSSIP.dropped("a datagram from " + source, fault);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.onlink.gossip;
 
-import io.netty.util.concurrent.ScheduledFuture;
 import io.onlink.crypto.Keyring;
 import io.onlink.crypto.RejectReason;
 import io.onlink.gossip.swim.Contact;
@@ -10,11 +9,13 @@ import io.onlink.inet.Prefix;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
+import io.onlink.thread.EventLoops;
+import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -131,21 +132,13 @@ public final class GossipSockets implements GossipIo {
 
     @Override
     public void execute(Runnable task) {
-        try {
-            transport.loop().execute(task);
-        } catch (RejectedExecutionException closing) {
-            LOG.trace("closing", closing);
-        }
+        EventLoops.execute(transport.loop(), task);
     }
 
     @Override
     public Timer schedule(Runnable task, long nanos) {
-        try {
-            ScheduledFuture<?> timer = transport.loop().schedule(task, nanos, TimeUnit.NANOSECONDS);
-            return () -> timer.cancel(false);
-        } catch (RejectedExecutionException closing) {
-            return () -> {};
-        }
+        Future<?> timer = EventLoops.schedule(transport.loop(), nanos, task);
+        return () -> timer.cancel(false);
     }
 
     @Override
@@ -165,8 +158,8 @@ public final class GossipSockets implements GossipIo {
     public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, List<Prefix> subnets) {
         CompletableFuture<Boolean> asked = tunnel.apply(nodeIp, subnets);
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        var unusedHere = asked.thenAccept(answered -> execute(() -> answer.complete(answered)));
-        var unusedThere = answer.whenComplete((answered, failure) -> asked.cancel(false));
+        FatalErrors.onResult(asked, answered -> execute(() -> answer.complete(answered)));
+        FatalErrors.onDone(answer, (answered, failure) -> asked.cancel(false));
         return answer;
     }
 

@@ -7,7 +7,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.util.concurrent.Future;
 import io.onlink.gossip.GossipIo.Answer;
+import io.onlink.thread.EventLoops;
+import io.onlink.thread.FatalErrors;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -93,23 +96,19 @@ final class HostReachability {
             IntSupplier patience,
             LongConsumer took) {
         HostReachability question = new HostReachability(loop, sockets, host, patience, took);
-        var unused = question.answer.whenComplete((answer, failure) -> question.then(0, () -> question.close(answer)));
+        FatalErrors.onDone(question.answer, (answer, failure) -> question.then(0, () -> question.close(answer)));
         question.then(0, question::attempt);
         return question.answer;
     }
 
     private void then(int millis, Runnable step) {
         long scheduled = System.nanoTime();
-        try {
-            var unused = loop.schedule(
-                    () -> {
-                        waited += millis;
-                        paused |= millisSince(scheduled) > millis + LATE_MILLIS;
-                        step.run();
-                    },
-                    millis,
-                    TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException closing) {
+        Future<?> timer = EventLoops.schedule(loop, TimeUnit.MILLISECONDS.toNanos(millis), () -> {
+            waited += millis;
+            paused |= millisSince(scheduled) > millis + LATE_MILLIS;
+            step.run();
+        });
+        if (timer.cause() != null) {
             answer.complete(Answer.NOT_SENT);
         }
     }
@@ -127,7 +126,7 @@ final class HostReachability {
                     .handler(new ChannelInboundHandlerAdapter());
             ChannelFuture attempt = socket.connect(host);
             attempts.add(attempt);
-            var unused = attempt.addListener(done -> {
+            EventLoops.onDone(attempt, done -> {
                 if (done.isSuccess()) {
                     answered(millisSince(asked));
                     var unusedClose = attempt.channel().close();

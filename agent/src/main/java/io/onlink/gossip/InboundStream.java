@@ -7,6 +7,9 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.onlink.crypto.RejectReason;
 import io.onlink.crypto.SealedPacket;
 import io.onlink.crypto.Session;
+import io.onlink.thread.EventLoops;
+import io.onlink.thread.InputFaults;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -48,7 +51,7 @@ final class InboundStream extends ByteToMessageDecoder {
         InetAddress address = source.getAddress();
         transport.limits.addPending(channel, address, transport.knows(address)).forEach(this::reject);
         deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(AUTHENTICATION_SECONDS);
-        channel.closeFuture().addListener(done -> {
+        EventLoops.onDone(channel.closeFuture(), done -> {
             transport.limits.remove(channel);
             Future<?> last = timeout;
             if (last != null) {
@@ -67,7 +70,7 @@ final class InboundStream extends ByteToMessageDecoder {
 
     private void scheduleTimeout(ChannelHandlerContext context) {
         long delay = Math.max(1, deadline - System.nanoTime());
-        timeout = context.executor().schedule(() -> checkDeadline(context), delay, TimeUnit.NANOSECONDS);
+        timeout = EventLoops.schedule(context.executor(), delay, () -> checkDeadline(context));
     }
 
     private void checkDeadline(ChannelHandlerContext context) {
@@ -136,9 +139,12 @@ final class InboundStream extends ByteToMessageDecoder {
         var unused = context.close();
     }
 
-    /** Called when the peer resets the connection, for example. */
+    /** An {@link IOException} is no fault: the peer has reset the connection, for example. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (!(cause instanceof IOException)) {
+            InputFaults.GOSSIP.dropped("a connection from " + context.channel().remoteAddress(), cause);
+        }
         close(context);
     }
 }

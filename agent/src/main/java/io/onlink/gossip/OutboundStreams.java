@@ -11,6 +11,10 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.onlink.crypto.Session;
+import io.onlink.thread.EventLoops;
+import io.onlink.thread.FatalErrors;
+import io.onlink.thread.InputFaults;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.util.HashMap;
 import java.util.Map;
@@ -42,12 +46,12 @@ final class OutboundStreams {
 
     /** Encrypts and sends a text. Opens a connection if there is none. */
     void send(Session to, byte[] text, Callback callback) {
-        connection(to).addListener(connected -> {
+        EventLoops.onDone(connection(to), connected -> {
             if (connected.isSuccess()) {
-                write(((ChannelFuture) connected).channel(), () -> transport.sessions.seal(to, text), callback);
+                write(connected.channel(), () -> transport.sessions.seal(to, text), callback);
             } else {
                 // If no socket could be created, Netty calls this on another thread.
-                transport.loop().execute(() -> callback.done(connected.cause()));
+                EventLoops.execute(transport.loop(), () -> callback.done(connected.cause()));
             }
         });
     }
@@ -59,9 +63,9 @@ final class OutboundStreams {
         }
         ChannelFuture connecting = bootstrap.get().handler(new Setup()).connect(to.address());
         connections.put(to.boot(), connecting);
-        connecting.channel().closeFuture().addListener(closed -> connections.remove(to.boot(), connecting));
+        EventLoops.onDone(connecting.channel().closeFuture(), closed -> connections.remove(to.boot(), connecting));
         // Listeners run in the order in which they were added, so the opener is the first packet.
-        connecting.addListener(connected -> {
+        EventLoops.onDone(connecting, connected -> {
             if (connected.isSuccess()) {
                 write(connecting.channel(), () -> transport.sessions.opener(to), error -> {});
             }
@@ -85,13 +89,17 @@ final class OutboundStreams {
                 .buffer(Integer.BYTES + bytes.length)
                 .writeInt(bytes.length)
                 .writeBytes(bytes);
-        var unused = stream.writeAndFlush(frame).addListener(sent -> callback.done(sent.cause()));
+        EventLoops.onDone(stream.writeAndFlush(frame), sent -> callback.done(sent.cause()));
     }
 
     /** Closes the connection if it is idle, or if the peer sends anything on it. */
     private static final class Setup extends ChannelInitializer<SocketChannel> {
         @Override
         protected void initChannel(SocketChannel channel) {
+            FatalErrors.run(() -> addHandlers(channel));
+        }
+
+        private static void addHandlers(SocketChannel channel) {
             channel.pipeline()
                     .addLast(new IdleStateHandler(0, 0, InboundStream.IDLE_SECONDS, TimeUnit.SECONDS))
                     .addLast(new ChannelInboundHandlerAdapter() {
@@ -108,6 +116,10 @@ final class OutboundStreams {
 
                         @Override
                         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                            if (!(cause instanceof IOException)) {
+                                InputFaults.GOSSIP.dropped(
+                                        "a connection to " + context.channel().remoteAddress(), cause);
+                            }
                             close(context);
                         }
                     });

@@ -3,6 +3,7 @@ package io.onlink.gossip;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Reachability;
+import io.onlink.thread.FatalErrors;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,12 +101,12 @@ final class ReachabilityCache {
                     : io.askThroughTunnel(peer.nodeIp(), peer.subnets());
             this.underlay = io.connect(place.contact(), this::patience, this::answered);
             this.other = askAnother();
-            var unusedTunnel = tunnel.thenAccept(answered -> {
+            FatalErrors.onResult(tunnel, answered -> {
                 if (answered) {
                     end(Reachability.TUNNEL);
                 }
             });
-            var unusedUnderlay = underlay.thenAccept(this::underlay);
+            FatalErrors.onResult(underlay, this::underlay);
         }
 
         /** Members of a busy mesh may not speak for seconds. So the one heard last is asked too, unless it is the peer. */
@@ -115,7 +116,7 @@ final class ReachabilityCache {
                     .findFirst()
                     .map(contact -> io.connect(contact, () -> HEARD_MILLIS, millis -> {}))
                     .orElseGet(CompletableFuture::new);
-            var unused = answer.thenAccept(result -> {
+            FatalErrors.onResult(answer, result -> {
                 if (result == GossipIo.Answer.ACCEPTED_OR_REFUSED) {
                     heardAt = io.now();
                 }
@@ -207,7 +208,7 @@ final class ReachabilityCache {
         if (open != null) {
             open.cancel();
         }
-        var unused = question.result.whenComplete((answer, failure) -> asked.remove(question.place, question));
+        FatalErrors.onDone(question.result, (answer, failure) -> asked.remove(question.place, question));
         return question.result;
     }
 

@@ -2,6 +2,7 @@ package io.onlink.gossip;
 
 import io.onlink.config.Seed;
 import io.onlink.inet.Ipv4;
+import io.onlink.thread.Worker;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,10 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -45,7 +43,7 @@ final class Seeds {
     private final List<Seed> seeds;
     private final Endpoint self;
     private final Lookup lookup;
-    private final ThreadPoolExecutor resolver;
+    private final Worker resolver = new Worker("onlink-resolver");
     private final AtomicBoolean resolving = new AtomicBoolean();
 
     /** Seeds without an address at the last lookup. Used by the resolver thread only. */
@@ -74,12 +72,6 @@ final class Seeds {
         this.lookup = lookup;
         this.seeds = seeds;
         this.self = self;
-        this.resolver = new ThreadPoolExecutor(1, 1, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(1), task -> {
-            Thread thread = new Thread(task, "onlink-resolver");
-            thread.setDaemon(true);
-            return thread;
-        });
-        resolver.allowCoreThreadTimeOut(true);
         Set<Endpoint> literals = new LinkedHashSet<>();
         for (Seed seed : seeds) {
             seed.address().ifPresent(address -> literals.add(new Endpoint(address, seed.port(), 0)));
@@ -138,17 +130,10 @@ final class Seeds {
         backoff = alone ? Math.min(backoff * 2, MAX_BACKOFF_NANOS) : MAX_BACKOFF_NANOS;
         // Full jitter, so that hosts do not all return at the same time to a DNS server that was down.
         nextLookupAt = now + (alone ? ThreadLocalRandom.current().nextLong(backoff) : backoff);
-        try {
-            resolver.execute(() -> {
-                try {
-                    resolve(changed);
-                } finally {
-                    resolving.set(false);
-                }
-            });
-        } catch (RejectedExecutionException closing) {
+        resolver.execute(() -> {
+            resolve(changed);
             resolving.set(false);
-        }
+        });
     }
 
     private void resolve(Runnable changed) {
@@ -196,6 +181,6 @@ final class Seeds {
     }
 
     void close() {
-        resolver.shutdownNow();
+        resolver.close();
     }
 }

@@ -6,16 +6,15 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandler;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ThreadAwareExecutor;
 import io.onlink.crypto.Keyring;
 import io.onlink.crypto.PacketSink;
@@ -25,6 +24,8 @@ import io.onlink.crypto.Session;
 import io.onlink.crypto.SessionCallback;
 import io.onlink.crypto.Sessions;
 import io.onlink.inet.Ipv4;
+import io.onlink.thread.EventLoops;
+import io.onlink.thread.InputFaults;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -69,8 +70,7 @@ final class Transport implements PacketSink {
     private final Inbox inbox;
     private final GossipSettings settings;
     private final CompletableFuture<IoHandler> io = new CompletableFuture<>();
-    private final IoEventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("onlink-gossip", true), this::ioHandler);
+    private final IoEventLoopGroup group = EventLoops.create("onlink-gossip", this::ioHandler);
     private final IoEventLoop loop = group.next();
     private final ByteBufAllocator heap = new UnpooledByteBufAllocator(false);
     private final Sockets sockets;
@@ -128,6 +128,12 @@ final class Transport implements PacketSink {
                             protected void initChannel(SocketChannel channel) {
                                 channel.pipeline().addLast(new InboundStream(Transport.this));
                             }
+
+                            @Override
+                            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                                InputFaults.GOSSIP.dropped("a new connection", cause);
+                                var unusedClose = context.close();
+                            }
                         })
                         .bind(local),
                 "TCP");
@@ -154,7 +160,7 @@ final class Transport implements PacketSink {
 
     /** Replaces the mesh keys. Any thread. */
     void keyring(Keyring keyring) {
-        loop.execute(() -> sessions.keyring(keyring));
+        EventLoops.execute(loop, () -> sessions.keyring(keyring));
     }
 
     /**
@@ -176,7 +182,7 @@ final class Transport implements PacketSink {
         } else if (loop.inEventLoop()) {
             send(to, text, fits, failed);
         } else {
-            loop.execute(() -> send(to, text, fits, failed));
+            EventLoops.execute(loop, () -> send(to, text, fits, failed));
         }
     }
 
@@ -233,14 +239,11 @@ final class Transport implements PacketSink {
             current.cancel(false);
         }
         timerAt = deadline;
-        timer = loop.schedule(
-                () -> {
-                    timer = null;
-                    sessions.tick(System.nanoTime());
-                    updateTimer();
-                },
-                Math.max(0, deadline - System.nanoTime()),
-                TimeUnit.NANOSECONDS);
+        timer = EventLoops.schedule(loop, Math.max(0, deadline - System.nanoTime()), () -> {
+            timer = null;
+            sessions.tick(System.nanoTime());
+            updateTimer();
+        });
     }
 
     private void datagram(byte[] packet, int length, InetSocketAddress source) {
@@ -288,7 +291,11 @@ final class Transport implements PacketSink {
             stats.refused(RejectReason.CONTENT);
             return;
         }
-        inbox.frame(frame);
+        try {
+            inbox.frame(frame);
+        } catch (RuntimeException | Error fault) {
+            InputFaults.GOSSIP.dropped("a message from " + from.address(), fault);
+        }
     }
 
     /** Replaces the addresses at which seeds and members are expected. Called on the event loop. */
@@ -337,7 +344,7 @@ final class Transport implements PacketSink {
         udp = null;
         if (!loop.isShuttingDown()) {
             // Closes all sockets. Netty 4.2 leaves them open if the shutdown begins while the loop runs a task.
-            loop.execute(io.join()::prepareToDestroy);
+            EventLoops.execute(loop, io.join()::prepareToDestroy);
         }
         var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
     }

@@ -2,6 +2,7 @@ package io.onlink.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -22,10 +23,13 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.flow.FlowControlHandler;
+import io.onlink.thread.EventLoops;
+import io.onlink.thread.FatalErrors;
+import io.onlink.thread.InputFaults;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,8 +133,9 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         ctx.channel().config().setAutoRead(false);
         await(ctx, Limits.ANSWER, () -> refuse(ctx, 503, "No answer within 30 s; the agent's log may say why."));
         String accept = String.join(",", current.headers().getAll(HttpHeaderNames.ACCEPT));
-        router.answer(current.method().name(), current.uri(), accept)
-                .whenComplete((response, failure) -> ctx.executor().execute(() -> {
+        FatalErrors.onResult(
+                router.answer(current.method().name(), current.uri(), accept),
+                response -> later(ctx.channel(), () -> {
                     // After the deadline, or if the client is gone, the response is dropped.
                     if (phase == Phase.ANSWERING && request == current) {
                         send(ctx, response, HttpUtil.isKeepAlive(current));
@@ -162,14 +167,14 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         phase = keepAlive ? Phase.ANSWERING : Phase.CLOSING;
         request = null;
         await(ctx, Limits.REQUEST, ctx::close);
-        ctx.writeAndFlush(message).addListener(written -> {
+        EventLoops.onDone(ctx.writeAndFlush(message), written -> {
             if (!written.isSuccess()) {
                 ctx.close();
             } else if (keepAlive) {
                 // Not called directly: many pipelined requests would overflow the stack.
-                ctx.executor().execute(() -> next(ctx));
+                later(ctx.channel(), () -> next(ctx));
             } else {
-                finish(ctx);
+                contain(ctx.channel(), () -> finish(ctx));
             }
         });
     }
@@ -200,7 +205,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void await(ChannelHandlerContext ctx, Duration time, Runnable onTimeout) {
         cancel();
-        deadline = ctx.executor().schedule(onTimeout, time.toNanos(), TimeUnit.NANOSECONDS);
+        deadline = EventLoops.schedule(ctx.executor(), time.toNanos(), () -> contain(ctx.channel(), onTimeout));
     }
 
     private void cancel() {
@@ -218,7 +223,30 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("connection to an HTTP client failed", cause);
-        ctx.close();
+        failed(ctx.channel(), cause);
+    }
+
+    /** Runs a step of a request on the event loop. */
+    static void later(Channel client, Runnable step) {
+        EventLoops.execute(client.eventLoop(), () -> contain(client, step));
+    }
+
+    /** A fault in a step of a request ends only that connection. */
+    private static void contain(Channel client, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error fault) {
+            failed(client, fault);
+        }
+    }
+
+    /** Closes the connection. A client that goes away is no fault of the agent. */
+    static void failed(Channel client, Throwable cause) {
+        if (cause instanceof IOException) {
+            LOG.debug("connection to an HTTP client failed: {}", cause.toString());
+        } else {
+            InputFaults.HTTP.dropped("a connection from " + client.remoteAddress(), cause);
+        }
+        client.close();
     }
 }

@@ -1,10 +1,11 @@
 package io.onlink.http;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.onlink.thread.EventLoops;
 
 /** Accepts a listener's clients up to the limit. Runs on the event loop thread. */
 final class ConnectionInitializer extends ChannelInitializer<Channel> {
@@ -24,13 +25,21 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
             String reason = open + " connections are open, which is the limit; try again later.";
             channel.pipeline().addLast(new HttpServerCodec());
             // The channel can be written to only after this method returns.
-            channel.eventLoop()
-                    .execute(() -> channel.writeAndFlush(Connection.encode(Response.text(503, reason)))
-                            .addListener(ChannelFutureListener.CLOSE));
+            Connection.later(
+                    channel,
+                    () -> EventLoops.onDone(
+                            channel.writeAndFlush(Connection.encode(Response.text(503, reason))), written -> {
+                                var unused = channel.close();
+                            }));
             return;
         }
         open++;
-        channel.closeFuture().addListener(closed -> open--);
+        EventLoops.onDone(channel.closeFuture(), closed -> open--);
         Connection.open(channel.pipeline(), router);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Connection.failed(context.channel(), cause);
     }
 }

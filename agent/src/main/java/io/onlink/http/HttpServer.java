@@ -5,14 +5,15 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Promise;
+import io.onlink.thread.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,8 +33,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int FIRST_UNPRIVILEGED = 1024;
 
     private final Router router;
-    private final MultiThreadIoEventLoopGroup loop = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("onlink-http", true), NioIoHandler.newFactory());
+    private final IoEventLoopGroup loop = EventLoops.create("onlink-http", NioIoHandler.newFactory());
     private final ChannelGroup channels = new DefaultChannelGroup(loop.next());
     private volatile @Nullable SocketFile socketFile;
     private @Nullable Channel unix;
@@ -45,8 +45,12 @@ public final class HttpServer implements AutoCloseable {
      */
     public HttpServer(List<Endpoint> endpoints) {
         this.router = Router.of(endpoints);
-        // Without any timer, Netty wakes its thread every second.
-        var unused = loop.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.HOURS);
+        keepTimer();
+    }
+
+    /** Without any timer, Netty wakes its thread every second. */
+    private void keepTimer() {
+        var unused = EventLoops.schedule(loop.next(), TimeUnit.HOURS.toNanos(1), this::keepTimer);
     }
 
     /**
@@ -147,7 +151,9 @@ public final class HttpServer implements AutoCloseable {
             // A response that was completed just now needs two passes of the event loop: one to arrive, one to be
             // written.
             for (int step = 0; step < 2 && !loop.isShuttingDown(); step++) {
-                loop.submit(() -> {}).awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+                Promise<Boolean> passed = loop.next().newPromise();
+                EventLoops.execute(loop.next(), () -> passed.setSuccess(true));
+                passed.awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
             }
             channels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
             loop.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)

@@ -1,5 +1,7 @@
 package io.onlink.http;
 
+import io.onlink.thread.FatalErrors;
+import io.onlink.thread.InputFaults;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -7,12 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The endpoints of one listener. */
 final class Router {
-    private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
     private final List<Endpoint> endpoints;
 
@@ -55,13 +54,17 @@ final class Router {
         CompletionStage<Response> stage;
         try {
             stage = endpoint.answer(path, accept);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             stage = CompletableFuture.failedStage(e);
         }
-        return stage.exceptionally(e -> {
-            LOG.error("{} failed", endpoint, e);
-            return Response.text(500, "The page failed; see the agent's log.");
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        FatalErrors.onDone(stage, (response, fault) -> {
+            if (fault != null) {
+                InputFaults.HTTP.dropped("the request " + endpoint, fault);
+            }
+            answer.complete(fault == null ? response : Response.text(500, "The page failed; see the agent's log."));
         });
+        return answer;
     }
 
     /** The value of the Allow header for this path; empty if there is no such path. */

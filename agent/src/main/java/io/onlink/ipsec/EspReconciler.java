@@ -38,6 +38,9 @@ public final class EspReconciler {
 
         /** Sends a UDP packet from {@link EspSettings#testPort} to the peer's gossip port. */
         void test(Advertisement to);
+
+        /** Reports that the newest message of a peer was dropped, because acting on it has failed. */
+        void dropped(Ipv4 from, Throwable fault);
     }
 
     /** A message from the run with this boot id. */
@@ -98,13 +101,27 @@ public final class EspReconciler {
             Pair pair = pairs.computeIfAbsent(address, any -> new Pair(settings, address, there, random));
             EspPeer peer = peers.getOrDefault(address, EspPeer.SILENT);
             pair.observe(peer, there, fromRun(peer.agent(), inbox.get(address)));
-            statuses.put(address, advance(pair, timers));
+            statuses.put(address, advanceOrDrop(address, pair, timers));
         }
         return new Result(statuses, keyChanges, timers.nextPass());
     }
 
     private static @Nullable KeyMessage fromRun(@Nullable Advertisement agent, @Nullable Received received) {
         return agent != null && received != null && received.boot == agent.boot() ? received.message : null;
+    }
+
+    /** A pair acts on its peer's newest message in every pass. So only a fault without such a message is thrown. */
+    private PairStatus advanceOrDrop(Ipv4 address, Pair pair, Timers timers) {
+        try {
+            return advance(pair, timers);
+        } catch (RuntimeException | Error fault) {
+            if (!pair.dropMessage()) {
+                throw fault;
+            }
+            network.dropped(address, fault);
+            timers.after(RETRY);
+            return pair.conclude("its key message could not be handled; see the log");
+        }
     }
 
     private PairStatus advance(Pair pair, Timers timers) {

@@ -14,6 +14,7 @@ final class KeyChannel {
     final long boot;
 
     private @Nullable KeyMessage received;
+    private long newestSequence;
     private boolean owesReply;
     private KeyMessage.@Nullable Side sent;
 
@@ -29,10 +30,18 @@ final class KeyChannel {
     }
 
     void receive(KeyMessage message) {
-        if (received == null || message.sequence() > received.sequence()) {
+        if (message.sequence() > newestSequence) {
+            newestSequence = message.sequence();
             received = message;
             owesReply |= message.wantsReply();
         }
+    }
+
+    /** Forgets the peer's newest message; older ones stay invalid. False if there is none. */
+    boolean drop() {
+        boolean had = received != null;
+        received = null;
+        return had;
     }
 
     /** The peer's state; null before its first message. */

@@ -124,6 +124,11 @@ final class Pair {
         }
     }
 
+    /** Forgets the peer's newest message, so that everything stays as it is until the next. False if there is none. */
+    boolean dropMessage() {
+        return channel.drop();
+    }
+
     /** Applies the rules and changes the kernel. While the peer's agent is silent, everything stays as it is. */
     void reconcile(EspKernel kernel, Timers timers) throws KernelException {
         Side theirs = channel.theirs();

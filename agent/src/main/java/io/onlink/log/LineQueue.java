@@ -89,6 +89,11 @@ final class LineQueue extends AppenderBase<ILoggingEvent> {
     public void stop() {
         super.stop();
         addEnd();
+        if (Thread.currentThread().equals(writer)) {
+            // The writer itself has failed, and the last line says why.
+            write();
+            return;
+        }
         boolean interrupted = Thread.interrupted();
         try {
             writer.join(MAX_WAIT_MILLIS);

@@ -1,6 +1,7 @@
 package io.onlink.probe;
 
 import io.onlink.inet.Ip;
+import io.onlink.thread.FatalErrors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +47,7 @@ final class HostQuestions {
         // Each caller has its own result, so that cancelling an earlier question does not end this one.
         Question earlier = questions.put(tunnelAddress, question);
         if (earlier != null) {
-            var unused = question.answer.thenAccept(earlier.answer::complete);
+            FatalErrors.onResult(question.answer, earlier.answer::complete);
         }
         return question.answer;
     }

@@ -10,6 +10,8 @@ import io.onlink.linux.TunnelSocket;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.KernelException;
 import io.onlink.route.Trial;
+import io.onlink.thread.InputFaults;
+import io.onlink.thread.Worker;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +48,7 @@ public final class ProbeThread implements AutoCloseable {
     private final Callbacks callbacks;
     private final Prober prober = new Prober(new SecureRandom(), System.nanoTime());
     private final HostQuestions hostQuestions;
-    private final Thread thread = new Thread(this::run, "onlink-probe");
+    private final Thread thread = Worker.thread("onlink-probe", this::run);
     private final Trials trials = new Trials(new SecureRandom(), System.nanoTime());
     private final FallbackWindows fallbacks = new FallbackWindows();
     private LongSupplier overloadDelay = () -> 0;
@@ -94,7 +96,6 @@ public final class ProbeThread implements AutoCloseable {
     /** Starts in the calling thread's network namespace, without any peers. */
     public static ProbeThread start(TunnelSocket.Place place, Keyring keys, Callbacks callbacks) {
         ProbeThread probing = new ProbeThread(place, keys, callbacks);
-        probing.thread.setDaemon(true);
         probing.thread.start();
         return probing;
     }
@@ -221,9 +222,6 @@ public final class ProbeThread implements AutoCloseable {
                 }
                 logged = true;
                 waitToRetry("cannot probe through the tunnel: " + e.text());
-            } catch (RuntimeException e) {
-                LOG.error("probing failed; restarting it", e);
-                waitToRetry("cannot probe through the tunnel: " + e);
             } finally {
                 socket(null);
             }
@@ -281,7 +279,11 @@ public final class ProbeThread implements AutoCloseable {
         synchronized (this) {
             prober.minInterval(overloadDelay.getAsLong());
             Receiver receiver = new Receiver(open);
-            open.receive(receiver);
+            try {
+                open.receive(receiver);
+            } catch (RuntimeException | Error fault) {
+                InputFaults.PROBE.dropped("a packet to " + place.address(), fault);
+            }
             if (receiver.failure != null) {
                 throw receiver.failure;
             }

@@ -1,18 +1,13 @@
 package io.onlink.state;
 
 import io.onlink.config.IoErrors;
+import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -47,11 +42,7 @@ public abstract class AsyncFile<T> implements AutoCloseable {
     /** Whether the pending list waits for the next attempt after a failure. A new change does not wait that long. */
     private final AtomicBoolean retrying = new AtomicBoolean();
 
-    private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "onlink-state");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Worker writer = new Worker("onlink-state");
 
     /** Content of the file; used by the writing thread only. */
     private byte[] written = {};
@@ -94,15 +85,7 @@ public abstract class AsyncFile<T> implements AutoCloseable {
     public void keep(List<T> list) {
         boolean idle = pending.getAndSet(List.copyOf(list)) == null;
         if (retrying.getAndSet(false) || idle) {
-            writeAfter(Duration.ofSeconds(PAUSE_SECONDS));
-        }
-    }
-
-    private void writeAfter(Duration wait) {
-        try {
-            var unused = writer.schedule(this::write, wait.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException closing) {
-            LOG.trace("closing", closing);
+            writer.after(Duration.ofSeconds(PAUSE_SECONDS), this::write);
         }
     }
 
@@ -135,7 +118,7 @@ public abstract class AsyncFile<T> implements AutoCloseable {
             countFailure();
             retrying.set(true);
             if (pending.compareAndSet(null, list)) {
-                writeAfter(retry);
+                writer.after(retry, this::write);
             }
         }
     }
@@ -148,16 +131,12 @@ public abstract class AsyncFile<T> implements AutoCloseable {
     /** Writes the last change, and waits up to {@value #CLOSE_SECONDS} s for it. */
     @Override
     public void close() {
-        try {
-            writer.submit(this::write).get(CLOSE_SECONDS, TimeUnit.SECONDS);
-        } catch (TimeoutException | ExecutionException e) {
+        writer.execute(this::write);
+        if (!writer.await(Duration.ofSeconds(CLOSE_SECONDS))) {
             LOG.warn(
-                    "cannot write {} before stopping: {}; the next start uses its previous content",
-                    file,
-                    e.toString());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+                    "cannot write {} before stopping: the disk does not respond; the next start uses its previous content",
+                    file);
         }
-        writer.shutdownNow();
+        writer.close();
     }
 }

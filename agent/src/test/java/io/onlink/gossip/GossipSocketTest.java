@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.onlink.thread.InputFaults;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -13,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class GossipSocketTest {
-    /** Netty would only log the error and end the event loop. The agent would continue without gossip. */
+    /** With a class missing, the agent would continue without gossip. */
     @Test
-    void errorReachesTheUncaughtExceptionHandler() throws Exception {
+    void onlyABrokenInstallationEndsTheAgent() throws Exception {
         CompletableFuture<Throwable> caught = new CompletableFuture<>();
         MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(
                 1,
@@ -29,12 +30,18 @@ class GossipSocketTest {
         NoClassDefFoundError thrown = new NoClassDefFoundError("io/onlink/gossip/swim/Suspicion");
         try (GossipSocket socket =
                         GossipSocket.open(new InetSocketAddress(here, 0), group.next(), (packet, length, from) -> {
+                            if (packet[0] == 0) {
+                                throw new StackOverflowError("drops only this datagram");
+                            }
                             throw thrown;
                         });
                 DatagramChannel sender = DatagramChannel.open()) {
             InetSocketAddress to = (InetSocketAddress) ((DatagramChannel) socket.selectableChannel()).getLocalAddress();
+            long before = InputFaults.GOSSIP.count();
+            assertThat(sender.send(ByteBuffer.wrap(new byte[] {0}), to)).isOne();
             assertThat(sender.send(ByteBuffer.wrap(new byte[] {1}), to)).isOne();
             assertThat(caught.get(30, TimeUnit.SECONDS)).isSameAs(thrown);
+            assertThat(InputFaults.GOSSIP.count()).isEqualTo(before + 1);
         } finally {
             var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }

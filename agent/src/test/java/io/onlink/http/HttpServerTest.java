@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.thread.InputFaults;
+import io.onlink.thread.Uncaught;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -37,6 +39,10 @@ class HttpServerTest {
                 throw new IllegalStateException("a page that throws");
             }),
             new Endpoint("GET", "/v1/status", false, () -> Response.text(200, "all is well")),
+            new Endpoint("GET", "/v1/error", false, () -> {
+                throw new NoClassDefFoundError("thrown by the test");
+            }),
+            new Endpoint("GET", "/v1/unsendable", false, () -> new Response(200, "no\nheader", "")),
             Endpoint.below("/v1/explain/", rest -> Response.text(200, "rest=" + rest)),
             Endpoint.later("POST", "/v1/leave", () -> leave)));
 
@@ -137,6 +143,18 @@ class HttpServerTest {
             leave.complete(Response.text(200, "4 routes withdrawn"));
             server.close();
             assertThat(leaving.readToEnd()).endsWith("4 routes withdrawn\n");
+        }
+    }
+
+    @Test
+    void faultEndsOnlyThatRequest() throws IOException {
+        long before = InputFaults.HTTP.count();
+        try (Uncaught uncaught = new Uncaught()) {
+            assertThat(overUnix(last("GET /v1/error"))).startsWith("HTTP/1.1 500 ");
+            assertThat(overUnix(last("GET /v1/unsendable"))).isEmpty();
+            assertThat(overUnix(last("GET /healthz"))).endsWith("alive\n");
+            assertThat(InputFaults.HTTP.count()).isEqualTo(before + 2);
+            assertThat(uncaught.agentEnded()).isFalse();
         }
     }
 

@@ -4,11 +4,13 @@ import static io.onlink.ipsec.TwoNodes.OFF;
 import static io.onlink.ipsec.TwoNodes.PREFER;
 import static io.onlink.ipsec.TwoNodes.REQUIRE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.ipsec.PairStatus.Kind;
 import io.onlink.ipsec.TwoNodes.Host;
 import io.onlink.mesh.Feature;
 import io.onlink.route.Outer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,6 +74,37 @@ class KeyExchangeTest {
     private void assertKernelsEmpty() {
         assertThat(List.of(a.kernel.states, a.kernel.policies, b.kernel.states, b.kernel.policies))
                 .allMatch(Map::isEmpty);
+    }
+
+    @Test
+    void faultDropsOnlyThatKeyMessage() {
+        start(1, REQUIRE, REQUIRE);
+        List<Throwable> faults = new ArrayList<>();
+        mesh.dropped = faults::add;
+        mesh.alter = message -> new KeyMessage(
+                message.sequence(),
+                0,
+                true,
+                new KeyMessage.Side(message.side().epoch() + 1, "no key", 0, 0, true, false, false, true, true));
+        a.rekey();
+        mesh.run(5);
+        assertThat(faults).isNotEmpty();
+        mesh.alter = message -> message;
+        mesh.run(30);
+        assertThat(mesh.lost + mesh.readable).isZero();
+        assertEncryptedAndIdle();
+    }
+
+    @Test
+    void faultThatOutlastsTheMessageEndsTheAgent() {
+        start(1, REQUIRE, REQUIRE);
+        mesh.dropped = fault -> {};
+        b.kill();
+        a.flush();
+        a.kernel.refuses = () -> {
+            throw new IllegalStateException("thrown by the test");
+        };
+        assertThatThrownBy(() -> mesh.run(5)).hasMessage("thrown by the test");
     }
 
     @ParameterizedTest

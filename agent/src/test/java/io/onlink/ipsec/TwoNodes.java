@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Two nodes in simulated time. Both send traffic at every tick and between any two changes of their kernels. Passes run
@@ -39,6 +40,14 @@ final class TwoNodes {
 
     /** Share of changes that a kernel refuses. */
     double kernelFaults;
+
+    /** Gets the faults for which a message was dropped. */
+    Consumer<Throwable> dropped = fault -> {
+        throw new AssertionError(fault);
+    };
+
+    /** Changes each message on its way. */
+    UnaryOperator<KeyMessage> alter = message -> message;
 
     int lost;
     int readable;
@@ -184,6 +193,11 @@ final class TwoNodes {
         }
 
         @Override
+        public void dropped(Ipv4 from, Throwable fault) {
+            dropped.accept(fault);
+        }
+
+        @Override
         public void test(Advertisement to) {
             transmit(17, TEST_PORT, to.gossipPort(), arrived -> {});
         }
@@ -193,7 +207,7 @@ final class TwoNodes {
             assertThat(to.features()).contains(Feature.KEY_EXCHANGE);
             messages++;
             var received = new EspReconciler.Received(
-                    self.boot(), KeyMessage.decode(message.encode()).orElseThrow());
+                    self.boot(), alter.apply(KeyMessage.decode(message.encode()).orElseThrow()));
             Runnable deliver = () -> {
                 if (to.equals(other().self)) {
                     other().inbox.put(nodeIp, received);

@@ -8,12 +8,11 @@ import io.onlink.guard.DroppedSource;
 import io.onlink.inet.Ipv4;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.TunnelSocket;
-import io.onlink.log.LogLines;
 import io.onlink.mesh.NodeName;
+import io.onlink.thread.Uncaught;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,20 +85,16 @@ class ProbeThreadTest {
     }
 
     @Test
-    void probingContinuesAfterAnInternalError() throws Exception {
+    void internalErrorEndsTheAgent() throws Exception {
         Namespace.inside(() -> {
             addRoute();
-            AtomicInteger calls = new AtomicInteger();
             Supplier<Set<DroppedSource>> dropped = () -> {
-                if (calls.incrementAndGet() == 1) {
-                    throw new IllegalStateException("thrown by the test");
-                }
-                return Set.of(new DroppedSource(Ipv4.parse("172.31.7.99"), Ipv4.parse("10.42.2.0")));
+                throw new IllegalStateException("thrown by the test");
             };
-            try (LogLines log = new LogLines(ProbeThread.class);
+            try (Uncaught uncaught = new Uncaught();
                     ProbeThread probing = start(dropped)) {
-                awaitText(probing, "guard drops: its packets come from 172\\.31\\.7\\.99");
-                assertThat(log.taken()).contains("ERROR probing failed; restarting it");
+                assertThat(uncaught.fault()).hasMessage("thrown by the test");
+                assertThat(probing.isUp()).isFalse();
             }
         });
     }

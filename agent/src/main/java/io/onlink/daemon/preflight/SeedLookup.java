@@ -2,6 +2,7 @@ package io.onlink.daemon.preflight;
 
 import io.onlink.config.Seed;
 import io.onlink.inet.Ipv4;
+import io.onlink.thread.Worker;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -11,8 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,17 +45,11 @@ final class SeedLookup {
 
     /** The first seed that resolves to another host; empty if none does. */
     Optional<Found> first(List<Seed> seeds) {
-        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, task -> {
-            Thread thread = new Thread(task, "onlink-seeds");
-            thread.setDaemon(true);
-            return thread;
-        });
-        try {
+        try (Worker threads = new Worker("onlink-seeds", AT_ONCE)) {
             List<CompletableFuture<Optional<Ipv4>>> addresses = seeds.stream()
                     .map(seed -> seed.address().isPresent()
                             ? CompletableFuture.completedFuture(seed.address())
-                            : CompletableFuture.supplyAsync(() -> resolve(seed.host()), threads)
-                                    .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS))
+                            : resolveOn(threads, seed.host()))
                     .toList();
             for (int i = 0; i < seeds.size(); i++) {
                 Optional<Ipv4> address = addresses.get(i).join().filter(found -> !found.isLoopback());
@@ -65,9 +58,13 @@ final class SeedLookup {
                 }
             }
             return Optional.empty();
-        } finally {
-            threads.shutdownNow();
         }
+    }
+
+    private CompletableFuture<Optional<Ipv4>> resolveOn(Worker threads, String host) {
+        CompletableFuture<Optional<Ipv4>> address = new CompletableFuture<>();
+        threads.execute(() -> address.complete(resolve(host)));
+        return address.completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private Optional<Ipv4> resolve(String host) {

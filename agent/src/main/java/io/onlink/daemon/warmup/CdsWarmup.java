@@ -10,6 +10,7 @@ import io.onlink.daemon.preflight.ConfigFileCheck;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.LibC;
+import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -163,8 +164,7 @@ public final class CdsWarmup {
                 place -> 0,
                 (config, fix, json, out) -> 0,
                 ConfigFileCheck::problems);
-        Thread thread = new Thread(() -> new OnlinkCommand(commands).run(arguments, Map.of()), "warmup-" + number);
-        thread.setDaemon(true);
+        Thread thread = Worker.thread("warmup-" + number, () -> new OnlinkCommand(commands).run(arguments, Map.of()));
         thread.start();
         return thread;
     }

@@ -10,6 +10,7 @@ import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
+import io.onlink.thread.Worker;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -104,7 +105,7 @@ public final class KernelMonitor implements AutoCloseable {
             Source source, int stopEvent, IntPredicate isOwnPort, Listener listener, @Nullable Filter filter)
             throws KernelException {
         this.filter = filter == null ? this::isRelevant : filter;
-        this.thread = new Thread(this::run, filter == null ? "kernel-monitor" : "guard-monitor");
+        this.thread = Worker.thread(filter == null ? "kernel-monitor" : "guard-monitor", this::run);
         this.source = source;
         this.socket = source.open();
         this.stopEvent = stopEvent;
@@ -143,7 +144,6 @@ public final class KernelMonitor implements AutoCloseable {
         }
         try {
             KernelMonitor monitor = new KernelMonitor(source, stopEvent, isOwnPort, listener, filter);
-            monitor.thread.setDaemon(true);
             monitor.thread.start();
             return monitor;
         } catch (KernelException e) {
@@ -182,10 +182,10 @@ public final class KernelMonitor implements AutoCloseable {
                         listener.overrun();
                     }
                     listen();
-                } catch (KernelException | RuntimeException e) {
+                } catch (KernelException e) {
                     open = false;
                     socket.close();
-                    listener.failed(e instanceof KernelException known ? known.text() : e.toString());
+                    listener.failed(e.text());
                     pause();
                 }
             }

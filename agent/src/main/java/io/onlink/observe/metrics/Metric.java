@@ -336,6 +336,11 @@ public enum Metric {
             Type.GAUGE,
             "onlink_gossip_key_read_timestamp_seconds",
             "When the key file was last read successfully, by the host's clock; 0 without a key file"),
+    INPUT_FAULTS(
+            Type.COUNTER,
+            "onlink_input_faults_total",
+            "Packets and requests dropped because of a bug in Onlink; the log has the cause",
+            Label.of("input", "gossip", "probe", "ipsec", "http")),
     LOG_EVENTS(
             Type.COUNTER,
             "onlink_log_events_total",

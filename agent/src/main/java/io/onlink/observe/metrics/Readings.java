@@ -44,6 +44,7 @@ final class Readings implements MultiCollector {
             Metric.NETLINK_OVERRUNS,
             Metric.NETLINK_DUMP_RETRIES,
             Metric.LOOP_LAG,
+            Metric.INPUT_FAULTS,
             Metric.LOG_EVENTS);
 
     private final Map<Metric, Supplier<? extends Map<String, ? extends Number>>> sources = new ConcurrentHashMap<>();

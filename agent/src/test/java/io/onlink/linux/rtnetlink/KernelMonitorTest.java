@@ -14,6 +14,7 @@ import io.onlink.route.Change;
 import io.onlink.route.KernelException;
 import io.onlink.route.Nexthop;
 import io.onlink.route.Route;
+import io.onlink.thread.Uncaught;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -241,24 +242,18 @@ class KernelMonitorTest {
     }
 
     @Test
-    void failingListenerDoesNotStopMonitoring() throws Exception {
+    void failingListenerEndsTheAgent() throws Exception {
         inside(() -> {
-            AtomicInteger calls = new AtomicInteger();
             Counter counter = new Counter() {
                 @Override
                 public void changed() {
-                    super.changed();
-                    if (calls.incrementAndGet() == 1) {
-                        throw new IllegalStateException("once");
-                    }
+                    throw new IllegalStateException("thrown by the test");
                 }
             };
-            try (KernelMonitor monitor = KernelMonitor.start(port -> false, counter, 1 << 20)) {
+            try (Uncaught uncaught = new Uncaught();
+                    KernelMonitor monitor = KernelMonitor.start(port -> false, counter, 1 << 20)) {
                 run("ip route add 10.42.5.0/24 dev far proto 114");
-                await().atMost(10, TimeUnit.SECONDS).until(() -> counter.overruns.get() == 1);
-                assertThat(counter.failures).containsExactly("java.lang.IllegalStateException: once");
-                run("ip route del 10.42.5.0/24");
-                await().atMost(10, TimeUnit.SECONDS).until(() -> counter.changes.get() > 1);
+                assertThat(uncaught.fault()).hasMessage("thrown by the test");
                 assertThat(monitor).isNotNull();
             }
         });
