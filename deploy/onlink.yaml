@@ -21,6 +21,10 @@ seed: seed.example.net
 # node's own and a peer's.
 #overlay-cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, fc00::/7]
 
+# Whether packets for overlay-cidr that have no route into the mesh are refused. With false they follow the
+# default route, unencrypted. Needs overlay-cidr.
+#overlay-unreachable: false
+
 # The shortest prefix length that a subnet may have: 0 to 32 for IPv4, 33 to 128 for IPv6, or one of each. A
 # shorter one is refused, this node's own and a peer's.
 #min-prefix-length: [8, 48]

@@ -15,6 +15,7 @@ configMapGenerator:
     literals:
       # The pod network of the cluster: podSubnet in kubeadm, clusterCIDR in kube-proxy.
       - ONLINK_OVERLAY_CIDR=10.244.0.0/16
+      - ONLINK_OVERLAY_UNREACHABLE=true
       - ONLINK_SUBNET=auto
       - ONLINK_BRIDGE=onlink0
       - ONLINK_MASQUERADE=true

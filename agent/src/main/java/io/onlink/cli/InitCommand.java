@@ -60,6 +60,7 @@ final class InitCommand {
             settings.add(Setting.NODE_IP, nodeIp().toString());
         }
         settings.add(Setting.SUBNET, "auto");
+        settings.add(Setting.OVERLAY_UNREACHABLE, "true");
         settings.add(Setting.BRIDGE, BRIDGE);
         Config config = settings.check();
         checkOverlay(config, used);

@@ -41,6 +41,9 @@ final class JoinCommand {
         Invitation invitation = readInvitation();
         settings.addAll(invitation.settings());
         settings.add(Setting.SUBNET, "auto");
+        if (settings.has(Setting.OVERLAY_CIDR)) {
+            settings.add(Setting.OVERLAY_UNREACHABLE, "true");
+        }
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
             if (invitation.files().containsKey(file)) {
                 settings.add(file, settings.fileOf(file).toString());

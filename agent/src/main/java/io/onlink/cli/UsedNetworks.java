@@ -1,5 +1,6 @@
 package io.onlink.cli;
 
+import io.onlink.host.NameServers;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -21,6 +22,9 @@ import java.util.stream.Stream;
 record UsedNetworks(List<Prefix> networks) {
     /** Shorter prefixes are default routes. Some VPNs divide theirs in two. */
     private static final int MIN_LENGTH = 8;
+
+    /** From {@code include/uapi/linux/route.h}. */
+    private static final int RTF_REJECT = 0x200;
 
     /**
      * Private networks of 65,536 addresses, in the order in which they are chosen. The first ones are not what k3s (10.42,
@@ -45,13 +49,12 @@ record UsedNetworks(List<Prefix> networks) {
     static UsedNetworks of(Path root) {
         List<Prefix> found = new ArrayList<>();
         addRoutes(lines(root.resolve("proc/net/fib_trie")), found);
-        lines(root.resolve("proc/net/ipv6_route")).forEach(line -> found.add(ipv6Destination(line)));
-        for (String file : List.of("etc/resolv.conf", "run/systemd/resolve/resolv.conf")) {
-            lines(root.resolve(file)).stream()
-                    .filter(line -> line.matches("nameserver\\s+[0-9.]+\\s*"))
-                    .map(line -> Ipv4.parse(line.replaceAll("[^0-9.]", "")))
-                    .forEach(address -> found.add(new Prefix(address, 32)));
-        }
+        lines(root.resolve("proc/net/ipv6_route")).stream()
+                .filter(line -> !rejects(line))
+                .forEach(line -> found.add(ipv6Destination(line)));
+        NameServers.of(root)
+                .forEach(address ->
+                        found.add(new Prefix(address, address.family().bits())));
         lines(root.resolve("proc/net/tcp")).stream()
                 .skip(1)
                 .map(UsedNetworks::remoteAddress)
@@ -87,6 +90,11 @@ record UsedNetworks(List<Prefix> networks) {
     private static Prefix ipv6Destination(String line) {
         String[] columns = line.split(" ", 3);
         return Prefix.of(Ip.of(HexFormat.of().parseHex(columns[0])), Integer.parseInt(columns[1], 16));
+    }
+
+    /** Whether the flags, in the ninth column, are those of a route such as {@code unreachable}. */
+    private static boolean rejects(String line) {
+        return (Long.parseLong(line.split(" +", -1)[8], 16) & RTF_REJECT) != 0;
     }
 
     /** The third column of {@code /proc/net/tcp}, such as {@code 0100007F:0016} for 127.0.0.1 (proc(5)). */

@@ -51,6 +51,7 @@ public record Config(
         Optional<PrefixLengths> autoSubnet,
         List<Seed> seeds,
         List<Prefix> overlay,
+        boolean overlayUnreachable,
         PrefixLengths minPrefixLength,
         Optional<Path> authority,
         Optional<Path> grant,
@@ -107,6 +108,7 @@ public record Config(
                 autoSubnet,
                 seeds,
                 overlay,
+                overlayUnreachable,
                 minPrefixLength,
                 authority,
                 grant,
@@ -146,9 +148,9 @@ public record Config(
                 .isEmpty();
     }
 
-    /** Whether {@link #hold} was given by flag, environment or file, even if it equals the default. */
-    public boolean holdIsSet() {
-        return effective.stream().anyMatch(line -> line.setting() == Setting.HOLD && !line.isDefault());
+    /** Whether a setting was given by flag, environment or file, even if it equals the default. */
+    public boolean isSet(Setting setting) {
+        return effective.stream().anyMatch(line -> line.setting() == setting && !line.isDefault());
     }
 
     /** Whether packets between nodes are encrypted. */

@@ -168,6 +168,7 @@ public final class ConfigReader {
                         : Optional.empty(),
                 seeds.stream().map(Located::value).distinct().toList(),
                 overlay.stream().map(Located::value).toList(),
+                values.one(Setting.OVERLAY_UNREACHABLE, ValueParser::bool, false),
                 lengths(values, Setting.MIN_PREFIX_LENGTH, ValueParser::prefixLength, MIN_LENGTHS),
                 values.oneUnless("none", Setting.AUTHORITY, ValueParser::absolute),
                 values.oneUnless("none", Setting.GRANT, ValueParser::absolute),

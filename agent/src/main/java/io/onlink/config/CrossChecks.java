@@ -42,6 +42,7 @@ final class CrossChecks {
         config.autoSubnet().ifPresent(this::checkAuto);
         checkIpv6();
         checkBridge();
+        checkOwnOverlay(Setting.OVERLAY_UNREACHABLE, config.overlayUnreachable(), "this host");
         checkWorkloads();
         checkPorts();
         checkKeys();
@@ -186,13 +187,18 @@ final class CrossChecks {
         }
     }
 
-    private void checkWorkloads() {
-        if (config.masquerade() && values.origin(Setting.OVERLAY_CIDR).equals(RawSettings.DEFAULT)) {
+    private void checkOwnOverlay(Setting setting, boolean on, String affected) {
+        if (on && values.origin(Setting.OVERLAY_CIDR).equals(RawSettings.DEFAULT)) {
             values.problem(
-                    Setting.MASQUERADE,
+                    setting,
                     "needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses, such as"
-                            + " 10.42.0.0/16. With the default, workloads could not reach any other private network");
+                            + " 10.42.0.0/16. With the default, " + affected
+                            + " could not reach any other private network");
         }
+    }
+
+    private void checkWorkloads() {
+        checkOwnOverlay(Setting.MASQUERADE, config.masquerade(), "workloads");
         if (config.cni().isPresent() && config.bridge().isEmpty() && values.valid(Setting.BRIDGE)) {
             values.problem(Setting.CNI, "needs a bridge for the containers; set bridge, such as onlink0");
         }

@@ -39,6 +39,12 @@ public enum Setting {
                     + " this node's own and a peer's.",
             "One prefix that covers all subnets of the mesh, such as 10.42.0.0/16, limits the effect of a peer's"
                     + " mistake."),
+    OVERLAY_UNREACHABLE(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether packets for overlay-cidr that have no route into the mesh are refused. With false they follow the"
+                    + " default route, unencrypted. Needs overlay-cidr.",
+            "true, if only this mesh uses overlay-cidr. A prefix that contains a node IP, a seed, the default gateway"
+                    + " or a name server is left out."),
     MIN_PREFIX_LENGTH(
             Form.many("LENGTH", "bits", "8,48"),
             "The shortest prefix length that a subnet may have: 0 to 32 for IPv4, 33 to 128 for IPv6, or one of"

@@ -6,6 +6,7 @@ import io.onlink.agent.EventQueue;
 import io.onlink.agent.PassReport;
 import io.onlink.agent.SubnetSearch;
 import io.onlink.config.Config;
+import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.crypto.BadKeyFile;
@@ -19,6 +20,7 @@ import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.MembershipException;
 import io.onlink.host.HostWatch;
+import io.onlink.host.NameServers;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
 import io.onlink.http.Response;
@@ -50,6 +52,7 @@ import io.onlink.route.KernelException;
 import io.onlink.route.Reconciler;
 import io.onlink.route.TunnelFilter;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.UnreachableRoutes;
 import io.onlink.state.DiskWriter;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
@@ -125,6 +128,7 @@ public final class Daemon {
     private NodeStateFile nodeState;
     private @Nullable AutoSubnet autoSubnet;
     private Encryption encryption;
+    private UnreachablePrefixes unreachable;
 
     // openPages()
     private AgentMetrics metrics;
@@ -181,9 +185,9 @@ public final class Daemon {
         try (resources) {
             load();
             openPages();
+            unreachable.install(kernel);
             if (!chooseSubnet()) {
-                leaveResponse.complete(Response.text(200, "stopped; this host had no subnet yet"));
-                return 0;
+                return leaveWithoutSubnet();
             }
             prepareHost();
             join();
@@ -237,6 +241,8 @@ public final class Daemon {
         if (dryRun == null) {
             encryption.check(linux, nodeIp);
         }
+        unreachable = resources.add(new UnreachablePrefixes(config, nodeIp, NameServers::ofThisHost));
+        page.overlay = unreachable::text;
     }
 
     private KeyReloader loadKeys() throws StartupException {
@@ -292,7 +298,8 @@ public final class Daemon {
                 page.subnet = () -> "subnet " + search.text() + "\n";
                 driver.start();
                 watchKeys();
-                Optional<Prefix> chosen = search.run(events, watchdog::passed);
+                unreachable.resolvedSeeds(driver::seeds);
+                Optional<Prefix> chosen = search.run(events, this::afterSearchStep);
                 if (chosen.isEmpty()) {
                     driver.leave();
                     return false;
@@ -308,8 +315,29 @@ public final class Daemon {
             LOG.info("this host has the subnet {}", subnet);
             page.subnet = () -> "subnet " + subnet + " (auto)\n";
         }
+        unreachable.ownSubnets(config.subnets());
         page.ownSubnets = config.subnets();
         return true;
+    }
+
+    private void afterSearchStep() {
+        watchdog.passed();
+        try {
+            unreachable.install(kernel);
+        } catch (KernelException e) {
+            LOG.warn("{}; trying again", e.text());
+        }
+    }
+
+    private int leaveWithoutSubnet() throws KernelException {
+        unreachable.forget();
+        List<Failure> failures = kernel.apply(UnreachableRoutes.deleteAll(kernel.dump()));
+        String text = "stopped; this host had no subnet yet";
+        leaveResponse.complete(
+                failures.isEmpty()
+                        ? Response.text(200, text)
+                        : Response.text(202, text + "; " + failures.get(0) + ". Fix that, then run 'onlink cleanup'"));
+        return 0;
     }
 
     /** Creates the packet guard and the tunnel. */
@@ -328,7 +356,7 @@ public final class Daemon {
                 nodeState,
                 PeerCacheFile.read(config.stateDir()),
                 new SecureRandom());
-        reconciler = node.reconciler().with(carriers);
+        reconciler = node.reconciler().with(carriers).with(unreachable);
         host.setUp(reconciler, links);
         guard.replaceOthers();
 
@@ -353,6 +381,7 @@ public final class Daemon {
         sockets = new GossipSockets(node.gossipSettings());
         GossipDriver driver = resources.add(node.gossip(sockets, rejoinFile, router));
         membership = driver;
+        unreachable.resolvedSeeds(driver::seeds);
         probing = resources.add(
                 dryRun == null
                         ? PathProbing.start(config, links, keys.keyring(), probeCallbacks())
@@ -429,6 +458,7 @@ public final class Daemon {
         page.workloads.withdraw(config);
         // The next run may join another mesh.
         rejoinFile.forget();
+        unreachable.forget();
         peerCache.keep(List.of());
         nodeState.surrender();
         membership.leave();
@@ -608,7 +638,7 @@ public final class Daemon {
                 grants.grant(),
                 rules(),
                 config.hold(),
-                config.holdIsSet(),
+                config.isSet(Setting.HOLD),
                 config.massDepartureShare() < 100,
                 config.resync(),
                 config.viewMaxAge(),

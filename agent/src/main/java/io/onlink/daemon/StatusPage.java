@@ -35,6 +35,7 @@ final class StatusPage {
     volatile Supplier<String> seeds = StatusPage::nothing;
     volatile Supplier<String> subnet = StatusPage::nothing;
     volatile Supplier<String> filter = StatusPage::nothing;
+    volatile Supplier<String> overlay = StatusPage::nothing;
     volatile Supplier<String> host = StatusPage::nothing;
     volatile Supplier<String> pathProblems = StatusPage::nothing;
     volatile Supplier<String> paths = () -> "not probing: the agent is starting\n";
@@ -65,6 +66,7 @@ final class StatusPage {
                 + status.text()
                 + encryption.get()
                 + pairLines()
+                + overlay.get()
                 + workloads.text()
                 + host.get()
                 + pathProblems.get());

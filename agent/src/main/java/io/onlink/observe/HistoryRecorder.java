@@ -170,7 +170,7 @@ public final class HistoryRecorder {
         return switch (change.operation()) {
             case "add" -> "missing";
             case "delete" -> "extra";
-            default -> "changed";
+            default -> change instanceof Change.SetUnreachable ? "missing" : "changed";
         };
     }
 
@@ -180,6 +180,9 @@ public final class HistoryRecorder {
         }
         if (change instanceof Change.ReplaceRoute replace) {
             return replace.after().dst();
+        }
+        if (change instanceof Change.SetUnreachable set) {
+            return set.dst();
         }
         return change instanceof Change.DeleteRoute delete ? delete.route().dst() : null;
     }

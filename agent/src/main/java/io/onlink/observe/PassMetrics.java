@@ -69,7 +69,7 @@ public final class PassMetrics {
     private static Map<String, Integer> driftByKind(List<Change> repairs) {
         Map<String, Integer> drift = new HashMap<>();
         for (Change change : repairs) {
-            String kind = change instanceof Change.AddRoute
+            String kind = change instanceof Change.AddRoute || change instanceof Change.SetUnreachable
                     ? "missing"
                     : change instanceof Change.DeleteRoute
                             ? "extra"

@@ -82,6 +82,15 @@ public sealed interface Change {
         }
     }
 
+    /** Adds or deletes one of the {@link UnreachableRoutes}. Other routes to the destination stay. */
+    record SetUnreachable(Prefix dst, boolean present) implements Change {
+        @Override
+        public String toString() {
+            return "ip route " + (present ? "add" : "del") + " unreachable " + dst + " metric "
+                    + UnreachableRoutes.METRIC;
+        }
+    }
+
     /** Adds a nexthop object. Refused with EEXIST if the id is in use. */
     record AddNexthop(Nexthop nexthop) implements Change {
         @Override

@@ -25,6 +25,7 @@ public final class Reconciler {
     private final TunnelFilter filter;
     private final DevicePlan devicePlan = new DevicePlan();
     private Carriers carriers = Carriers.PLAIN;
+    private UnreachableRoutes unreachable = UnreachableRoutes.NONE;
 
     /** Whether the mesh was larger than {@link #maxPlainPeers} at any time in this run. */
     private boolean largeMesh;
@@ -57,6 +58,12 @@ public final class Reconciler {
     /** Uses these carriers instead of the tunnel alone. Call it before the first pass. */
     public Reconciler with(Carriers others) {
         carriers = others;
+        return this;
+    }
+
+    /** Keeps these unreachable routes too. Call it before the first pass. */
+    public Reconciler with(UnreachableRoutes routes) {
+        unreachable = routes;
         return this;
     }
 
@@ -97,6 +104,8 @@ public final class Reconciler {
             filter.ensure(dump.table().routes());
         }
         PeerView view = admit.apply(dump);
+        apply(unreachable.changes(dump, view), applied, failures);
+        failures.removeIf(UnreachableRoutes::existsAlready);
         int tunnelMtu = dump.link(settings.tunnel()).map(Link::mtu).orElse(0);
         CarrierChoice choice = new CarrierChoice(carriers, settings, facts, view, dump.table());
         Set<Device> devices = choice.devices().keySet();
@@ -219,6 +228,7 @@ public final class Reconciler {
     public List<Failure> withdraw() throws KernelException {
         Dump dump = kernel.dump();
         List<Change> changes = new ArrayList<>(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
+        changes.addAll(UnreachableRoutes.deleteAll(dump));
         changes.addAll(DevicePlan.deleteAll(dump));
         dump.link(settings.tunnel())
                 .map(Link::ownAddresses)

@@ -1,9 +1,11 @@
 package io.onlink.route;
 
+import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -12,19 +14,21 @@ import java.util.stream.Stream;
  * @param routes sorted by destination
  * @param nexthops sorted by id
  * @param standby routes for probes of carriers that are not in use
+ * @param unreachable destinations of the {@link UnreachableRoutes}
  */
-public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> standby) {
+public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> standby, Set<Prefix> unreachable) {
     public static final Table EMPTY = new Table(List.of(), List.of());
 
     public Table {
         routes = List.copyOf(routes);
         nexthops = List.copyOf(nexthops);
         standby = List.copyOf(standby);
+        unreachable = Set.copyOf(unreachable);
     }
 
-    /** Without standby routes. */
+    /** Without standby and unreachable routes. */
     public Table(List<Route> routes, List<Nexthop> nexthops) {
-        this(routes, nexthops, List.of());
+        this(routes, nexthops, List.of(), Set.of());
     }
 
     /** Sorts both collections, and sets the standby routes apart. */
@@ -36,7 +40,11 @@ public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> stan
         Collections.sort(active);
         Collections.sort(standby);
         Collections.sort(byId);
-        return new Table(active, byId, standby);
+        return new Table(active, byId, standby, Set.of());
+    }
+
+    public Table withUnreachable(Set<Prefix> destinations) {
+        return new Table(routes, nexthops, standby, destinations);
     }
 
     /** All routes that do not use the tunnel, standby routes too. */

@@ -49,6 +49,9 @@ class NewHostTest {
                 # The prefixes in which all subnets of the mesh must lie
                 overlay-cidr: 10.50.0.0/16
 
+                # Whether packets for overlay-cidr that have no route into the mesh are refused
+                overlay-unreachable: true
+
                 # The file with the mesh's keys, one per line as 'onlink keygen' prints them
                 key-file: DIR/key
 
@@ -132,6 +135,9 @@ class NewHostTest {
 
                 # The prefixes in which all subnets of the mesh must lie
                 overlay-cidr: 10.50.0.0/16
+
+                # Whether packets for overlay-cidr that have no route into the mesh are refused
+                overlay-unreachable: true
                 """).contains("\nbridge: mybr0\n");
         assertThat(file("b/key")).hasContent(KEY + "\n");
         assertThat(permissions("b/key")).isEqualTo("rw-------");

@@ -36,7 +36,7 @@ class UsedNetworksTest {
                         /32 universe UNICAST
                 """);
         write("etc/resolv.conf", "# nameserver 10.9.9.9\nnameserver 127.0.0.53\nnameserver ::1\nsearch example.net\n");
-        write("run/systemd/resolve/resolv.conf", "nameserver 10.52.0.2 \n");
+        write("run/systemd/resolve/resolv.conf", "nameserver 192.168.1\nnameserver 10.52.0.2 \n");
         write("proc/net/tcp", """
                   sl  local_address rem_address   st tx_queue
                    0: 0100007F:0016 00000000:0000 0A 00000000:00000000
@@ -50,6 +50,7 @@ class UsedNetworksTest {
                         "10.50.7.0/26",
                         "100.100.100.100/32",
                         "127.0.0.53/32",
+                        "::1/128",
                         "10.52.0.2/32",
                         "0.0.0.0/32",
                         "10.53.3.5/32");
@@ -60,7 +61,8 @@ class UsedNetworksTest {
     void ipv6RoutesAreFound() throws Exception {
         String none = "0".repeat(32);
         String rest = " " + none + " 00 " + none + " 00000100 00000001 00000000 00000001     eth0\n";
-        write("proc/net/ipv6_route", "fd420000000000070000000000000000 40" + rest + none + " 00" + rest);
+        String unreachable = "fd420000000000000000000000000000 30" + rest.replace("00000001     eth0", "00200200 lo");
+        write("proc/net/ipv6_route", unreachable + "fd420000000000070000000000000000 40" + rest + none + " 00" + rest);
         assertThat(UsedNetworks.of(root).networks()).containsExactly(Prefix.parse("fd42:0:0:7::/64"));
     }
 

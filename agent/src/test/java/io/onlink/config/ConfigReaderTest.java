@@ -28,6 +28,7 @@ class ConfigReaderTest {
               - 10.42.4.0/24
             seed: [172.16.165.33, "seed.example.net:6114"]
             overlay-cidr: 10.42.0.0/16
+            overlay-unreachable: true
             min-prefix-length: 24
             authority: /etc/onlink/authority.pub
             grant: /etc/onlink/b.grant
@@ -79,6 +80,7 @@ class ConfigReaderTest {
                         "subnet: 10.42.1.0/24  # flag --subnet",
                         "seed: none  # default",
                         "overlay-cidr: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7  # default",
+                        "overlay-unreachable: false  # default",
                         "min-prefix-length: 8,48  # default",
                         "authority: none  # default",
                         "grant: none  # default",
@@ -130,6 +132,7 @@ class ConfigReaderTest {
                         Optional.empty(),
                         List.of(),
                         prefixes("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"),
+                        false,
                         new PrefixLengths(8, 48),
                         Optional.empty(),
                         Optional.empty(),
@@ -195,6 +198,7 @@ class ConfigReaderTest {
                         Optional.empty(),
                         List.of(new Seed("172.16.165.33", 5114), new Seed("seed.example.net", 6114)),
                         prefixes("10.42.0.0/16"),
+                        true,
                         new PrefixLengths(24, 48),
                         Optional.of(Path.of("/etc/onlink/authority.pub")),
                         Optional.of(Path.of("/etc/onlink/b.grant")),
@@ -250,15 +254,16 @@ class ConfigReaderTest {
     @Test
     void explicitDefaultHoldCountsAsSet() throws ConfigException {
         String subnet = "--subnet 10.42.1.0/24";
-        assertThat(reading().flags(subnet).config().holdIsSet()).isFalse();
-        assertThat(reading().flags(subnet + " --hold 60s").config().holdIsSet()).isTrue();
+        assertThat(reading().flags(subnet).config().isSet(Setting.HOLD)).isFalse();
+        assertThat(reading().flags(subnet + " --hold 60s").config().isSet(Setting.HOLD))
+                .isTrue();
         assertThat(reading()
                         .flags(subnet)
                         .variable("ONLINK_HOLD", "60s")
                         .config()
-                        .holdIsSet())
+                        .isSet(Setting.HOLD))
                 .isTrue();
-        assertThat(reading().flags(subnet).file("hold: 60s\n").config().holdIsSet())
+        assertThat(reading().flags(subnet).file("hold: 60s\n").config().isSet(Setting.HOLD))
                 .isTrue();
     }
 

@@ -16,6 +16,7 @@ import io.onlink.route.LinkPlan;
 import io.onlink.route.Links;
 import io.onlink.route.RouteDiff;
 import io.onlink.route.Table;
+import io.onlink.route.UnreachableRoutes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -72,6 +73,7 @@ public class Cleanup {
     public int run() throws KernelException {
         Dump dump = kernel.dump();
         apply(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
+        apply(UnreachableRoutes.deleteAll(dump));
         apply(DevicePlan.deleteAll(dump));
         done.stream()
                 .filter(Change.DeleteLink.class::isInstance)
@@ -169,6 +171,7 @@ public class Cleanup {
     private String summary(boolean guardRemoved) {
         List<String> parts = new ArrayList<>();
         count(Change.DeleteRoute.class, "route", "routes", parts);
+        count(Change.SetUnreachable.class, "unreachable route", "unreachable routes", parts);
         count(Change.DeleteNexthop.class, "nexthop object", "nexthop objects", parts);
         count(Change.DeleteAddress.class, "address", "addresses", parts);
         if (guardRemoved) {

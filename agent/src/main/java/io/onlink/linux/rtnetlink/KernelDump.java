@@ -2,6 +2,7 @@ package io.onlink.linux.rtnetlink;
 
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
@@ -85,7 +86,12 @@ record KernelDump(
         Map<Route, Deque<RouteMessage>> altered = new HashMap<>();
         List<RouteMessage> messages = new ArrayList<>(routes(connection, Family.IPV4));
         messages.addAll(routes(connection, Family.IPV6));
+        Set<Prefix> unreachable = new HashSet<>();
         for (RouteMessage message : messages) {
+            if (message.isUnreachableRoute()) {
+                unreachable.add(message.dst());
+                continue;
+            }
             LinkMessage link = message.oif() == oif ? null : byIndex.get(message.oif());
             Route other = link == null ? null : besideTunnel(message, link);
             Route route = other == null ? toRoute(message, ours, oif) : other;
@@ -94,7 +100,7 @@ record KernelDump(
                 altered.computeIfAbsent(route, any -> new ArrayDeque<>()).add(message);
             }
         }
-        Table table = Table.of(routes, ours.values());
+        Table table = Table.of(routes, ours.values()).withUnreachable(unreachable);
         return new KernelDump(
                 new Dump(
                         withAddresses,

@@ -262,7 +262,9 @@ public final class KernelMonitor implements AutoCloseable {
 
     private void reportConfirmation(MessageReader message) throws NetlinkException {
         boolean added = message.type() == Uapi.RTM_NEWROUTE;
-        if ((added || message.type() == Uapi.RTM_DELROUTE) && OwnershipMark.isManaged(message)) {
+        if ((added || message.type() == Uapi.RTM_DELROUTE)
+                && OwnershipMark.isManaged(message)
+                && RouteMessage.isUnicast(message)) {
             listener.echoed(RouteMessage.destination(message), added);
         }
     }

@@ -101,7 +101,7 @@ public final class LinuxKernel implements Kernel, Links {
         RouteChanges routeChanges = new RouteChanges(connection, last, oif.orElse(0), failures);
         for (Change change : changes) {
             // Routes through another link, or through a tunnel that was renamed, can still be deleted.
-            if (oif.isPresent() || change.operation().equals("delete")) {
+            if (oif.isPresent() || change.operation().equals("delete") || change instanceof Change.SetUnreachable) {
                 routeChanges.add(change);
             } else {
                 failures.add(error.toFailure(change));

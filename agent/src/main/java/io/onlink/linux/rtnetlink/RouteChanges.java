@@ -70,6 +70,7 @@ final class RouteChanges {
         return change instanceof Change.AddRoute
                 || change instanceof Change.ReplaceRoute
                 || change instanceof Change.DeleteRoute
+                || change instanceof Change.SetUnreachable
                 || change instanceof Change.AddNexthop
                 || change instanceof Change.ReplaceNexthop
                 || change instanceof Change.DeleteNexthop;
@@ -198,7 +199,7 @@ final class RouteChanges {
     /** Whether the error says that the object to be deleted does not exist. */
     private static boolean isAlreadyGone(Change change, int errno) {
         return switch (errno) {
-            case Errno.ESRCH -> change instanceof Change.DeleteRoute;
+            case Errno.ESRCH -> change instanceof Change.DeleteRoute || change instanceof Change.SetUnreachable;
             case Errno.ENOENT -> change instanceof Change.DeleteNexthop;
             default -> false;
         };
@@ -211,6 +212,8 @@ final class RouteChanges {
             writeRoute(to, isAppended(replace) ? APPEND : REPLACE, replace.after());
         } else if (change instanceof Change.DeleteRoute delete) {
             kernelRoute(delete.route()).writeDelete(to);
+        } else if (change instanceof Change.SetUnreachable set) {
+            RouteMessage.writeUnreachable(to, set.dst(), set.present());
         } else if (change instanceof Change.AddNexthop add) {
             NexthopMessage.write(to, ADD, add.nexthop(), oif);
         } else if (change instanceof Change.ReplaceNexthop replace) {

@@ -13,6 +13,7 @@ import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.Route;
+import io.onlink.route.UnreachableRoutes;
 import io.onlink.route.Via;
 import java.util.HashSet;
 import java.util.Set;
@@ -81,6 +82,12 @@ public record RouteMessage(
     static boolean isMain(MessageReader message) throws NetlinkException {
         message.requirePayload(RTMSG_BYTES);
         return (message.u8(0) == Uapi.AF_INET || message.u8(0) == Uapi.AF_INET6) && message.u8(4) == Uapi.RT_TABLE_MAIN;
+    }
+
+    /** Whether the message is about a route that forwards packets. Reads only the fixed header. */
+    static boolean isUnicast(MessageReader message) throws NetlinkException {
+        message.requirePayload(RTMSG_BYTES);
+        return message.u8(7) == Uapi.RTN_UNICAST;
     }
 
     public static RouteMessage decode(MessageReader message) throws NetlinkException {
@@ -291,6 +298,24 @@ public record RouteMessage(
             case Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.EINVAL, Errno.EACCES -> true;
             default -> false;
         };
+    }
+
+    /** Whether it has the form of the {@link UnreachableRoutes}. */
+    boolean isUnreachableRoute() {
+        return type == Uapi.RTN_UNREACHABLE
+                && metric == UnreachableRoutes.METRIC
+                && tos == 0
+                && scope == Uapi.RT_SCOPE_UNIVERSE;
+    }
+
+    /** Writes the addition or deletion of an unreachable route. A foreign route may have the same metric. */
+    static void writeUnreachable(MessageWriter writer, Prefix dst, boolean add) {
+        writer.start(add ? Uapi.RTM_NEWROUTE : Uapi.RTM_DELROUTE, add ? Uapi.NLM_F_CREATE | Uapi.NLM_F_APPEND : 0)
+                .bytes(Uapi.af(dst.family()), dst.length(), 0, 0)
+                .bytes(Uapi.RT_TABLE_MAIN, Route.PROTOCOL, Uapi.RT_SCOPE_UNIVERSE, Uapi.RTN_UNREACHABLE)
+                .u32(0)
+                .address(Uapi.RTA_DST, dst.base())
+                .u32(Uapi.RTA_PRIORITY, (int) UnreachableRoutes.METRIC);
     }
 
     /** Writes a route without a nexthop object. */

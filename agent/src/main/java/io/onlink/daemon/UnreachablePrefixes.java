@@ -1,0 +1,185 @@
+package io.onlink.daemon;
+
+import io.onlink.config.Config;
+import io.onlink.config.Setting;
+import io.onlink.inet.Ip;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.PeerView;
+import io.onlink.route.Dump;
+import io.onlink.route.Failure;
+import io.onlink.route.Kernel;
+import io.onlink.route.KernelException;
+import io.onlink.route.KnownSubnets;
+import io.onlink.route.Route;
+import io.onlink.route.UnreachableRoutes;
+import io.onlink.state.ListFile;
+import io.onlink.state.PeerCacheFile;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The prefixes that get unreachable routes on this host: with {@code encrypt: require} the subnets of all peers, and with
+ * {@code overlay-unreachable} the overlay. A live peer has its route too, so that it is there before it is needed, and
+ * while no agent runs. For the loop's thread, except {@link #text}.
+ */
+final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
+    private static final String ADVICE =
+            "packets for addresses of overlay-cidr that no known peer has follow the default"
+                    + " route unencrypted; set overlay-unreachable to true if only this mesh uses overlay-cidr, or else to false";
+
+    private static final Logger LOG = LoggerFactory.getLogger(UnreachablePrefixes.class);
+
+    private final Config config;
+    private final Ipv4 nodeIp;
+    private final boolean required;
+    private final Supplier<List<Ip>> nameServers;
+    private final ListFile<Prefix> file;
+
+    /** Why prefixes of the overlay get no route. A reason lasts for the run, or a lost peer in there could never return. */
+    private final Map<Prefix, String> exempt = new ConcurrentSkipListMap<>();
+
+    private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
+    private List<Prefix> ownSubnets = List.of();
+
+    /** Null before the first dump. */
+    private @Nullable KnownSubnets known;
+
+    UnreachablePrefixes(Config config, Ipv4 nodeIp, Supplier<List<Ip>> nameServers) {
+        this.config = config;
+        this.nodeIp = nodeIp;
+        this.required = config.encrypt() == Config.Encrypt.REQUIRE;
+        this.nameServers = nameServers;
+        this.file = ListFile.subnets(config.stateDir());
+        if (needsAdvice()) {
+            LOG.warn("{}", ADVICE);
+        }
+    }
+
+    private boolean needsAdvice() {
+        return required && !config.isSet(Setting.OVERLAY_UNREACHABLE);
+    }
+
+    /** Sets the source of the addresses of seeds that are given by name. */
+    void resolvedSeeds(Supplier<Set<Ipv4>> seeds) {
+        resolvedSeeds = seeds;
+    }
+
+    /** Sets this host's subnets, once they are chosen. */
+    void ownSubnets(List<Prefix> subnets) {
+        ownSubnets = subnets;
+    }
+
+    @Override
+    public Set<Prefix> desired(Dump dump, PeerView view) {
+        if (!required) {
+            forget();
+        }
+        if (!isOn()) {
+            return Set.of();
+        }
+        NavigableMap<Ip, String> underlay = new TreeMap<>();
+        config.seeds().forEach(seed -> seed.address().ifPresent(address -> underlay.put(address, "seed")));
+        dump.gateways().forEach(address -> underlay.put(address, "default gateway"));
+        view.peers().forEach(peer -> underlay.put(peer.nodeIp(), "node IP"));
+        underlay.put(nodeIp, "node IP");
+        if (known == null) {
+            List<Advertisement> cached = PeerCacheFile.read(config.stateDir());
+            cached.forEach(peer -> underlay.put(peer.nodeIp(), "node IP"));
+            known = new KnownSubnets(required ? earlierSubnets(dump, cached) : List.of());
+        }
+
+        Set<Prefix> desired = new HashSet<>();
+        if (required) {
+            Set<Prefix> networks = new HashSet<>(ownSubnets);
+            networks.addAll(dump.networksWithout(
+                    List.of(config.tunnel(), config.bridge().orElse(""))));
+            List<Prefix> subnets = known.update(view.peers(), networks, underlay.navigableKeySet());
+            file.keep(subnets);
+            desired.addAll(subnets);
+        }
+        if (config.overlayUnreachable()) {
+            // These do not count above: a name server can be behind a peer, and a DNS answer must not end its
+            // protection.
+            resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
+            nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
+            config.overlay().stream()
+                    .filter(prefix -> !isExempt(prefix, underlay))
+                    .forEach(desired::add);
+        }
+        return desired;
+    }
+
+    private boolean isOn() {
+        return required || config.overlayUnreachable();
+    }
+
+    /** The kernel counts too, because the state directory may be lost or read-only. */
+    private List<Prefix> earlierSubnets(Dump dump, List<Advertisement> cached) {
+        List<Prefix> subnets = new ArrayList<>(file.last());
+        cached.forEach(peer -> subnets.addAll(peer.subnets()));
+        dump.table().routes().stream().filter(Route::intact).map(Route::dst).forEach(subnets::add);
+        dump.table().unreachable().stream()
+                .filter(dst -> !config.overlay().contains(dst))
+                .forEach(subnets::add);
+        subnets.removeIf(subnet -> config.overlay().stream().noneMatch(prefix -> prefix.contains(subnet)));
+        return subnets;
+    }
+
+    private boolean isExempt(Prefix prefix, NavigableMap<Ip, String> underlay) {
+        Map.Entry<Ip, String> needed = underlay.ceilingEntry(prefix.base());
+        if (needed != null && prefix.contains(needed.getKey()) && !exempt.containsKey(prefix)) {
+            String reason = prefix + " gets no unreachable route, because it contains the " + needed.getValue() + " "
+                    + needed.getKey() + "; make overlay-cidr smaller, or set overlay-unreachable to false";
+            exempt.put(prefix, reason);
+            LOG.warn("{}", reason);
+        }
+        return exempt.containsKey(prefix);
+    }
+
+    /**
+     * Writes the routes before there are passes.
+     *
+     * @throws KernelException if the kernel cannot be read, or refuses a route
+     */
+    void install(Kernel kernel) throws KernelException {
+        if (!isOn()) {
+            return;
+        }
+        for (Failure failure : kernel.apply(changes(kernel.dump(), PeerView.EMPTY))) {
+            if (!UnreachableRoutes.existsAlready(failure)) {
+                throw new KernelException(failure.toString(), failure.errno());
+            }
+        }
+    }
+
+    /** Stores no subnets for the next run. */
+    void forget() {
+        file.keep(List.of());
+    }
+
+    /** Lines for {@code onlink status}. Any thread. */
+    String text() {
+        return (needsAdvice() ? Stream.of(ADVICE) : exempt.values().stream())
+                .map(line -> "overlay " + line + "\n")
+                .collect(Collectors.joining());
+    }
+
+    @Override
+    public void close() {
+        file.close();
+    }
+}

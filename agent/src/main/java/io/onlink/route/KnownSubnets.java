@@ -1,0 +1,72 @@
+package io.onlink.route;
+
+import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.PeerView;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The subnets of all peers that this host has had routes to, also of those that are lost or have left. Not thread-safe. */
+public final class KnownSubnets {
+    /** Most subnets of lost peers. Above it, those that were lost first are forgotten. */
+    private static final int MAX_LOST = PeerView.MAX_MEMBERS;
+
+    private final Set<Prefix> lost;
+
+    /** All subnets of earlier runs count as lost at first, and a large mesh has more than {@link #MAX_LOST}. */
+    private final int maxLost;
+
+    /** Who had each subnet last, if that was in this run. */
+    private final Map<Prefix, NodeName> owners = new HashMap<>();
+
+    private Set<Prefix> routed = Set.of();
+
+    /** Starts with the subnets that earlier runs knew, the oldest first. */
+    public KnownSubnets(Collection<Prefix> earlier) {
+        lost = new LinkedHashSet<>(earlier);
+        maxLost = Math.max(MAX_LOST, lost.size());
+    }
+
+    /**
+     * Takes the present peers. A subnet is forgotten if its peer has other subnets now, or if an unreachable route to it
+     * would hide something that is in use.
+     *
+     * @param networks this host's own subnets and connected networks
+     * @param underlay addresses that must stay reachable without the mesh
+     * @return the subnets of lost peers, the oldest first, and then those of the present ones
+     */
+    public List<Prefix> update(List<Peer> peers, Set<Prefix> networks, NavigableSet<Ip> underlay) {
+        Set<NodeName> present = new HashSet<>();
+        lost.addAll(routed);
+        routed = new LinkedHashSet<>();
+        for (Peer peer : peers) {
+            for (Prefix subnet : peer.subnets()) {
+                present.add(peer.name());
+                routed.add(subnet);
+                owners.put(subnet, peer.name());
+            }
+        }
+        lost.removeIf(subnet -> present.contains(owners.get(subnet))
+                || isWithin(subnet, routed)
+                || isWithin(subnet, networks)
+                || !underlay.subSet(subnet.base(), true, subnet.last(), true).isEmpty());
+        lost.stream().limit(Math.max(0, lost.size() - maxLost)).toList().forEach(lost::remove);
+        owners.keySet().removeIf(subnet -> !routed.contains(subnet) && !lost.contains(subnet));
+        return Stream.concat(lost.stream(), routed.stream()).toList();
+    }
+
+    private static boolean isWithin(Prefix subnet, Set<Prefix> others) {
+        return IntStream.rangeClosed(0, subnet.length())
+                .anyMatch(length -> others.contains(Prefix.of(subnet.base(), length)));
+    }
+}

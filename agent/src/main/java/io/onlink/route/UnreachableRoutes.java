@@ -1,0 +1,44 @@
+package io.onlink.route;
+
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.PeerView;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Selects the destinations that get a route of type {@code unreachable}. The kernel uses such a route only while there is
+ * no other one to its destination. Packets for the mesh then cannot follow the default route.
+ */
+public interface UnreachableRoutes {
+    /** The worst metric: {@code RTA_PRIORITY} has 32 bits (rtnetlink(7)). */
+    long METRIC = 0xffff_ffffL;
+
+    /** Wants none, so those of an earlier run are deleted. */
+    UnreachableRoutes NONE = (dump, view) -> Set.of();
+
+    /** The destinations for a host with this kernel state and these peers. */
+    Set<Prefix> desired(Dump dump, PeerView view);
+
+    /** The changes that lead to them, additions first. */
+    default List<Change> changes(Dump dump, PeerView view) {
+        Set<Prefix> desired = desired(dump, view);
+        Set<Prefix> installed = dump.table().unreachable();
+        return Stream.concat(
+                        desired.stream().filter(dst -> !installed.contains(dst)).sorted(),
+                        installed.stream().filter(dst -> !desired.contains(dst)).sorted())
+                .<Change>map(dst -> new Change.SetUnreachable(dst, desired.contains(dst)))
+                .toList();
+    }
+
+    /** The changes that delete all of them. */
+    static List<Change> deleteAll(Dump dump) {
+        return NONE.changes(dump, PeerView.EMPTY);
+    }
+
+    /** Whether a refusal only says that another program has the same route. IPv6 ignores that the protocols differ. */
+    static boolean existsAlready(Failure failure) {
+        return failure.change() instanceof Change.SetUnreachable
+                && failure.errno().equals("EEXIST");
+    }
+}

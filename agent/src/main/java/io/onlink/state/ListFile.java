@@ -1,0 +1,64 @@
+package io.onlink.state;
+
+import io.onlink.inet.Prefix;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A state file in {@link ChecksummedFormat} whose content is ASCII text, one value in each line. */
+public final class ListFile<T> extends AsyncFile<T> {
+    /** Longest file, in bytes: room for 200,000 IPv4 prefixes. */
+    private static final int MAX_BYTES = 4 << 20;
+
+    private volatile List<T> last;
+
+    private ListFile(Path directory, String name, Function<String, T> parser, String consequence) {
+        super(directory.resolve(name), RETRY, values -> encode(name, values), consequence);
+        last = read(file, MAX_BYTES, bytes -> decode(name, bytes, parser), consequence);
+    }
+
+    /** Reads the file {@code subnets}: the subnets of present and lost peers. */
+    public static ListFile<Prefix> subnets(Path directory) {
+        return new ListFile<>(
+                directory,
+                "subnets",
+                Prefix::parse,
+                "after a reboot, the subnets of lost peers get no unreachable routes");
+    }
+
+    /** The list that was read or kept last. Empty if there was no usable file. */
+    public List<T> last() {
+        return last;
+    }
+
+    @Override
+    public void keep(List<T> list) {
+        if (!list.equals(last)) {
+            last = List.copyOf(list);
+            super.keep(list);
+        }
+    }
+
+    private static String format(String name) {
+        return "onlink " + name + " 1";
+    }
+
+    private static byte[] encode(String name, List<?> values) {
+        byte[] text = values.stream()
+                .map(value -> value + "\n")
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.US_ASCII);
+        return ChecksummedFormat.encode(format(name), text.length, buffer -> buffer.put(text));
+    }
+
+    private static <T> List<T> decode(String name, byte[] bytes, Function<String, T> parser) {
+        return StandardCharsets.US_ASCII
+                .decode(ChecksummedFormat.decode(format(name), bytes))
+                .toString()
+                .lines()
+                .map(parser)
+                .toList();
+    }
+}
