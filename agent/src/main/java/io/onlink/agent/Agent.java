@@ -5,6 +5,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Departure;
+import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.LocalClaim;
 import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.MemberTable;
@@ -90,7 +91,7 @@ public final class Agent {
     private int tunnelMtu;
 
     private Set<Prefix> conflicts = Set.of();
-    private List<Advertisement> storedPeers = List.of();
+    private @Nullable List<Advertisement> storedPeers;
 
     public Agent(AgentSettings settings, AgentContext context) {
         this(settings, context, ThreadLocalRandom.current());
@@ -103,12 +104,14 @@ public final class Agent {
         long now = context.clock.getAsLong();
         this.claim = new LocalClaim(settings.self(), settings.rules());
         this.duplicates = new RecentDuplicates(settings.self());
-        this.members = new MemberTable(new MemberTable.Policy(
-                settings.hold(),
-                settings.holdLimitsTunnel(),
-                settings.keepWhenIsolated(),
-                member -> !member.nodeIp().equals(settings.self().nodeIp())
-                        && settings.rules().refuse(member).isEmpty()));
+        this.members = new MemberTable(
+                new MemberTable.Policy(
+                        settings.hold(),
+                        settings.holdLimitsTunnel(),
+                        settings.keepWhenIsolated(),
+                        member -> !member.nodeIp().equals(settings.self().nodeIp())
+                                && settings.rules().refuse(member).isEmpty()),
+                context.keyProofs);
         members.restore(context.cachedPeers.stream().filter(this::isCredible).toList(), context.cachedPeersMaxAge, now);
         this.schedule = new RetrySchedule(settings.resync(), random, now);
         if (members.cached() > 0) {
@@ -156,6 +159,9 @@ public final class Agent {
     void resumed(long due) {
         long now = context.clock.getAsLong();
         if (now - due > PAUSED.toNanos()) {
+            if (now - due > CATCH_UP.toNanos()) {
+                members.interrupted(now);
+            }
             long heard = now + CATCH_UP.toNanos();
             adoptingUntil = adoptingUntil == Long.MAX_VALUE || adoptingUntil - heard > 0 ? adoptingUntil : heard;
         }
@@ -230,6 +236,7 @@ public final class Agent {
         members.expire(start);
         Map<NodeName, Departure> departures = members.departures();
         Collection<Advertisement> claims = updateMembers(departures, start);
+        shortenAdoption(start);
         boolean adoptionEnds = adopting && gossip.complete() && start - adoptingUntil >= 0;
         if (adoptionEnds) {
             adopting = false;
@@ -248,7 +255,9 @@ public final class Agent {
             hops = result.hops();
             String reason = repairs.isEmpty() ? trigger : "drift";
             rejections = changeLog.pass(reason, result, context.clock.getAsLong());
-            status = status(result, result.trouble());
+            status = status(
+                    result,
+                    result.trouble().isEmpty() && members.keyMayBeWrong() ? MemberLog.WRONG_KEY : result.trouble());
             storePeers();
             schedule.after(result.settled(), result.refused(), context.clock.getAsLong());
         } catch (KernelException e) {
@@ -272,6 +281,15 @@ public final class Agent {
         wasGood = result != null && result.good();
         conflicts = report.conflicts();
         context.reports.accept(report);
+        context.keyProofs.afterPass(members.peers(), wasGood && !adopting, end);
+    }
+
+    /** After the deletion of a key, a route of the previous run may lead to a host that has no other. */
+    private void shortenAdoption(long now) {
+        long latest = now + KeyProofs.GRACE.toNanos();
+        if (gossip.complete() && adoptingUntil - latest > 0 && context.keyProofs.isPending()) {
+            adoptingUntil = latest;
+        }
     }
 
     /** Asks the hosts of lost peers and ranks this node's claim. Returns all claims that count now. */
@@ -413,9 +431,13 @@ public final class Agent {
         view = now;
     }
 
-    /** Keeps the last peers if all are lost, because this host may be isolated. Peers that left are removed. */
+    /**
+     * Keeps the last peers if all are lost, because this host may be isolated. Peers that left are removed, and so
+     * are all lost ones after the deletion of a key: the next run must not take them back.
+     */
     private void storePeers() {
-        if (!gossip.complete()) {
+        boolean keyDeleted = context.keyProofs.isPending();
+        if (!gossip.complete() && !keyDeleted) {
             return;
         }
         Set<NodeName> names = new HashSet<>();
@@ -424,7 +446,7 @@ public final class Agent {
                 .filter(member -> names.contains(member.name()))
                 .sorted(Comparator.comparing(Advertisement::name))
                 .toList();
-        if (!peers.equals(storedPeers) && (!peers.isEmpty() || members.left() > 0)) {
+        if (!peers.equals(storedPeers) && (!peers.isEmpty() || members.left() > 0 || keyDeleted)) {
             storedPeers = peers;
             context.peerStore.accept(peers);
         }

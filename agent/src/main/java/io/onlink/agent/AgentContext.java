@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import io.onlink.gossip.Membership;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.KeyProofs;
 import io.onlink.route.PathFacts;
 import io.onlink.route.Reconciler;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public final class AgentContext {
     Duration cachedPeersMaxAge = Duration.ZERO;
     Consumer<List<Advertisement>> peerStore = peers -> {};
     PathFacts paths = PathFacts.NONE;
+    KeyProofs keyProofs = KeyProofs.none();
     String subnetAdvice = "choose another --subnet";
 
     /** The clock is monotonic and counts nanoseconds. */
@@ -68,6 +70,12 @@ public final class AgentContext {
     /** What to do if another node owns this node's subnet. */
     public AgentContext subnetAdvice(String advice) {
         subnetAdvice = advice;
+        return this;
+    }
+
+    /** Which peers have a remaining key after a mesh key was deleted. */
+    public AgentContext keyProofs(KeyProofs proofs) {
+        keyProofs = proofs;
         return this;
     }
 

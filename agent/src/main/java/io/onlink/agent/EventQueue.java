@@ -97,7 +97,7 @@ public final class EventQueue {
         add(() -> kernelChanged = true);
     }
 
-    /** The MTU of a path changed. */
+    /** The MTU of a path changed, or something else that the next pass reads itself. */
     public void pathsChanged() {
         add(() -> pathsChanged = true);
     }

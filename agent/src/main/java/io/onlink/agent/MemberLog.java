@@ -9,9 +9,13 @@ import org.slf4j.LoggerFactory;
 
 /** Logs what happens to peers whose agents are silent, and whether this host is isolated. */
 final class MemberLog {
+    static final String WRONG_KEY = "a mesh key was deleted, and no peer answers under a remaining one; this host may"
+            + " have the wrong key: compare the line 'gossip' of 'onlink status' with that of another host";
+
     private static final Logger LOG = LoggerFactory.getLogger(MemberLog.class);
 
     private boolean isolated;
+    private boolean keyMayBeWrong;
 
     /** Logs what is new since the last call. */
     void update(MemberTable members, Map<NodeName, Departure> departures) {
@@ -30,6 +34,11 @@ final class MemberLog {
             }
         }
         departures.forEach(MemberLog::departed);
+        boolean wrongKey = members.keyMayBeWrong();
+        if (wrongKey && !keyMayBeWrong) {
+            LOG.error("{}", WRONG_KEY);
+        }
+        keyMayBeWrong = wrongKey;
         int kept = members.isolated();
         if (kept > 0 && !isolated) {
             LOG.error(
@@ -46,6 +55,7 @@ final class MemberLog {
             case LEFT -> LOG.info("{} left the mesh; removing its routes", name);
             case SILENT -> LOG.info("{}: neither its agent nor its host answers; removing its routes", name);
             case EXPIRED -> LOG.warn("{}: not heard for too long; removing its routes", name);
+            case EXPELLED -> LOG.warn("{}: does not answer under a remaining mesh key; removing its routes", name);
             case REPLACED -> LOG.info("{}: another node has its address; removing its routes", name);
         }
     }

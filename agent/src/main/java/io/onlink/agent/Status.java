@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * @param view peers and refused claims
  * @param viewHash hash of all nodes and subnets, this node included: equal on nodes that agree
  * @param nameConflict that another host keeps this node's name; empty if none does
- * @param trouble why the last pass is not finished; empty if it is
+ * @param trouble why the last pass is not finished, or that the mesh key may be wrong; otherwise empty
  * @param cachedPeers peers that are known from the previous run only
  * @param current whether the last pass could read and write the kernel; if not, tunnel and routes are as before
  * @param lost peers that gossip does not hear, whose routes stay

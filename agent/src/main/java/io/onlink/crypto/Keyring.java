@@ -44,6 +44,11 @@ public final class Keyring {
         return List.of(keys);
     }
 
+    /** The fingerprints of all keys, in the same order. */
+    public List<String> fingerprints() {
+        return keys().stream().map(Key::fingerprint).toList();
+    }
+
     Key sealing() {
         return keys[0];
     }

@@ -11,6 +11,7 @@ import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.KeyFile;
+import io.onlink.crypto.Keyring;
 import io.onlink.daemon.preflight.ConfigFileCheck;
 import io.onlink.daemon.preflight.GrantFiles;
 import io.onlink.daemon.preflight.HostSetup;
@@ -33,6 +34,7 @@ import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.log.Logging;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Rejection;
 import io.onlink.mesh.grant.Grant;
@@ -54,6 +56,7 @@ import io.onlink.route.TunnelFilter;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.UnreachableRoutes;
 import io.onlink.state.DiskWriter;
+import io.onlink.state.ListFile;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.state.RejoinFile;
@@ -123,6 +126,7 @@ public final class Daemon {
     private OriginalState originalState;
     private HostSetup host;
     private KeyReloader keys;
+    private KeyProofs keyProofs;
     private TunnelSettings links;
     private GrantFiles grants;
     private NodeStateFile nodeState;
@@ -243,6 +247,9 @@ public final class Daemon {
         }
         unreachable = resources.add(new UnreachablePrefixes(config, nodeIp, NameServers::ofThisHost));
         page.overlay = unreachable::text;
+        ListFile<String> fingerprints = resources.add(ListFile.fingerprints(config.stateDir()));
+        keyProofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
+        checkForDeletion(keys.keyring());
     }
 
     private KeyReloader loadKeys() throws StartupException {
@@ -291,7 +298,12 @@ public final class Daemon {
                     new SecureRandom());
             sockets = new GossipSockets(searching.gossipSettings());
             EventRouter router = new EventRouter(
-                    events, new ConvergenceTimer(metrics::converged), attribution, PathProbing::none, snapshot -> {});
+                    events,
+                    new ConvergenceTimer(metrics::converged),
+                    attribution,
+                    PathProbing::none,
+                    snapshot -> {},
+                    keyProofs);
             try (RejoinFile places = new RejoinFile(config.stateDir());
                     GossipDriver driver = searching.gossip(sockets, places, router)) {
                 SubnetSearch search = auto.search(searching.self(), rules(), driver, System::nanoTime);
@@ -374,7 +386,8 @@ public final class Daemon {
     /** Connects gossip, probes and kernel notifications to the loop, and starts them. */
     private void join() throws KernelException, MembershipException {
         ConvergenceTimer convergence = new ConvergenceTimer(metrics::converged);
-        EventRouter router = new EventRouter(events, convergence, attribution, () -> probing, encryption::gossip);
+        EventRouter router =
+                new EventRouter(events, convergence, attribution, () -> probing, encryption::gossip, keyProofs);
 
         peerCache = resources.add(new PeerCacheFile(config.stateDir()));
         rejoinFile = resources.add(new RejoinFile(config.stateDir()));
@@ -400,10 +413,11 @@ public final class Daemon {
         AgentContext context = node.context(membership, events, System::nanoTime)
                 .paths(probing.facts(linux, encryption::sendsEsp))
                 .storePeers(peerCache::keep)
+                .keyProofs(keyProofs)
                 .reportTo(report -> {
                     page.update(report);
 
-                    encryption.update(report);
+                    encryption.update(report, keyProofs.isPending());
                     monitor.watch(report.conflicts());
                     monitor.watchRoutesTo(
                             carriers.neighbourCandidates(report.status().view()));
@@ -439,14 +453,30 @@ public final class Daemon {
     /** Passes new keys to gossip and probes. */
     private void watchKeys() {
         if (keysWatched) {
-            sockets.keyring(keys.keyring());
+            useKeys(keys.keyring());
             return;
         }
         keysWatched = true;
-        keys.watch(keyring -> {
-            sockets.keyring(keyring);
-            probing.keyring(keyring);
-        });
+        keys.watch(this::useKeys);
+    }
+
+    private void useKeys(Keyring keyring) {
+        probing.keyring(keyring);
+        sockets.keyring(keyring);
+        // Gossip changes its keys on its own thread. A message that it accepted before that must not count as a proof.
+        sockets.execute(() -> checkForDeletion(keyring));
+    }
+
+    private void checkForDeletion(Keyring keyring) {
+        Set<String> deleted = keyProofs.keys(keyring.fingerprints(), System.nanoTime());
+        if (!deleted.isEmpty()) {
+            LOG.info(
+                    "deleted from the mesh keys: {}; hosts that have no other key lose their routes",
+                    String.join(", ", deleted));
+            // A holder of that key may have taken part in a key exchange.
+            var unused = encryption.rekey();
+            events.pathsChanged();
+        }
     }
 
     /**
@@ -605,7 +635,8 @@ public final class Daemon {
         return new ProbeThread.Callbacks(
                 events::pathsChanged,
                 guard::droppedSources,
-                peer -> probing.alive(peer).ifPresent(sockets::tellProbesArrive));
+                peer -> probing.alive(peer).ifPresent(sockets::tellProbesArrive),
+                keyProofs::probeFrom);
     }
 
     private void connectMetrics(Advertisement self, GossipDriver driver, KernelMonitor monitor) {

@@ -176,8 +176,12 @@ final class Encryption implements AutoCloseable {
         peers.gossip(snapshot);
     }
 
-    /** After each pass of the loop. */
-    void update(PassReport report) {
+    /**
+     * After each pass of the loop.
+     *
+     * @param expelling whether a mesh key was deleted lately. Hosts without routes then lose their IPsec keys at once
+     */
+    void update(PassReport report, boolean expelling) {
         view = report.status().view().peers();
         ReconcileResult result = report.result();
         EncryptionThread running = thread;
@@ -186,6 +190,7 @@ final class Encryption implements AutoCloseable {
             if (features.contains(Feature.ENCRYPT)) {
                 bypassed = XfrmSwitches.problem(result.dump(), nodeIp).orElse("");
             }
+            running.linger(!expelling || !result.tunnelUp());
             running.wake();
         }
     }

@@ -25,6 +25,7 @@ import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -54,8 +55,10 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     private final EspReconciler reconciler;
     private final Map<Ipv4, EspReconciler.Received> inbox = new ConcurrentHashMap<>();
     private final Thread thread = Worker.thread("onlink-encrypt", this::run);
+    private final AtomicBoolean rekey = new AtomicBoolean();
     private volatile @Nullable GossipSockets gossip;
     private volatile boolean closed;
+    private volatile boolean linger = true;
     private volatile String trouble = "";
     private volatile Map<Ipv4, EspPeer> lastPeers = Map.of();
     private volatile long nextPass = System.nanoTime();
@@ -113,9 +116,15 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         events.wake();
     }
 
-    synchronized void rekey() {
-        reconciler.rekey();
+    /** Does not wait for a running pass. */
+    void rekey() {
+        rekey.set(true);
         wake();
+    }
+
+    /** Sets whether keys outlast the routes of their peer, from the next pass on. */
+    void linger(boolean on) {
+        linger = on;
     }
 
     /** Why the last pass failed, or empty. */
@@ -148,6 +157,10 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     synchronized EspReconciler.Result pass() throws KernelException {
         Map<Ipv4, EspReconciler.Received> messages = Map.copyOf(inbox);
         messages.forEach(inbox::remove);
+        if (rekey.getAndSet(false)) {
+            reconciler.rekey();
+        }
+        reconciler.linger(linger);
         lastPeers = peers.current();
         EspReconciler.Result result = reconciler.reconcile(lastPeers, messages, System.nanoTime());
         nextPass = result.nextPass();

@@ -2,8 +2,10 @@ package io.onlink.daemon;
 
 import io.onlink.agent.EventQueue;
 import io.onlink.gossip.Membership;
+import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.KernelMonitor;
+import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
@@ -24,6 +26,7 @@ final class EventRouter implements Membership.Listener, KernelMonitor.Listener {
     private final ChangeAttribution attribution;
     private final Supplier<PathProbing> probing;
     private final Consumer<MembershipSnapshot> encryption;
+    private final KeyProofs proofs;
 
     /** Probing starts after gossip, so it comes from a supplier. */
     EventRouter(
@@ -31,12 +34,14 @@ final class EventRouter implements Membership.Listener, KernelMonitor.Listener {
             ConvergenceTimer convergence,
             ChangeAttribution attribution,
             Supplier<PathProbing> probing,
-            Consumer<MembershipSnapshot> encryption) {
+            Consumer<MembershipSnapshot> encryption,
+            KeyProofs proofs) {
         this.events = events;
         this.convergence = convergence;
         this.attribution = attribution;
         this.probing = probing;
         this.encryption = encryption;
+        this.proofs = proofs;
     }
 
     @Override
@@ -49,6 +54,11 @@ final class EventRouter implements Membership.Listener, KernelMonitor.Listener {
     @Override
     public void answered(NodeName name, long boot, Reachability reachability) {
         events.answered(name, boot, reachability);
+    }
+
+    @Override
+    public void heard(Ipv4 address, long boot) {
+        proofs.gossipFrom(address, boot);
     }
 
     @Override

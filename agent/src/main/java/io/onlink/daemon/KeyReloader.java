@@ -1,7 +1,6 @@
 package io.onlink.daemon;
 
 import io.onlink.crypto.BadKeyFile;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
 import io.onlink.observe.metrics.KeyState;
@@ -130,10 +129,7 @@ final class KeyReloader implements AutoCloseable {
     }
 
     KeyState state() {
-        return new KeyState(
-                keyring.secret(),
-                fileBad,
-                keyring.keys().stream().map(Key::fingerprint).toList());
+        return new KeyState(keyring.secret(), fileBad, keyring.fingerprints());
     }
 
     /** A line for {@code onlink status}. */

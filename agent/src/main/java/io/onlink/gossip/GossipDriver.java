@@ -108,6 +108,7 @@ public final class GossipDriver implements Membership {
             @Override
             public void message(Contact from, Message message) {
                 hosts.heard(from);
+                listener.heard(from.ip(), from.boot());
                 swim.counts().received(message.kind());
                 step(now -> swim.receive(now, from, message));
             }

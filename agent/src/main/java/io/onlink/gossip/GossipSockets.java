@@ -56,9 +56,9 @@ public final class GossipSockets implements GossipIo {
         tunnel = ask;
     }
 
-    /** Replaces the keys; sessions and members stay. */
+    /** Replaces the keys before any later task runs; sessions and members stay. */
     public void keyring(Keyring keyring) {
-        execute(() -> transport.keyring(keyring));
+        transport.keyring(keyring);
     }
 
     /** What went over the sockets since the start. */

@@ -60,6 +60,9 @@ public interface Membership extends AutoCloseable {
         /** The run with this boot id says that our probes reach it through the tunnel. */
         default void heardThere(long boot) {}
 
+        /** A message has come directly from the run with this boot id, sealed with one of the present keys. */
+        default void heard(Ipv4 address, long boot) {}
+
         /** The result of {@link Membership#ask}. */
         void answered(NodeName name, long boot, Reachability answer);
     }

@@ -28,6 +28,7 @@ public final class EspReconciler {
     private final RandomGenerator random;
     private final Map<Ipv4, Pair> pairs = new HashMap<>();
     private final Map<Ipv4, Long> forgetAt = new HashMap<>();
+    private boolean linger = true;
     private long passes;
     private long keyChanges;
 
@@ -68,6 +69,11 @@ public final class EspReconciler {
         pairs.values().forEach(Pair::rekey);
     }
 
+    /** Sets whether keys outlast the routes of their peer. */
+    public void linger(boolean on) {
+        linger = on;
+    }
+
     /**
      * Runs one pass. If the kernel refuses a change for one peer, the others continue.
      *
@@ -92,7 +98,8 @@ public final class EspReconciler {
         Map<Ipv4, PairStatus> statuses = new HashMap<>();
         for (Ipv4 address : addresses) {
             Installed there = installed.getOrDefault(address, Installed.NOTHING);
-            if (!peers.containsKey(address) && timers.reached(forgetAt.computeIfAbsent(address, any -> now + LINGER))) {
+            if (!peers.containsKey(address)
+                    && (!linger || timers.reached(forgetAt.computeIfAbsent(address, any -> now + LINGER)))) {
                 there.change(kernel, List.of(), state -> false);
                 pairs.remove(address);
                 forgetAt.remove(address);

@@ -15,6 +15,8 @@ public record Departure(Cause cause, long lostAt) {
         /** Its host answered on the underlay only, for longer than {@code hold}. */
         EXPIRED,
         /** A live node has its node IP. */
-        REPLACED
+        REPLACED,
+        /** A mesh key was deleted, and it has not answered under a remaining one. */
+        EXPELLED
     }
 }

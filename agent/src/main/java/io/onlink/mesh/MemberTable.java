@@ -91,6 +91,7 @@ public final class MemberTable {
     }
 
     private final Policy policy;
+    private final KeyProofs proofs;
     private final Map<NodeName, Entry> entries = new HashMap<>();
     private final List<Advertisement> refused = new ArrayList<>();
 
@@ -114,7 +115,13 @@ public final class MemberTable {
     private @Nullable NodeName lastAnswerOf;
     private int left;
 
-    public MemberTable(Policy policy) {
+    /** When this host was last unable to hear proofs of keys. {@link KeyProofs#GRACE} begins again then. */
+    private OptionalLong interruptedAt = OptionalLong.empty();
+
+    private boolean keyMayBeWrong;
+
+    public MemberTable(Policy policy, KeyProofs proofs) {
+        this.proofs = proofs;
         this.policy = policy;
     }
 
@@ -329,10 +336,13 @@ public final class MemberTable {
         boolean othersAnswer = lastAnswerAt.isPresent()
                 && !name.equals(lastAnswerOf)
                 && lastAnswerAt.getAsLong() - entry.askedAt.getAsLong() >= 0;
-        boolean aloneIsEnough = !policy.keepWhenIsolated() || entries.size() < FEW || othersAnswer;
         PeerState before = entry.state;
-        entry.state = PeerState.after(answer, aloneIsEnough);
+        entry.state = PeerState.after(answer, !keepsRoutesAlone() || othersAnswer);
         entry.askedAt = OptionalLong.empty();
+        if (entry.state != PeerState.GONE && !checkKey(entry, now)) {
+            remove(entry, Departure.Cause.EXPELLED, now);
+            return true;
+        }
         switch (entry.state) {
             case REACHABLE, UNDERLAY -> {
                 lastAnswerAt = OptionalLong.of(now);
@@ -361,6 +371,45 @@ public final class MemberTable {
         }
         changes.add(new Change(name, entry.state));
         return true;
+    }
+
+    private boolean keepsRoutesAlone() {
+        return policy.keepWhenIsolated() && entries.size() >= FEW;
+    }
+
+    /** Whether a lost peer may stay after the deletion of a key. Makes it ISOLATED if that is the reason. */
+    private boolean checkKey(Entry entry, long now) {
+        OptionalLong deletedAt = proofs.unprovenSince(entry.advertisement);
+        if (deletedAt.isEmpty()) {
+            return true;
+        }
+        long grace = KeyProofs.GRACE.toNanos();
+        boolean overdue = now - deletedAt.getAsLong() >= grace && now - entry.lostAt >= grace;
+        if (!hearsPeerWithKey()) {
+            keyMayBeWrong |= overdue;
+            if (keepsRoutesAlone()) {
+                interrupted(now);
+                entry.state = overdue ? PeerState.ISOLATED : entry.state;
+            }
+        }
+        return !overdue || (interruptedAt.isPresent() && now - interruptedAt.getAsLong() < grace);
+    }
+
+    private boolean hearsPeerWithKey() {
+        return entries.values().stream()
+                .anyMatch(entry -> (entry.state == PeerState.ALIVE || entry.state == PeerState.REACHABLE)
+                        && proofs.unprovenSince(entry.advertisement).isEmpty());
+    }
+
+    /** This host could not hear its peers until now, so they get more time to show a remaining key. */
+    public void interrupted(long now) {
+        interruptedAt = OptionalLong.of(now);
+    }
+
+    /** Whether no peer answers under a remaining key after a deletion, although they had time. */
+    public boolean keyMayBeWrong() {
+        keyMayBeWrong = keyMayBeWrong && !hearsPeerWithKey();
+        return keyMayBeWrong;
     }
 
     /** Removes cached peers that could be neither heard nor asked for too long. */

@@ -13,6 +13,7 @@ package io.onlink.mesh;
  * no answer, while other peers are heard                 GONE        removed
  * the agent announced that it leaves                     GONE        removed
  * a live node has the peer's node IP                     GONE        removed
+ * a key was deleted, and the peer shows no other one     GONE        removed
  * </pre>
  *
  * <p>The next state does not depend on the present one, with one exception: answers about an ALIVE peer are ignored.

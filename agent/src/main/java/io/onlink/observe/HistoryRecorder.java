@@ -118,11 +118,13 @@ public final class HistoryRecorder {
                 case LEFT -> What.LEFT;
                 case SILENT, REPLACED -> What.DIED;
                 case EXPIRED -> What.EXPIRED;
+                case EXPELLED -> What.EXPELLED;
             };
             reason = switch (departure.cause()) {
                 case LEFT -> "left the mesh";
                 case SILENT -> "died: its agent and its host are silent";
                 case EXPIRED -> "was removed: its agent was silent for the hold time, although its host answers";
+                case EXPELLED -> "was expelled: a mesh key was deleted, and it does not answer under a remaining one";
                 case REPLACED -> "died: its agent is silent and another node has its address";
             };
         }

@@ -76,14 +76,18 @@ public final class ProbeThread implements AutoCloseable {
     private long guardAskedAt = System.nanoTime() - GUARD_INTERVAL;
 
     /**
-     * What the probe thread needs from the rest of the agent. It calls them without the lock.
+     * What the probe thread needs from the rest of the agent. It calls all but the last without the lock.
      *
      * @param changed called when a path MTU or the result of a trial has changed, or a path is blocked
      * @param droppedSources what this host's packet guard has dropped lately
      * @param missesReplies tells a peer by gossip that its probes arrive here, because it does not receive the replies
+     * @param authenticated takes the node IP of a peer whose packet has a valid MAC
      */
     public record Callbacks(
-            Runnable changed, Supplier<Set<DroppedSource>> droppedSources, Consumer<NodeName> missesReplies) {}
+            Runnable changed,
+            Supplier<Set<DroppedSource>> droppedSources,
+            Consumer<NodeName> missesReplies,
+            Consumer<Ipv4> authenticated) {}
 
     private ProbeThread(TunnelSocket.Place place, Keyring keys, Callbacks callbacks) {
         this.place = place;
@@ -389,6 +393,7 @@ public final class ProbeThread implements AutoCloseable {
                         .flatMap(trial -> trials.received(from, trial, System.nanoTime()))
                         .ifPresent(reply -> send(open, reply));
             }
+            decoded.flatMap(packet -> prober.nodeIp(from)).ifPresent(callbacks.authenticated());
             decoded.ifPresent(packet -> hostQuestions.answered(from));
             decoded.flatMap(packet -> prober.received(from, packet, System.nanoTime()))
                     .ifPresent(reply -> {

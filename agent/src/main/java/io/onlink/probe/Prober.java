@@ -3,6 +3,7 @@ package io.onlink.probe;
 import io.onlink.crypto.TokenBucket;
 import io.onlink.guard.DroppedSource;
 import io.onlink.inet.Ip;
+import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -375,6 +376,12 @@ public final class Prober {
             update(path, now);
             schedule(now);
         }
+    }
+
+    /** The node IP of the peer with this tunnel address. */
+    Optional<Ipv4> nodeIp(Ip address) {
+        return Optional.ofNullable(byAddress.get(address))
+                .map(path -> path.target().nodeIp());
     }
 
     /** The path to one peer. */

@@ -28,6 +28,15 @@ public final class ListFile<T> extends AsyncFile<T> {
                 "after a reboot, the subnets of lost peers get no unreachable routes");
     }
 
+    /** Reads the file {@code fingerprints}: the mesh keys that may have admitted the present peers. */
+    public static ListFile<String> fingerprints(Path directory) {
+        return new ListFile<>(
+                directory,
+                "fingerprints",
+                line -> line,
+                "a key that is deleted while the agent is stopped expels no host");
+    }
+
     /** The list that was read or kept last. Empty if there was no usable file. */
     public List<T> last() {
         return last;

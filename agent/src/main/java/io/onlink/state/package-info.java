@@ -5,6 +5,7 @@
  *   <li>{@code generation} and {@code seniority}, text: {@link io.onlink.state.NodeStateFile}
  *   <li>{@code view}, binary, the peers of the last run: {@link io.onlink.state.PeerCacheFile}
  *   <li>{@code places}, binary, addresses for rejoining: {@link io.onlink.state.RejoinFile}
+ *   <li>{@code subnets} of peers and {@code fingerprints} of mesh keys: {@link io.onlink.state.ListFile}
  *   <li>{@code before}, text, host settings that the agent has changed: {@link io.onlink.state.NotesFile}
  * </ul>
  *

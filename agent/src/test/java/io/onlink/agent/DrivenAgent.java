@@ -6,6 +6,7 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Claims;
+import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.route.FakeKernel;
 import io.onlink.route.Reconciler;
@@ -36,6 +37,11 @@ public final class DrivenAgent {
 
     /** Addresses of the seeds that are given by name. */
     public Set<Ipv4> seeds = Set.of();
+
+    final List<List<String>> storedKeys = new ArrayList<>();
+
+    /** The previous run had the keys "old" and "new". */
+    final KeyProofs proofs = new KeyProofs(List.of("old", "new"), storedKeys::add);
 
     final Agent agent;
     private long now;
@@ -87,6 +93,7 @@ public final class DrivenAgent {
         AgentContext context = new AgentContext(
                         new Reconciler(kernel, links, true), new FakeMembership(), events, () -> now)
                 .reportTo(reports::add)
+                .keyProofs(proofs)
                 .storeClaim(storedClaims::add)
                 .cachedPeers(cachedPeers, Duration.ofHours(24))
                 .storePeers(storedPeers::add);
@@ -105,6 +112,11 @@ public final class DrivenAgent {
         now += Duration.ofMillis((long) (seconds * 1000)).toNanos();
         agent.resumed(due);
         agent.handle(events.take(0));
+    }
+
+    /** The key file now has these keys. */
+    void keys(String... fingerprints) {
+        proofs.keys(List.of(fingerprints), now);
     }
 
     double idleSeconds() {

@@ -29,7 +29,8 @@ class MemberTableTest {
     private MemberTable peers = table(false, true);
 
     private static MemberTable table(boolean holdLimitsTunnel, boolean keepWhenIsolated) {
-        return new MemberTable(new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true));
+        return new MemberTable(
+                new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true), KeyProofs.none());
     }
 
     private static long at(double seconds) {

@@ -31,7 +31,7 @@ class ProbeThreadTest {
             "^trouble cannot probe through the tunnel: .*\nh2 .*: not measured: cannot probe through the tunnel";
 
     private static ProbeThread start(Supplier<Set<DroppedSource>> dropped) {
-        ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(() -> {}, dropped, peer -> {});
+        ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(() -> {}, dropped, peer -> {}, nodeIp -> {});
         ProbeThread probing = ProbeThread.start(PLACE, Keyring.INSECURE, callbacks);
         probing.peers(List.of(H2), 1480);
         return probing;
@@ -102,7 +102,7 @@ class ProbeThreadTest {
     @Test
     void emptyMeshHasNoPaths() throws Exception {
         Namespace.inside(() -> {
-            ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(() -> {}, Set::of, peer -> {});
+            ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(() -> {}, Set::of, peer -> {}, nodeIp -> {});
             try (ProbeThread probing = ProbeThread.start(PLACE, Keyring.INSECURE, callbacks)) {
                 awaitText(probing, "^$");
             }

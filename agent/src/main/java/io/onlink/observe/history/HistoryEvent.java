@@ -30,6 +30,8 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
         DIED,
         /** A peer's host answers, but its agent was silent for longer than the hold time. */
         EXPIRED,
+        /** A peer has none of the mesh keys that remain after a deletion. */
+        EXPELLED,
         /** A peer lost its routes for another reason. */
         WITHDRAWN,
         /** A peer's node IP changed. */
