@@ -308,9 +308,8 @@ public final class TunnelSocket implements AutoCloseable {
                 && control.buffer.getInt(8) == (ipv4 ? Uapi.IPPROTO_IP : Uapi.IPPROTO_IPV6)
                 && control.buffer.getInt(12) == (ipv4 ? Uapi.IP_RECVERR : Uapi.IPV6_RECVERR);
         int origin = control.buffer.get(EXTENDED_ERROR + 4);
-        if (report
-                && (origin == (ipv4 ? Uapi.SO_EE_ORIGIN_ICMP : Uapi.SO_EE_ORIGIN_ICMP6)
-                        || origin == Uapi.SO_EE_ORIGIN_LOCAL)) {
+        // A local error names the present MTU of this host's link. That says nothing about the path.
+        if (report && origin == (ipv4 ? Uapi.SO_EE_ORIGIN_ICMP : Uapi.SO_EE_ORIGIN_ICMP6)) {
             int errno = control.buffer.getInt(EXTENDED_ERROR);
             if (errno == Errno.EMSGSIZE) {
                 listener.tooBig(readAddress(), control.buffer.getInt(EXTENDED_ERROR + 8));

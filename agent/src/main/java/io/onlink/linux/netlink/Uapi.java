@@ -62,7 +62,6 @@ public final class Uapi {
     public static final int IPV6_RECVERR = 25;
     public static final int IPV6_DONTFRAG = 62;
     public static final int SO_EE_ORIGIN_ICMP6 = 3;
-    public static final int SO_EE_ORIGIN_LOCAL = 1;
     public static final int SO_EE_ORIGIN_ICMP = 2;
 
     // rtnetlink.h
