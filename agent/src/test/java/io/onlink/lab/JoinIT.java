@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 
 /** {@code onlink init}, {@code invite} and {@code join} with real agents, on hosts without systemd. */
 class JoinIT extends OnHosts {
+    private static final String OVERLAY = "7 10.42.0.0/16 metric 4294967295\n"; // RTN_UNREACHABLE
+
     JoinIT() {
         super(2);
     }
@@ -46,12 +48,31 @@ class JoinIT extends OnHosts {
         String join = command(1, "invite") + " | " + command(2, "join") + " --subnet 10.42.2.0/24";
         assertThat(shell(join)).startsWith("0: created ").contains("    onlink agent --config ");
         agent(2);
-        net.awaitRoutes(1, net.routesTo(2));
+        net.awaitRoutes(1, OVERLAY + net.routesTo(2));
         await().atMost(Netns.SOON)
                 .untilAsserted(() -> assertThat(net.onlink(2, "status")).contains("peer      h1  172.31.7.1"));
         assertThat(shell(join))
                 .startsWith("0: this host already has settings")
                 .endsWith("\nconnected to 1 other host\n");
         assertThat(net.ip(2, "-br -4 addr show dev mybr0")).contains("10.42.2.1/24");
+    }
+
+    @Test
+    void overlayIsUnreachableBeforeThereIsASubnet() throws Exception {
+        assertThat(shell(command(1, "init") + " --overlay-cidr 10.42.0.0/16 --seed 172.31.7.2"))
+                .startsWith("0: ");
+        agent(1);
+        net.awaitRoutes(1, OVERLAY);
+        net.ip(1, "route flush proto 114");
+        net.awaitRoutes(1, OVERLAY);
+        net.stopAgents();
+        assertThat(net.ended(1, Netns.LAUNCHER, "cleanup", "--config", net.dir(1) + "/onlink.yaml"))
+                .startsWith("0: removed: 1 unreachable route\n");
+        assertThat(net.routes(1)).isEmpty();
+
+        agent(1);
+        net.awaitRoutes(1, OVERLAY);
+        assertThat(net.onlink(1, "leave")).contains("no subnet yet");
+        assertThat(net.routes(1)).isEmpty();
     }
 }
