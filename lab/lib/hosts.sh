@@ -5,6 +5,9 @@
 #   A 172.16.165.33   10.42.1.0/24            C 172.16.168.113  10.42.3.0/24
 #   B 172.16.165.244  10.42.2.0/24 --- R ---  D 172.16.168.114  10.42.4.0/24
 
+# shellcheck source=lab/lib/agents.sh
+source "$LAB/lib/agents.sh"
+
 LAB_PREFIX=${LAB_PREFIX:-onlink-}
 LAB_RUN=${LAB_RUN:-/run/${LAB_PREFIX}lab}
 PATH=$(dirname "$ONLINK"):$PATH
@@ -20,12 +23,19 @@ SEEDS=${NODE_IP[a]}:5114,${NODE_IP[b]}:5114
 netns() { printf '%s%s' "$LAB_PREFIX" "$1"; }
 
 # on HOST COMMAND...: runs COMMAND on the host, as a direct child of this shell.
-on() { nsenter --net="/run/netns/$(netns "$1")" -- "${@:2}"; }
+on() { nsenter --net="/run/netns/$LAB_PREFIX$1" -- "${@:2}"; }
 
 # start_on HOST COMMAND...: the same in the background; sets STARTED to the process id of COMMAND.
 start_on() {
-  nsenter --net="/run/netns/$(netns "$1")" -- "${@:2}" </dev/null &
+  nsenter --net="/run/netns/$LAB_PREFIX$1" -- "${@:2}" </dev/null &
   STARTED=$!
+}
+
+# ip_on HOST LINE...: runs several commands of ip in one process.
+ip_on() {
+  local lines
+  printf -v lines '%s\n' "${@:2}"
+  on "$1" ip -batch - <<<"$lines"
 }
 
 # make_router: creates R, with one bridge for each of the two networks, and the mesh key.
@@ -34,25 +44,19 @@ make_router() {
   # As onlink keygen does, without the start of a JVM.
   (umask 077 && head -c 32 /dev/urandom | base64 >"$LAB_RUN/key")
   ip netns add "$(netns r)"
-  on r ip link set lo up
-  local lan
+  local lan commands=("link set lo up")
   for lan in "${!ROUTER_IP[@]}"; do
-    on r ip link add "$lan" type bridge
-    on r ip addr add "${ROUTER_IP[$lan]}/24" dev "$lan"
-    on r ip link set "$lan" up
+    commands+=("link add $lan up type bridge" "addr add ${ROUTER_IP[$lan]}/24 dev $lan")
   done
+  ip_on r "${commands[@]}"
   on r sysctl -qw net.ipv4.ip_forward=1
 }
 
 # make_host HOST: creates the host with a link to its network and a default route.
 make_host() {
-  [[ -e /run/netns/$(netns "$1") ]] || ip netns add "$(netns "$1")"
-  on "$1" ip link set lo up
-  on r ip link add "port-$1" type veth peer name eth0 netns "$(netns "$1")"
-  on r ip link set "port-$1" master "${LAN[$1]}" up
-  on "$1" ip addr add "${NODE_IP[$1]}/24" dev eth0
-  on "$1" ip link set eth0 up
-  on "$1" ip route add default via "${ROUTER_IP[${LAN[$1]}]}"
+  [[ -e /run/netns/$LAB_PREFIX$1 ]] || ip netns add "$(netns "$1")"
+  ip_on r "link add port-$1 type veth peer name eth0 netns $LAB_PREFIX$1" "link set port-$1 master ${LAN[$1]} up"
+  ip_on "$1" "link set lo up" "addr add ${NODE_IP[$1]}/24 dev eth0" "link set eth0 up" "route add default via ${ROUTER_IP[${LAN[$1]}]}"
   mkdir -p "$LAB_RUN/$1"
 }
 
@@ -95,14 +99,17 @@ has_route() {
   [[ ${routes[*]} == *tunl0$'\t'$hex* ]]
 }
 
-# Kills all processes in the lab's namespaces and removes the namespaces.
+# Kills all processes in the lab's namespaces and removes the namespaces. Ends the script if an agent has logged a stack trace.
 remove_hosts() {
-  local host
+  local host status=0
   disown -a # bash would report each of them as killed
   for host in "${!NODE_IP[@]}" r; do
-    [[ -e /run/netns/$(netns "$host") ]] || continue
-    ip netns pids "$(netns "$host")" | xargs -r kill -9
+    [[ -e /run/netns/$LAB_PREFIX$host ]] || continue
+    ip netns pids "$(netns "$host")" | xargs -r kill -9 2>/dev/null || true
     ip netns del "$(netns "$host")"
   done
+  keep_logs "$LAB_RUN"
+  no_stack_traces "$LAB_RUN"/*/log || status=1
   rm -rf "$LAB_RUN"
+  ((status == 0)) || exit 1
 }

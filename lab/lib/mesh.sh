@@ -3,6 +3,9 @@
 # tunl0, which accepts the same routes as an ipip tunnel. To be sourced after lib.sh. The caller sets HOSTS (at most 200), PREFIX (of
 # the names of the namespaces) and RUN, a directory with the key file, and calls remove_hosts at the end.
 
+# shellcheck source=lab/lib/agents.sh
+source "$LAB/lib/agents.sh"
+
 declare -a AGENTS=() MONITORS=()
 
 # on HOST COMMAND...: HOST is 1 to HOSTS, or u for the underlay's switch.
@@ -20,12 +23,15 @@ make_hosts() {
     on u ip link set "p$host" master br0 up
     on "$host" ip addr add "172.31.7.$host/24" dev eth0
     on "$host" ip link set eth0 up
+    # The ipip module puts a tunl0 into every namespace.
+    on "$host" ip link set tunl0 name real0 2>/dev/null || true
     on "$host" ip link add tunl0 type veth peer name tunl0-far
     on "$host" ip link set tunl0-far up
     mkdir "$RUN/$host"
   done
 }
 
+# Ends the script if an agent has logged a stack trace; RUN then stays.
 remove_hosts() {
   local host
   ((!${#AGENTS[@]})) || kill -9 "${AGENTS[@]}" 2>/dev/null || true
@@ -35,6 +41,8 @@ remove_hosts() {
   for host in $(seq "$HOSTS") u; do
     [[ ! -e /run/netns/$PREFIX$host ]] || ip netns del "$PREFIX$host"
   done
+  keep_logs "$RUN"
+  no_stack_traces "$RUN"/*/log || exit 1
 }
 
 # start_agent HOST: hosts 1 to SEEDS are the seeds; default: all hosts.
@@ -65,7 +73,7 @@ start_monitors() {
   local host
   for ((host = 1; host <= HOSTS; host++)); do
     nsenter --net="/run/netns/$PREFIX$host" -- ip -ts -4 -N monitor route nexthop \
-      >>"$RUN/$host/monitor" 2>&1 </dev/null &
+      >>"$RUN/$host/monitor" 2>>"$RUN/$host/monitor-errors" </dev/null &
     MONITORS[host]=$!
   done
 }

@@ -171,7 +171,10 @@ class FaultsIT extends OnHosts {
 
     @Test
     void outOfMemoryCostsNoRoute() throws Exception {
+        // HeapEater needs the module java.instrument, which the shipped Java does not have.
+        net.environment("JAVA_HOME", System.getProperty("java.home"));
         Process[] agents = net.mesh(1, 2, 3);
+        net.environment("JAVA_HOME", "");
         try (RouteWatch watch = new RouteWatch(net, 3)) {
             HeapEater.eat(agents[2], work);
             assertThat(agents[2].waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS))

@@ -1,5 +1,6 @@
 package io.onlink.lab;
 
+import io.onlink.Commands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
@@ -45,7 +46,7 @@ final class MatrixHosts {
         return inside(
                 host,
                 () -> new ProcessBuilder(command.split(" ", -1))
-                        .redirectErrorStream(true)
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start());
     }
 
@@ -63,21 +64,7 @@ final class MatrixHosts {
 
     /** Runs a command to its end and returns its output; fails if the command fails. */
     private static String run(String... command) {
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            process.getOutputStream().close();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (process.waitFor() != 0) {
-                throw new IllegalStateException(String.join(" ", command) + ": " + output);
-            }
-            return output;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        return Commands.output("", command);
     }
 
     void make() throws Exception {

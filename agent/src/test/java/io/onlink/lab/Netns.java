@@ -3,10 +3,10 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.Commands;
 import io.onlink.crypto.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 
 /**
  * Hosts on one bridge, with real agents. Each host is a network namespace with eth0 172.31.7.N/24 and a veth named tunl0, which
- * accepts the same routes as an ipip tunnel.
+ * accepts the same routes as an ipip tunnel. Closing fails if an agent has logged an unexpected stack trace.
  */
 public final class Netns implements AutoCloseable {
     public static final Duration SOON = Duration.ofSeconds(60);
@@ -33,11 +33,14 @@ public final class Netns implements AutoCloseable {
             .toAbsolutePath()
             .toString();
 
+    private static final Duration COMMAND_LIMIT = Duration.ofSeconds(30);
+
     private final String tag;
     private final Path work;
     private final int hosts;
     private final List<Process> agents = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
+    private final Map<Integer, List<String>> expectedTraces = new HashMap<>();
 
     /** Creates hosts with a name prefix of this process, which can have one set of hosts at a time. */
     Netns(int hosts, Path work) {
@@ -65,7 +68,12 @@ public final class Netns implements AutoCloseable {
         }
         batch(namespaces);
         batch(underlay, "-n", tag + "-u");
+        boolean kernelHasIpip = ip(1, "link show").contains(" tunl0@");
         for (int i = 1; i <= hosts; i++) {
+            if (kernelHasIpip) {
+                // The module puts this link into every namespace, and it cannot be deleted.
+                ip(i, "link set tunl0 name real0");
+            }
             batch(
                     List.of(
                             "link set lo up",
@@ -175,7 +183,7 @@ public final class Netns implements AutoCloseable {
     /** Starts a command on a host; its output goes to the host's log. */
     public Process start(int host, String... command) throws IOException {
         Files.createDirectories(dir(host));
-        ProcessBuilder builder = new ProcessBuilder(on(host, command))
+        ProcessBuilder builder = Commands.builder(on(host, command))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         dir(host).resolve("log").toFile()));
@@ -210,7 +218,9 @@ public final class Netns implements AutoCloseable {
     /** Runs a command on a host; returns {@code STATUS: OUTPUT}, without the dates and levels of log lines. */
     public String ended(int host, String... command) throws IOException {
         Files.createDirectories(dir(host));
-        return ended(on(host, command)).replaceAll("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+ (ERROR|WARN|INFO) +", "");
+        String ended = ended(on(host, command));
+        assertThat(unexpectedTraces(host, ended)).as("unexpected stack traces").isEmpty();
+        return ended.replaceAll("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+ (ERROR|WARN|INFO) +", "");
     }
 
     /** Waits until a host has exactly these routes of Onlink; a failure contains the agent's log. */
@@ -317,40 +327,53 @@ public final class Netns implements AutoCloseable {
         }
     }
 
-    /** Runs a command for at most 30 s and returns its output; fails if the command fails. */
+    /** Runs a command for at most 30 s and returns its standard output; fails if the command fails. */
     public static String run(String... command) {
-        String ended = ended(command);
-        assertThat(ended).as("%s", List.of(command)).startsWith("0: ");
-        return ended.substring("0: ".length());
+        Commands.Result result = Commands.run(Commands.builder(command), "", COMMAND_LIMIT);
+        assertThat(result.status()).as("%s: %s", List.of(command), result).isZero();
+        return result.output();
     }
 
-    /** Runs a command for at most 30 s and returns {@code STATUS: OUTPUT}. */
+    /** Runs a command for at most 30 s and returns {@code STATUS: OUTPUT}, with its errors. */
     static String ended(String... command) {
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            process.getOutputStream().close();
-            var unused =
-                    process.onExit().orTimeout(30, TimeUnit.SECONDS).exceptionally(late -> process.destroyForcibly());
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return process.waitFor() + ": " + output;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        Commands.Result result = Commands.run(Commands.builder(command).redirectErrorStream(true), "", COMMAND_LIMIT);
+        return result.status() + ": " + result.output();
     }
 
-    /** Kills all started processes and waits until they have ended. */
+    /** Allows a host's agent to log stack traces that contain the text, or whose log line does. */
+    public void expectStackTrace(int host, String text) {
+        expectedTraces.computeIfAbsent(host, unused -> new ArrayList<>()).add(text);
+    }
+
+    private List<String> unexpectedTraces(int host, String log) {
+        return StackTraces.unexpected(log, expectedTraces.getOrDefault(host, List.of()));
+    }
+
+    /** Kills all started processes and waits until they have ended; fails if one has logged an unexpected stack trace. */
     void stopAgents() {
         agents.forEach(Process::destroyForcibly);
         agents.forEach(agent -> agent.onExit().orTimeout(10, TimeUnit.SECONDS).join());
+        List<String> traces = new ArrayList<>();
+        for (int host = 1; host <= hosts; host++) {
+            if (Files.exists(dir(host).resolve("log"))) {
+                for (String trace : unexpectedTraces(host, log(host))) {
+                    traces.add("h" + host + ": " + trace);
+                }
+            }
+        }
+        assertThat(traces).as("unexpected stack traces").isEmpty();
     }
 
     @Override
     public void close() {
-        stopAgents();
+        try {
+            stopAgents();
+        } finally {
+            removeHosts();
+        }
+    }
+
+    private void removeHosts() {
         List<String> namespaces = new ArrayList<>(List.of("netns del " + tag + "-u"));
         for (int i = 1; i <= hosts; i++) {
             namespaces.add("netns del " + ns(i));

@@ -26,7 +26,8 @@ final class RouteWatch implements AutoCloseable {
         for (int host = 1; host <= hosts; host++) {
             Files.deleteIfExists(output(host));
             monitors.add(new ProcessBuilder("ip", "netns", "exec", net.ns(host), "ip", "-4", "-N", "monitor", "route")
-                    .redirectErrorStream(true)
+                    // ip prints an error when another test creates or deletes a namespace.
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .redirectOutput(output(host).toFile())
                     .start());
         }

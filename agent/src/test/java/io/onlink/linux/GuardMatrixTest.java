@@ -48,6 +48,10 @@ class GuardMatrixTest {
 
     private static void inside(Body body) throws Exception {
         Namespace.inside(() -> {
+            if (Namespace.run("ip link show").contains(" tunl0@")) {
+                // The ipip module puts this link into every namespace.
+                Namespace.run("ip link set tunl0 name real0");
+            }
             Namespace.run("ip link add tunl0 type veth peer name wire");
             Namespace.run("ip address add 10.42.1.0/32 dev tunl0");
             Namespace.run("ip address add " + A + "/32 dev lo");

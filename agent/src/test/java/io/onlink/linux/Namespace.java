@@ -1,7 +1,7 @@
 package io.onlink.linux;
 
+import io.onlink.Commands;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import jnr.ffi.LibraryLoader;
 import org.jspecify.annotations.Nullable;
@@ -86,24 +86,14 @@ public final class Namespace {
         run("ip link show tunl1");
     }
 
-    /** Runs a command and returns its output. Throws if the command fails. */
+    /** Runs a command and returns its standard output. Throws if the command fails. */
     public static String run(String command) throws IOException, InterruptedException {
         return feed(command, "");
     }
 
     /** Runs a command with the given input. */
     public static String feed(String command, String input) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command.split(" ", -1))
-                .redirectErrorStream(true)
-                .start();
-        try (var in = process.getOutputStream()) {
-            in.write(input.getBytes(StandardCharsets.UTF_8));
-        }
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        int status = process.waitFor();
-        if (status != 0) {
-            throw new IllegalStateException(command + ": status " + status + ", " + output);
-        }
+        String output = Commands.output(input, command.split(" ", -1));
         return output.replaceAll("[ \t]+\n", "\n").strip();
     }
 }
