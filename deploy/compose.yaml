@@ -2,6 +2,7 @@
 #
 #   podman load -i onlink-0.3.0-image-amd64.tar       (or: docker load)
 #   sysctl -w net.ipv4.ip_forward=1                   (a container cannot change it)
+#   systemctl enable podman-restart                   (starts the container at boot; Docker does that itself)
 #   modprobe fou                                      (optional, for IPIP in UDP)
 #
 # The settings are those of /etc/onlink on this host. For commands: podman exec onlink onlink status
@@ -18,7 +19,7 @@ services:
       - /etc/onlink:/etc/onlink:ro
       - state:/var/lib/onlink
     tmpfs: /run/onlink
-    restart: unless-stopped
+    restart: always
     mem_limit: 256m
 
 volumes:

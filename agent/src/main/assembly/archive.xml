@@ -1,6 +1,5 @@
-<!-- onlink-VERSION.tar.gz: target/onlink, before bundle-java adds a Java runtime to it, and deploy/, the files
-     that an installation needs beside the program. The top directory has no version in its name, so that the archive unpacked
-     in /opt is where the systemd unit expects it. -->
+<!-- onlink-VERSION.tar.gz: target/onlink before bundle-java adds Java to it, the docs, and the files that they refer to. The top
+     directory has no version in its name, so that the archive unpacked in /opt is where the systemd unit expects it. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
@@ -9,35 +8,46 @@
     <format>tar.gz</format>
   </formats>
   <baseDirectory>onlink</baseDirectory>
-  <files>
-    <file>
-      <source>${project.basedir}/../deploy/onlink.yaml</source>
-      <outputDirectory>deploy</outputDirectory>
-      <destName>onlink.yaml</destName>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${project.basedir}/../deploy/systemd/onlink.service</source>
-      <outputDirectory>deploy/systemd</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${project.basedir}/../deploy/systemd/10-onlink.network</source>
-      <outputDirectory>deploy/systemd</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${project.basedir}/../deploy/networkmanager/onlink.conf</source>
-      <outputDirectory>deploy/networkmanager</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${project.basedir}/../deploy/iproute2-onlink.conf</source>
-      <outputDirectory>deploy</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-  </files>
   <fileSets>
+    <fileSet>
+      <directory>${project.basedir}/..</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>LICENSE</include>
+        <include>README.md</include>
+        <include>CHANGELOG.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>licenses/*</include>
+        <include>docs/**</include>
+        <include>deploy/onlink.yaml</include>
+        <include>deploy/compose.yaml</include>
+        <include>deploy/iproute2-onlink.conf</include>
+        <include>deploy/kubernetes/*.yaml</include>
+        <include>deploy/networkmanager/*</include>
+        <include>deploy/systemd/*</include>
+        <include>grafana/README.md</include>
+        <include>grafana/alerts/*.rules.yml</include>
+        <include>grafana/dashboards/*</include>
+        <include>grafana/preview/onlink-mesh.png</include>
+        <include>grafana/provisioning/**</include>
+        <include>grafana/runbooks/*</include>
+        <include>proto/src/**/*.proto</include>
+        <include>agent/src/main/java/io/onlink/ipsec/KeyMessage.java</include>
+        <include>agent/src/main/java/io/onlink/route/Kernel.java</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/..</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>deploy/kubernetes/monitoring</include>
+        <include>grafana/configmap</include>
+      </includes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <fileSet>
       <directory>${layout}</directory>
       <outputDirectory>.</outputDirectory>
