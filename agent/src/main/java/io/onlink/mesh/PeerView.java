@@ -1,11 +1,13 @@
 package io.onlink.mesh;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -61,12 +63,19 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
         private final LocalConstraints here;
         private final List<Rejection> rejections;
         private final TreeSet<Ip> reserved;
+        private final Set<Ip> broadcasts = new HashSet<>();
 
         LocalCheck(LocalConstraints here, List<Rejection> rejections) {
             this.here = here;
             this.rejections = new ArrayList<>(rejections);
             this.reserved = new TreeSet<>(here.reserved());
             reserved.add(here.self().nodeIp());
+            for (Prefix network : Family.IPV4.among(here.connected())) {
+                // In a /31, both addresses are hosts (RFC 3021).
+                if (network.length() < 31) {
+                    broadcasts.add(network.last());
+                }
+            }
         }
 
         void checkName(Advertisement claim) {
@@ -85,6 +94,15 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
             }
             if (owner.nodeIp().equals(here.self().nodeIp()) || here.local().contains(owner.nodeIp())) {
                 reject(owner, owner.subnets(), Reason.NODE_IP, "node IP " + owner.nodeIp() + " belongs to this host");
+                return List.of();
+            }
+            if (broadcasts.contains(owner.nodeIp())) {
+                // The kernel would refuse it as a gateway, and this host would never be ready.
+                reject(
+                        owner,
+                        owner.subnets(),
+                        Reason.NODE_IP,
+                        "node IP " + owner.nodeIp() + " is a broadcast address here");
                 return List.of();
             }
             List<Prefix> usable = new ArrayList<>(owner.subnets());

@@ -106,6 +106,11 @@ public final class DrivenAgent {
         agent.handle(events.take(0));
     }
 
+    /** Lets any agent handle the events there are. */
+    public static void handle(Agent agent, EventQueue events) throws InterruptedException {
+        agent.handle(events.take(0));
+    }
+
     /** Pauses the process, then handles the events there are. */
     void pause(double seconds) throws InterruptedException {
         long due = now + agent.idle(now);

@@ -15,6 +15,11 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     private final List<String> lines = new ArrayList<>();
 
     public LogLines(Class<?> of) {
+        this(of.getName());
+    }
+
+    /** Records the lines of a package and those below it. */
+    public LogLines(String of) {
         logger = (Logger) LoggerFactory.getLogger(of);
         originalLevel = logger.getLevel();
         logger.setLevel(Level.INFO);

@@ -1,0 +1,244 @@
+package io.onlink.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.agent.Agent;
+import io.onlink.agent.AgentContext;
+import io.onlink.agent.AgentSettings;
+import io.onlink.agent.DrivenAgent;
+import io.onlink.agent.EventQueue;
+import io.onlink.agent.PassReport;
+import io.onlink.agent.ProbeTargets;
+import io.onlink.config.Config;
+import io.onlink.gossip.AdvertisementCodec;
+import io.onlink.gossip.Membership;
+import io.onlink.host.HostWatch;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.ipsec.EspReconciler;
+import io.onlink.ipsec.EspSettings;
+import io.onlink.ipsec.KeyMessage;
+import io.onlink.ipsec.PairStatus;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.linux.xfrm.Xfrm;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.MembershipSnapshot;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Reachability;
+import io.onlink.mesh.SubnetChoice;
+import io.onlink.mesh.grant.Authority;
+import io.onlink.mesh.grant.GrantToken;
+import io.onlink.observe.ConvergenceTimer;
+import io.onlink.observe.HistoryRecorder;
+import io.onlink.observe.PassMetrics;
+import io.onlink.observe.history.ChangeAttribution;
+import io.onlink.observe.history.History;
+import io.onlink.observe.metrics.AgentMetrics;
+import io.onlink.probe.Prober;
+import io.onlink.route.Carriers;
+import io.onlink.route.KernelException;
+import io.onlink.route.LinkCounters;
+import io.onlink.route.Outer;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Reconciler;
+import io.onlink.route.Trial;
+import io.onlink.route.TunnelSettings;
+import io.onlink.route.carrier.Selection;
+import io.onlink.state.PeerCacheFile;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * One run of an agent on the real kernel, with guard, IPsec policies, host checks, observers and state files. The test is
+ * its gossip and its clock, and it sends no packet.
+ */
+final class WiredAgent implements AutoCloseable {
+    private static final Ipv4 NODE_IP = Ipv4.parse("172.16.165.33");
+
+    private final Resources resources = new Resources();
+    private final EventQueue events = new EventQueue();
+    private final History history = new History(InstantSource.system());
+    private final StatusPage page = new StatusPage();
+    private final Random random;
+    private final Config config;
+    private final LinuxKernel kernel;
+    private final AgentMetrics metrics;
+    private final Agent agent;
+    private final SubnetChoice subnetChoice;
+    private final List<Consumer<PassReport>> observers = new ArrayList<>();
+    private MembershipSnapshot heard = MembershipSnapshot.NONE;
+    private PassReport last;
+    private long now;
+
+    WiredAgent(Config config, Optional<Authority> authority, GrantToken grant, Random random) throws Exception {
+        this.config = config;
+        this.random = random;
+        kernel = resources.add(LinuxKernel.open(config.tunnel()));
+        metrics = new AgentMetrics("test", "test", () -> LinkCounters.ZERO, InstantSource.system());
+        PacketGuard guard = resources.add(PacketGuard.choose(config, history));
+        metrics.perPeer(series -> guard.addTraffic(series, page.status.view().peers()));
+        TunnelSettings links = new TunnelSettings(config.tunnel(), config.subnets(), NODE_IP, 0, "", true);
+        Carriers carriers = Selection.of(config.carriers(), config.encrypt(), links, guard.coversCarriers());
+        ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority);
+        Advertisement self =
+                new Advertisement(new NodeName("a"), 6, 1, NODE_IP, 5114, config.subnets(), 1, "test", grant, true);
+        Reconciler reconciler = new Reconciler(kernel, links, true, guard.gate()).with(carriers);
+        AgentContext context = new AgentContext(reconciler, new SilentHosts(), events, () -> now)
+                .cachedPeers(PeerCacheFile.read(config.stateDir()), config.viewMaxAge())
+                .storePeers(resources.add(new PeerCacheFile(config.stateDir()))::keep)
+                .paths(new WorkingPaths())
+                .reportTo(report -> last = report);
+        agent = new Agent(
+                new AgentSettings(self, links, rules, Set.of(), config.hold(), false, true, config.resync()),
+                context,
+                random);
+        subnetChoice = new SubnetChoice(
+                new SubnetChoice.Options(self, rules, List.of(Prefix.parse("10.0.0.0/8")), 24), Optional.empty(), now);
+
+        HistoryRecorder recorder = new HistoryRecorder(history, new ChangeAttribution());
+        HostWatch host = new HostWatch(kernel, links, 5114, OriginalState.in(config.stateDir()), nanos -> {});
+        observers.add(page::update);
+        observers.add(new PassMetrics(metrics, config.tunnel())::count);
+        observers.add(new ConvergenceTimer(metrics::converged)::record);
+        observers.add(report -> recorder.record(report, now));
+        observers.add(report -> host.problems(report.result(), Set.of()));
+        links.firstSubnets().forEach(subnet -> probe(subnet.family()));
+        if (config.encrypt() != Config.Encrypt.OFF) {
+            encrypt(carriers);
+        }
+    }
+
+    private void probe(Family family) {
+        Prober prober = new Prober(random, now);
+        observers.add(report -> {
+            prober.peers(ProbeTargets.of(report, heard, family, config.tunnel()), 1480, now);
+            prober.tick(now);
+            assertThat(StatusJson.paths(prober.paths(now), Map.of())).startsWith("[");
+        });
+    }
+
+    private void encrypt(Carriers carriers) throws KernelException {
+        Set<Feature> features = EnumSet.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT);
+        features.addAll(carriers.features());
+        if (config.encrypt() == Config.Encrypt.REQUIRE) {
+            features.add(Feature.ENCRYPT_REQUIRED);
+        }
+        RoutedPeers peers = new RoutedPeers(config.tunnel(), List::of);
+        EspReconciler esp = new EspReconciler(
+                new EspSettings(NODE_IP, features, 40_000, List.of(Outer.IPIP), List.of()),
+                resources.add(Xfrm.open()),
+                new NoNetwork(),
+                random);
+        observers.add(report -> {
+            peers.gossip(heard);
+            peers.routes(report.status().view(), report.result().desired().routes());
+            peers.carriers(report.result());
+            try {
+                // With require, one failed pair would keep back the routes of all new peers.
+                assertThat(esp.reconcile(peers.current(), Map.of(), now).pairs().values())
+                        .noneMatch(pair -> pair.kind() == PairStatus.Kind.FAILED);
+            } catch (KernelException e) {
+                throw new AssertionError(e);
+            }
+        });
+    }
+
+    void hear(MembershipSnapshot snapshot) {
+        heard = snapshot;
+        events.gossip(snapshot);
+        subnetChoice.update(snapshot, List.of(), now);
+    }
+
+    /** Runs a pass some seconds later, and renders the pages. */
+    PassReport pass() throws InterruptedException {
+        now += TimeUnit.SECONDS.toNanos(11);
+        events.pathsChanged();
+        DrivenAgent.handle(agent, events);
+        assertThat(last.result()).as(last.status().trouble()).isNotNull();
+        observers.forEach(observer -> observer.accept(last));
+        assertThat(List.of(
+                        StatusJson.status(true, page.status, page.text(), Map.of()),
+                        MeshPage.text(config, NODE_IP, page.status),
+                        history.json(),
+                        metrics.scrape("")))
+                .noneMatch(String::isEmpty);
+        return last;
+    }
+
+    @Override
+    public void close() throws IOException {
+        resources.close();
+    }
+
+    /** Every carrier passes its trials. */
+    private static final class WorkingPaths implements PathFacts {
+        @Override
+        public Trial trial(NodeName peer, Family family, int carrier) {
+            return Trial.STABLE;
+        }
+
+        @Override
+        public boolean encrypted(Ipv4 nodeIp) {
+            return nodeIp.bits() % 2 == 1;
+        }
+
+        @Override
+        public Optional<String> neighbourOn(Ipv4 nodeIp) {
+            return Optional.of("eth0").filter(link -> Prefix.of(NODE_IP, 24).contains(nodeIp));
+        }
+    }
+
+    private final class SilentHosts implements Membership {
+        @Override
+        public void start() {}
+
+        @Override
+        public void advertise(Advertisement self) {
+            assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(self))
+                            .subnets())
+                    .isEqualTo(config.subnets());
+        }
+
+        @Override
+        public void ask(Advertisement peer) {
+            events.answered(peer.name(), peer.boot(), Reachability.SILENT);
+        }
+
+        @Override
+        public Set<Ipv4> seeds() {
+            return Set.of();
+        }
+
+        @Override
+        public void leave() {}
+
+        @Override
+        public void close() {}
+    }
+
+    private static final class NoNetwork implements EspReconciler.Network {
+        @Override
+        public void send(Advertisement to, KeyMessage message) {}
+
+        @Override
+        public void test(Advertisement to) {}
+
+        @Override
+        public void dropped(Ipv4 from, Throwable fault) {
+            throw new AssertionError(fault);
+        }
+    }
+}
