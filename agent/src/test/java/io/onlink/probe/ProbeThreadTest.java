@@ -4,15 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.ProbeMac;
 import io.onlink.guard.DroppedSource;
 import io.onlink.inet.Ipv4;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.mesh.NodeName;
+import io.onlink.thread.InputFaults;
 import io.onlink.thread.Uncaught;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +102,44 @@ class ProbeThreadTest {
                     ProbeThread probing = start(dropped)) {
                 assertThat(uncaught.fault()).hasMessage("thrown by the test");
                 assertThat(probing.isUp()).isFalse();
+            }
+        });
+    }
+
+    @Test
+    void faultDropsOnlyThatPacket() throws Exception {
+        Namespace.inside(() -> {
+            Namespace.run("ip address add 10.42.2.0/32 dev lo");
+            // Only a received trial looks up the link of its carrier.
+            Map<Integer, String> links = new TreeMap<>((one, other) -> {
+                if (!one.equals(other)) {
+                    throw new IllegalStateException("thrown by the test");
+                }
+                return 0;
+            });
+            links.put(1, Namespace.TUNNEL);
+            Target peer = new Target(
+                    H2.name(),
+                    H2.addresses(),
+                    true,
+                    true,
+                    H2.nodeIp(),
+                    0,
+                    new Target.Carrier("ipip", "", "", 0, links));
+            byte[] trial = new Packet(false, Packet.SMALL, 2, 0, 1)
+                    .encode(
+                            new ProbeMac(Keyring.INSECURE, "trial"),
+                            new Packet.Addresses(H2.addresses().get(0), PLACE.address()));
+            long before = InputFaults.PROBE.count();
+            try (ProbeThread probing = start(Set::of);
+                    DatagramChannel sender = DatagramChannel.open().bind(new InetSocketAddress("10.42.2.0", 0))) {
+                probing.peers(List.of(peer), 1480);
+                await().atMost(SOON).until(probing::isUp);
+                for (int i = 0; i < 2; i++) {
+                    sender.send(ByteBuffer.wrap(trial), new InetSocketAddress("10.42.1.0", ProbeThread.PORT));
+                }
+                await().atMost(SOON).until(() -> InputFaults.PROBE.count() == before + 2);
+                assertThat(probing.isUp()).isTrue();
             }
         });
     }

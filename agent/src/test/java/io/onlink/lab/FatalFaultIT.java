@@ -1,0 +1,52 @@
+package io.onlink.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Agents on a Java that lacks something they need. */
+@Tag("netns")
+class FatalFaultIT {
+    private static final String FEWER_MODULES =
+            "--limit-modules=java.base,java.logging,java.management,java.naming,java.xml,jdk.management,jdk.unsupported";
+
+    @TempDir
+    private Path work;
+
+    /** A gossip task needs jdk.net when it first asks a silent peer's host. */
+    @Test
+    void missingModuleEndsTheAgentAndKeepsRoutes() throws Exception {
+        try (Netns net = new Netns(2, work)) {
+            Process peer = net.agent(2);
+            net.environment("ONLINK_JAVA_OPTS", FEWER_MODULES);
+            net.expectStackTrace(1, "jdk/net/ExtendedSocketOptions");
+            Process agent = net.agent(1);
+            net.awaitRoutes(1, net.routesTo(2));
+
+            peer.destroyForcibly();
+            assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(agent.exitValue()).isEqualTo(70);
+            assertThat(net.log(1))
+                    .contains("thread onlink-gossip", "NoClassDefFoundError: jdk/net/ExtendedSocketOptions");
+            assertThat(net.routes(1)).isEqualTo(net.routesTo(2));
+        }
+    }
+
+    @Test
+    void requiredEncryptionNeedsX25519ToStart() throws Exception {
+        try (Netns net = new Netns(1, work)) {
+            // Replaces the provider of elliptic curves.
+            Path security = Files.writeString(work.resolve("security"), "security.provider.3=SunRsaSign\n");
+            net.environment("ONLINK_JAVA_OPTS", "-Djava.security.properties=" + security);
+            Process agent = net.agent(1, "--encrypt", "require");
+            assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(agent.exitValue()).isEqualTo(69);
+            assertThat(net.log(1)).contains("encrypt: this Java has no X25519");
+        }
+    }
+}
