@@ -5,10 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.onlink.lab.Netns;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** What an installed agent answers, seen from outside. */
 @Tag("netns")
@@ -18,16 +23,26 @@ class ReleasedAgentIT {
 
     @Test
     void pagesMetricsAndExitStatuses() throws Exception {
-        try (Netns net = new Netns("rel" + ProcessHandle.current().pid() % 100_000, 1, directory)) {
+        try (Netns net = new Netns("rel" + ProcessHandle.current().pid() % 100_000, 2, directory)) {
             for (String line : Released.names("exit-statuses.txt")) {
                 String[] statusAndCommand = line.split(" ", 2);
                 assertThat(net.ended(1, "sh", "-c", withPath(statusAndCommand[1])))
                         .as(line)
                         .startsWith(statusAndCommand[0] + ": ");
             }
+            connectTunnels(net);
+            net.agent(2);
             Process agent = started(net);
+            assertJsonFields(net);
+            await().atMost(Netns.SOON)
+                    .untilAsserted(() -> assertThat(net.dir(1).resolve("subnet.env"))
+                            .content()
+                            .contains(Released.names("subnet-env.txt").stream()
+                                    .map(name -> name + "=")
+                                    .toList()));
             for (String page : Released.names("pages.txt")) {
-                assertThat(fetch(net, page)).as(page).endsWith("\n200");
+                String[] words = page.split(" ", -1);
+                assertThat(fetch(net, page)).as(page).endsWith("\n" + (words.length > 3 ? words[3] : "200"));
             }
             assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(agent.exitValue()).as("after leave").isZero();
@@ -42,19 +57,73 @@ class ReleasedAgentIT {
         }
     }
 
+    /** Lets probes pass between both hosts. */
+    private static void connectTunnels(Netns net) {
+        net.ip(1, "link del tunl0");
+        net.ip(2, "link del tunl0");
+        net.ip(
+                1,
+                "link add tunl0 up address 02:00:00:00:00:01 type veth peer name tunl0 address 02:00:00:00:00:02 netns "
+                        + net.ns(2));
+        net.ip(2, "link set tunl0 up");
+        net.ip(1, "neigh add 172.31.7.2 lladdr 02:00:00:00:00:02 dev tunl0");
+        net.ip(2, "neigh add 172.31.7.1 lladdr 02:00:00:00:00:01 dev tunl0");
+    }
+
+    private static void assertJsonFields(Netns net) {
+        await().atMost(Netns.SOON).until(() -> net.onlink(1, "paths").endsWith(": ok\n"));
+        net.ip(1, "route del 10.42.2.0/24"); // for a repair in the history
+        for (String line : Released.names("json.txt")) {
+            List<String> words = List.of(line.split(" ", -1));
+            await().atMost(Netns.SOON)
+                    .untilAsserted(() -> assertThat(fields("", json(net, words.get(0))))
+                            .as(words.get(0))
+                            .containsAll(words.subList(1, words.size())));
+        }
+    }
+
+    private static Object json(Netns net, String source) throws Exception {
+        String dir = net.dir(1).toString();
+        // The host lacks this node IP, so that doctor has something to report.
+        String output = source.equals("doctor")
+                ? net.ended(
+                        1,
+                        Netns.LAUNCHER,
+                        "doctor",
+                        "-o",
+                        "json",
+                        "--node-ip",
+                        "172.31.7.99",
+                        "--run-dir",
+                        dir,
+                        "--state-dir",
+                        dir)
+                : fetch(net, "socket GET " + source);
+        return new Load(LoadSettings.builder().build()).loadFromString(output.replaceAll("^\\d+: |\n200$", ""));
+    }
+
+    /** The paths of all values, such as {@code peers.name}. */
+    private static Stream<String> fields(String path, Object json) {
+        if (json instanceof Map<?, ?> object) {
+            return object.entrySet().stream()
+                    .flatMap(field -> fields((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue()));
+        }
+        return json instanceof List<?> list ? list.stream().flatMap(item -> fields(path, item)) : Stream.of(path);
+    }
+
     private String withPath(String command) {
         return "PATH=" + Path.of(Netns.LAUNCHER).getParent() + ":$PATH; cd " + directory + "; " + command;
     }
 
     private static Process started(Netns net) throws Exception {
-        Process agent = net.agent(1);
+        Process agent = net.agent(1, "--bridge", "mybr0", "--masquerade=true", "--overlay-cidr", "10.42.0.0/16");
         await().atMost(Netns.SOON).until(() -> fetch(net, "socket GET /readyz").endsWith("\n200"));
         return agent;
     }
 
     /** The page and, on a line of its own, the status of the response. */
     private static String fetch(Netns net, String page) throws Exception {
-        String[] words = page.split(" ", 3);
+        String[] words = page.split(" ", -1);
         String address = words[0].equals("tcp")
                 ? "http://127.0.0.1:5115"
                 : "--unix-socket " + net.dir(1).resolve("onlink.sock") + " http://agent";

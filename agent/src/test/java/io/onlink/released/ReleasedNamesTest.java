@@ -5,21 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.cli.Commands;
 import io.onlink.cli.OnlinkCommand;
+import io.onlink.config.ConfigException;
+import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
+import io.onlink.config.StartupException;
+import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.MetricTable;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ReleasedNamesTest {
     private static final Pattern OPTIONS = Pattern.compile("(?m)^ +(?:(-\\w), )?(--[a-z-]+|-\\w)(?=[= ]|$)");
@@ -27,15 +36,57 @@ class ReleasedNamesTest {
     private static final Pattern METRIC = Pattern.compile("(?m)^\\| `(\\w+)` \\| (\\w+) \\| (.*?) \\| ");
     private static final Pattern ALERT = Pattern.compile("(?m)^ *- alert: (\\w+)$");
 
+    private static final String INVITATION =
+            "onlink-secret-invitation-1,seed=192.0.2.2,overlay-cidr=10.42.0.0/16,insecure=true,sum=bb226129";
+
+    @TempDir
+    private Path directory;
+
+    /**
+     * Each command gets a released flag and an unknown one, which keeps it from acting. It must object to the unknown one only.
+     * The remaining flags are read by picocli, from the same definition as the help.
+     */
     @Test
     void commandsAndOptions() {
+        for (String line : Released.names("commands.txt")) {
+            String[] words = line.split(" ", -1);
+            if (words.length == 3 && !words[1].equals("authority") && !words[2].matches("-h|--help")) {
+                List<String> arguments = new ArrayList<>(List.of(words[1]));
+                arguments.addAll(
+                        switch (words[1]) {
+                            case "explain" -> List.of("10.42.2.7");
+                            case "network" -> List.of("docker");
+                            case "init" -> List.of("--node-ip=192.0.2.1", "--overlay-cidr=10.42.0.0/16");
+                            default -> List.<String>of();
+                        });
+                arguments.add(words[2]);
+                if (!words[2].equals("--fix")) {
+                    arguments.add(
+                            words[2].equals("-o")
+                                    ? "json"
+                                    : directory.resolve("value").toString());
+                }
+                arguments.add("--never-released=1");
+                assertThat(run(arguments, StartupException.CONFIG)
+                                .lines()
+                                .filter(error -> error.contains("no such setting")))
+                        .as(line)
+                        .singleElement()
+                        .asString()
+                        .contains("--never-released");
+            }
+        }
+    }
+
+    @Test
+    void helpListsCommandsAndOptions() {
         List<String> names = new ArrayList<>();
         addCommand(names, List.of());
         assertThat(names).containsAll(Released.names("commands.txt"));
     }
 
     /** Adds a command, its options and its subcommands, as its help lists them. */
-    private static void addCommand(List<String> names, List<String> words) {
+    private void addCommand(List<String> names, List<String> words) {
         String[] help = help(words).split("\nCommands:\n", 2);
         String command = String.join(" ", words);
         names.add(("onlink " + command).strip());
@@ -53,21 +104,91 @@ class ReleasedNamesTest {
         }
     }
 
-    private static String help(List<String> words) {
+    private String help(List<String> words) {
         List<String> arguments = new ArrayList<>(words);
         arguments.add("--help");
+        return run(arguments, 0);
+    }
+
+    /** Runs a command that must end with this status, and returns all that it prints. */
+    private String run(List<String> arguments, int expectedStatus) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        PrintStream original = System.out;
+        InputStream in = System.in;
+        PrintStream out = System.out;
+        PrintStream err = System.err;
+        System.setIn(new ByteArrayInputStream(INVITATION.getBytes(UTF_8)));
         System.setOut(new PrintStream(output, true, UTF_8));
+        System.setErr(System.out);
         try {
             Commands commands =
-                    new Commands(() -> "", config -> 0, place -> 0, (config, fix, json, out) -> 0, config -> List.of());
-            int status = new OnlinkCommand(commands).run(arguments.toArray(String[]::new), Map.of());
-            assertThat(status).as("%s", arguments).isZero();
+                    new Commands(() -> "", config -> 0, place -> 0, (config, fix, json, to) -> 0, config -> List.of());
+            int status = new OnlinkCommand(commands)
+                    .run(
+                            arguments.toArray(String[]::new),
+                            Map.of(
+                                    "ONLINK_CONFIG",
+                                    directory.resolve("onlink.yaml").toString(),
+                                    "ONLINK_RUN_DIR",
+                                    directory.toString()));
+            assertThat(status).as("%s: %s", arguments, output.toString(UTF_8)).isEqualTo(expectedStatus);
         } finally {
-            System.setOut(original);
+            System.setIn(in);
+            System.setOut(out);
+            System.setErr(err);
         }
         return output.toString(UTF_8);
+    }
+
+    @Test
+    void settingsWorkAsFlagsVariablesAndFile() throws Exception {
+        for (String line : Released.names("settings.txt")) {
+            List<String> flags = new ArrayList<>(List.of("--config=/dev/null"));
+            Map<String, String> variables = new HashMap<>(Map.of("ONLINK_CONFIG", "/dev/null"));
+            List<String> yaml = new ArrayList<>();
+            List<String> keys = new ArrayList<>();
+            for (String setting : (line.contains("subnet=") ? line : line + " subnet=10.42.1.0/24").split(" ", -1)) {
+                String[] parts = setting.split("=", 2);
+                keys.add(parts[0]);
+                flags.add("--" + setting);
+                variables.put("ONLINK_" + parts[0].toUpperCase(Locale.ROOT).replace('-', '_'), parts[1]);
+                yaml.add(parts[0] + ": " + parts[1]);
+            }
+            Path file = Files.write(directory.resolve("settings.yaml"), yaml);
+            assertThat(givenKeys(flags, Map.of())).containsAll(keys);
+            assertThat(givenKeys(List.of(), variables)).containsAll(keys);
+            assertThat(givenKeys(List.of("--config=" + file), Map.of())).containsAll(keys);
+        }
+    }
+
+    private static Stream<String> givenKeys(List<String> flags, Map<String, String> variables) throws ConfigException {
+        return new ConfigReader()
+                .read(flags, variables).effective().stream()
+                        .filter(one -> !one.isDefault())
+                        .map(one -> one.setting().key());
+    }
+
+    @Test
+    void changesInTheHistory() {
+        assertThat(Stream.of(HistoryEvent.What.values()).map(HistoryEvent.What::word))
+                .containsAll(Released.names("history-changes.txt"));
+    }
+
+    /** These need a state that {@link ReleasedAgentIT} does not have, so they are looked up in the class that writes them. */
+    @Test
+    void rareJsonFields() throws IOException {
+        for (String line : Released.names("json-rare.txt")) {
+            List<String> words = List.of(line.split(" ", -1));
+            try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
+                Path source = files.filter(file -> file.endsWith(words.get(0) + ".java"))
+                        .findAny()
+                        .orElseThrow();
+                String code = Files.readString(source);
+                assertThat(words.subList(1, words.size()))
+                        .allMatch(field -> Pattern.compile("\\.(put|of)\\(\\s*\"" + field + "\",")
+                                .matcher(code)
+                                .find());
+            }
+        }
     }
 
     @Test

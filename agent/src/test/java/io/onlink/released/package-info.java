@@ -1,5 +1,5 @@
 /**
  * Names that users' programs depend on still exist. The lists in {@code src/test/resources/released} are those of the
- * released version. Names may be added to the agent, never removed.
+ * released versions. Names may be added to the agent, never removed.
  */
 package io.onlink.released;
