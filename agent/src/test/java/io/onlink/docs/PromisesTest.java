@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Every promise in promises.txt names at least one test, and all named tests exist. */
+/** Every promise in promises.txt names at least one test, and all named tests and claims exist. This does not run them. */
 class PromisesTest {
     private static final Path REPOSITORY = Path.of("..");
     private static final Pattern METHOD = Pattern.compile("[A-Z]\\w*\\.[a-z]\\w*");
-    private static final Pattern STEP = Pattern.compile("faults \\d+");
+    private static final Pattern STEP = Pattern.compile("(?m)^ *step \"");
 
     @Test
     void everyPromiseHasATest() {
@@ -43,22 +44,29 @@ class PromisesTest {
                                 .flatMap(type -> Arrays.stream(type.getDeclaredMethods())))
                         .as(test)
                         .anyMatch(method -> isTest(method) && method.getName().equals(test.substring(dot + 1)));
-            } else if (!STEP.matcher(test).matches()) {
-                assertThat(REPOSITORY.resolve(test)).isExecutable();
             }
         }
     }
 
     @Test
-    void everyNamedStepExists() throws IOException {
-        String scenario = Files.readString(REPOSITORY.resolve("lab/scenarios/faults"));
-        long steps =
-                scenario.lines().filter(line -> line.startsWith("  step \"")).count();
-        assertThat(tests().stream()
-                        .filter(STEP.asMatchPredicate())
-                        .map(step -> Long.parseLong(step.substring("faults ".length()))))
-                .isNotEmpty()
-                .allMatch(step -> step >= 2 && step <= steps);
+    void everyNamedStepMakesItsClaim() throws IOException {
+        for (String test :
+                tests().stream().filter(METHOD.asMatchPredicate().negate()).toList()) {
+            String[] parts = test.split(" \\| ", -1);
+            if (parts.length == 2) {
+                assertThat(Files.readAllLines(REPOSITORY.resolve("lab/measure").resolve(parts[0])))
+                        .as(test)
+                        .anyMatch(line -> line.matches(".*(die \"|FAILED: ).*") && line.contains(parts[1]));
+                continue;
+            }
+            assertThat(parts).as("SCENARIO | STEP | CLAIM").hasSize(3);
+            String script = Files.readString(REPOSITORY.resolve("lab/scenarios").resolve(parts[0]));
+            assertThat(STEP.splitAsStream(script)
+                            .filter(step -> step.startsWith(parts[1]))
+                            .flatMap(String::lines))
+                    .as(test)
+                    .anyMatch(line -> line.matches(" *(claim|soon).*") && line.contains(parts[2]));
+        }
     }
 
     private static List<List<String>> blocks() {
@@ -83,7 +91,9 @@ class PromisesTest {
     }
 
     private static boolean isTest(Method method) {
-        return method.isAnnotationPresent(Test.class) || method.isAnnotationPresent(ParameterizedTest.class);
+        return (method.isAnnotationPresent(Test.class) || method.isAnnotationPresent(ParameterizedTest.class))
+                && !method.isAnnotationPresent(Disabled.class)
+                && !method.getDeclaringClass().isAnnotationPresent(Disabled.class);
     }
 
     /** The test classes by simple name, which several packages may use. */
