@@ -3,10 +3,12 @@
 # To be sourced by scripts with set -euo pipefail.
 
 REPO=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# shellcheck disable=SC2034 # for the scripts that source this
 LAB=$REPO/lab
 ONLINK=${ONLINK:-$REPO/agent/target/onlink/bin/onlink}
-# Where lab/build-kernel writes linux.uml.
-[[ ! -x $LAB/kernel/linux.uml ]] || PATH=$LAB/kernel:$PATH
+# For what takes long to build and does not depend on the checkout.
+# shellcheck disable=SC2034 # for the scripts that source this
+CACHE=${XDG_CACHE_HOME:-${HOME:-~}/.cache}/onlink
 export LC_ALL=C ONLINK
 
 say() { printf '%s\n' "$*"; }
@@ -54,14 +56,21 @@ need() {
   command -v "$1" >/dev/null || MISSING+=("${*:2}")
 }
 
+# need_file FILE PACKAGE: the same for a file.
+need_file() {
+  [[ -e $1 ]] || MISSING+=("$2")
+}
+
 LISTS_FRESH=0
 install_missing() {
   ((${#MISSING[@]})) || return 0
   command -v apt-get >/dev/null || die "missing: ${MISSING[*]}; install them (this script can only use apt-get)"
+  ((EUID == 0)) || die "packages are missing; run as root: apt-get install ${MISSING[*]%% *}"
   local packages=() wanted alternatives
   if ((!LISTS_FRESH)); then
     say "Missing packages: ${MISSING[*]%% *}. Running apt-get update."
-    apt-get -qq update || die "apt-get update failed; no packages can be installed"
+    # Scenarios can run at the same time, and this command does not wait for apt's own lock.
+    flock /var/lib/apt/lists apt-get -qq update || die "apt-get update failed; no packages can be installed"
     LISTS_FRESH=1
   fi
   for wanted in "${MISSING[@]}"; do
@@ -71,8 +80,8 @@ install_missing() {
   say "Installing: apt-get install ${packages[*]}"
   local log
   log=$(mktemp)
-  if ! DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "${packages[@]}" \
-    >"$log" 2>&1 </dev/null; then
+  if ! DEBIAN_FRONTEND=noninteractive flock /var/lib/apt/lists apt-get -o DPkg::Lock::Timeout=600 install -qq -y \
+    --no-install-recommends "${packages[@]}" >"$log" 2>&1 </dev/null; then
     tail -n 20 "$log" >&2
     rm -f "$log"
     die "apt-get install ${packages[*]} failed"
@@ -86,9 +95,15 @@ need_root() {
   [[ $(id -u) == 0 ]] || die "run this as root: it creates network namespaces and routes"
 }
 
+# Whether this process can do what "ip netns" does. Root cannot in most containers, nor in a chroot that is not a mount point.
+has_namespaces() {
+  ((EUID == 0)) && unshare --net --mount true 2>/dev/null
+}
+
 install_for_build() {
   need javac openjdk-17-jdk-headless default-jdk-headless
   need mvn maven
+  need objcopy binutils # for jlink
   install_missing
   local release
   release=$(javac -version 2>&1 | sed -E 's/^javac ([0-9]+).*/\1/')
@@ -108,13 +123,10 @@ install_for_lab() {
   need nft nftables
   need iptables-legacy iptables
   need python3 python3
+  need mount mount
+  need mkfs.ext4 e2fsprogs
+  need_file /etc/protocols netbase
   install_for_build
-}
-
-# Installs User-Mode Linux if this kernel has no ipip module.
-install_ipip_kernel() {
-  kernel_has_ipip || need linux.uml user-mode-linux
-  install_missing
 }
 
 # Sets PROMETHEUS_HOME for the tests of dashboards and alerts; empty if prometheus and promtool are on the PATH. Debian's package is
@@ -136,26 +148,22 @@ fetch_prometheus() {
   dpkg-deb -x "$PROMETHEUS_HOME"/prometheus_*.deb "$PROMETHEUS_HOME" || die "cannot unpack the package prometheus"
 }
 
-# Tried in a temporary namespace; only the module stays loaded.
-kernel_has_ipip() {
-  unshare --net sh -c 'ip link show tunl0 || ip link add name probe0 type ipip local 127.0.0.1' >/dev/null 2>&1
+# unchanged_since FILE [PATH...]: whether no source of the agent, and no file under a PATH, is newer than FILE. Runs in REPO.
+unchanged_since() {
+  [[ -z $(find pom.xml proto agent "${@:2}" -name target -prune -o -path agent/src/test -prune -o -type f -newer "$1" -print -quit) ]]
 }
 
 # Builds the agent unless the last build is newer than every source file.
 BUILD_STAMP=$REPO/agent/target/onlink.built
 build_if_stale() {
   cd "$REPO" || return
-  if [[ -x $ONLINK && -e $BUILD_STAMP ]] \
-    && [[ -z $(find pom.xml proto agent -name target -prune -o -path agent/src/test -prune \
-      -o -type f -newer "$BUILD_STAMP" -print -quit) ]]; then
-    return
-  fi
+  if [[ -x $ONLINK && -e $BUILD_STAMP ]] && unchanged_since "$BUILD_STAMP"; then return; fi
   say "Building (mvn -B -ntp package -DskipTests); the first build fetches its libraries."
   local log start
   start=$(now)
   log=$(mktemp)
   touch "$log.start"
-  if ! mvn -B -ntp package -DskipTests >"$log" 2>&1 </dev/null; then
+  if ! JAVA_HOME=${JAVA_HOME:-} mvn -B -ntp package -DskipTests >"$log" 2>&1 </dev/null; then
     tail -n 40 "$log" >&2
     rm -f "$log" "$log.start"
     die "the build failed"

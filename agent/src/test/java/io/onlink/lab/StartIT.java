@@ -62,6 +62,11 @@ class StartIT extends OnHosts {
     @Test
     void missingIpipModuleIsReported() throws Exception {
         net.ip(1, "link del tunl0");
+        if (net.ip(1, "link show").contains(" real0@")) {
+            // This kernel has the module. Its own link, which Netns has renamed, prevents a second one.
+            assertThat(ended("", GOOD)).startsWith("69: cannot create the tunnel: ip link add tunl0 type ipip: EEXIST");
+            return;
+        }
         assertThat(ended("", GOOD))
                 .isEqualTo("69: cannot create the tunnel: ip link add tunl0 type ipip: EOPNOTSUPP, this kernel has"
                         + " no ipip module; run 'modprobe ipip' or install the kernel's extra modules\n");

@@ -1,0 +1,65 @@
+# shellcheck shell=bash
+# Chooses the kernel for real tunnels. To be sourced after lib.sh.
+
+# The probes run in a temporary namespace; only the modules stay loaded.
+kernel_has_ipip() {
+  unshare --net sh -c 'ip link show tunl0 || ip link add name probe0 type ipip local 127.0.0.1' >/dev/null 2>&1
+}
+
+# Whether this machine's kernel has every carrier, ESP, and what the tests need to filter and to delay packets.
+kernel_has_all() {
+  kernel_has_ipip || return 1
+  # The kernel does not load this module on demand.
+  modprobe -q fou 2>/dev/null || true
+  unshare --net sh -e >/dev/null 2>&1 <<'PROBE'
+ends='local 192.0.2.1 remote 192.0.2.2'
+ip fou add port 5117 ipproto 4
+ip link add probe-udp type ipip $ends encap fou encap-dport 5117
+ip xfrm state add src 192.0.2.1 dst 192.0.2.2 proto esp spi 256 aead 'rfc4106(gcm(aes))' "0x$(printf %072d 1)" 128
+for kind in gre sit vti; do ip link add "probe-$kind" type "$kind" $ends; done
+ip link add probe0 up type bridge
+ip link add probe1 link probe0 type vlan id 1
+ip route add fd42::/64 encap ip dst 192.0.2.2 dev probe0
+tc qdisc add dev probe0 root netem delay 1ms
+tc qdisc add dev probe0 clsact
+tc filter add dev probe0 ingress protocol ip flower action drop
+tc filter add dev probe0 ingress protocol ip u32 match ip protocol 4 0xff action drop
+nft 'table inet probe { chain out { type nat hook postrouting priority 100; masquerade; }; }'
+PROBE
+}
+
+# Prints the path of a User-Mode Linux kernel, which is built if there is none.
+uml_kernel() {
+  if [[ ${LAB_KERNEL:-} == */* ]]; then
+    [[ -f $LAB_KERNEL && -x $LAB_KERNEL ]] || die "LAB_KERNEL=$LAB_KERNEL is not an executable file"
+    realpath "$LAB_KERNEL"
+  elif [[ $(linux.uml --showconfig 2>/dev/null) == *CONFIG_NET_FOU_IP_TUNNELS=y*CONFIG_NF_TABLES_IPV4=y* ]]; then
+    # Debian's package user-mode-linux lacks these two options.
+    realpath "$(command -v linux.uml)"
+  else
+    "$LAB/build-kernel"
+  fi
+}
+
+# kernel_kind PROBE: prints native or uml. Unless LAB_KERNEL decides, it is native if the command PROBE succeeds.
+kernel_kind() {
+  case ${LAB_KERNEL:-} in
+    native) say native ;;
+    uml | */*) say uml ;;
+    '') if "$1"; then say native; else say uml; fi ;;
+    *) die "LAB_KERNEL=$LAB_KERNEL: use native, uml, or the path of a User-Mode Linux kernel" ;;
+  esac
+}
+
+# provide_kernel PROBE: exports LAB_KERNEL as native or as a path, so that no later lab/run has to build a kernel.
+provide_kernel() {
+  local kind
+  kind=$(kernel_kind "$1")
+  if [[ $kind == native ]]; then
+    LAB_KERNEL=native
+  else
+    [[ -n ${LAB_KERNEL:-} ]] || say "This machine's kernel ($(uname -r)) lacks modules for tunnels, so they run in User-Mode Linux."
+    LAB_KERNEL=$(uml_kernel)
+  fi
+  export LAB_KERNEL
+}
