@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.route.CarrierHost;
 import io.onlink.route.Trial;
 
-/** The links and routes of each carrier on a kernel that has them. {@code lab/scenarios/carriers} sends the packets. */
+/** The links and routes of each carrier on a kernel that has them. {@code lab/scenarios/packets} sends the packets. */
 public final class CarriersOnIpip {
     private static final String TUNNEL = "10.42.2.0/24 via 172.16.165.244 dev tunl0 onlink";
     private static final String IPV6 = "--subnet fd42:1::/64 ";

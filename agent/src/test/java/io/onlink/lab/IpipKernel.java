@@ -38,7 +38,7 @@ final class IpipKernel {
                 .putAll(Map.of(
                         "ONLINK", HOME.resolve("bin/onlink").toString(),
                         "LAB_OUT", LOGS.resolve(name).toString(),
-                        "LAB_PREFIX", "onlink-it-",
+                        "LAB_PREFIX", "onlink-it-" + name + "-",
                         "LAB_TIMEOUT", Integer.toString(SECONDS)));
         Process process = builder.start();
         try {
