@@ -1,8 +1,8 @@
 package io.onlink.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -37,11 +37,16 @@ class OtherJavaIT {
         String launcher = work.resolve("onlink/bin/onlink").toString();
         try (Netns net = new Netns(2, work)) {
             net.joinTunnels();
+            // The peer starts first: a warning about a peer that is slow to answer probes would be correct.
+            net.agent(2);
+            await().atMost(Netns.SOON).until(() -> net.log(2).contains(" advertises "));
             net.environment("JAVA_HOME", home);
             net.start(1, launcher, "--version").waitFor();
             assertThat(net.log(1)).matches("onlink \\d+\\.\\d+\\.\\d+.*\n");
-            Process agent = agent(net, 1, launcher);
-            agent(net, 2, launcher);
+            String[] command =
+                    net.agentCommand(1, "--node-ip", "172.31.7.1", "--subnet", "10.42.1.0/24", "--seed", "172.31.7.2");
+            command[0] = launcher;
+            Process agent = net.start(1, command);
             net.awaitRoutes(1, net.routesTo(2));
             net.awaitRoutes(2, net.routesTo(1));
             String version = Netns.run("sed", "-n", "s/^JAVA_VERSION=\"\\(.*\\)\"/\\1/p", home + "/release")
@@ -53,12 +58,5 @@ class OtherJavaIT {
             assertThat(net.log(1).lines().skip(1).filter(line -> !line.contains("tunl0 is of kind veth")))
                     .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.* INFO  .*"));
         }
-    }
-
-    private static Process agent(Netns net, int host, String launcher) throws IOException {
-        String[] command = net.agentCommand(
-                host, "--node-ip", "172.31.7." + host, "--subnet", "10.42." + host + ".0/24", "--seed", "172.31.7.1");
-        command[0] = launcher;
-        return net.start(host, command);
     }
 }
