@@ -193,7 +193,10 @@ final class HostReachability {
     /** Closes the attempts. One stays open if the host is silent, to learn how late it answers. */
     private void close(@Nullable Answer result) {
         attempts.stream().skip(result == Answer.SILENT ? 1 : 0).forEach(attempt -> {
-            var unused = attempt.channel().close();
+            // An attempt that got no socket has no event loop either.
+            if (attempt.channel().isRegistered()) {
+                var unused = attempt.channel().close();
+            }
         });
     }
 

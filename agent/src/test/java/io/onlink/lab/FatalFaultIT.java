@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Agents on a Java that lacks something they need. */
+/** Agents that lack something they need. */
 @Tag("netns")
 class FatalFaultIT {
     private static final String FEWER_MODULES =
@@ -47,6 +47,21 @@ class FatalFaultIT {
             assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(agent.exitValue()).isEqualTo(69);
             assertThat(net.log(1)).contains("encrypt: this Java has no X25519");
+        }
+    }
+
+    @Test
+    void lackOfFileDescriptorsIsNoFault() throws Exception {
+        try (Netns net = new Netns(2, work)) {
+            Process[] agents = net.mesh(1, 2);
+            agents[1].destroyForcibly();
+            net.awaitLog(1, "its agent is silent");
+            String pid = "--pid=" + agents[0].pid();
+            Netns.run("prlimit", pid, "--nofile=3:");
+            net.awaitLog(1, "this host may be isolated");
+            Netns.run("prlimit", pid, "--nofile=1024:");
+            net.awaitLog(1, "hears other nodes again");
+            assertThat(net.routes(1)).isEqualTo(net.routesTo(2));
         }
     }
 }
