@@ -59,6 +59,10 @@ final class MeshPage {
                 }
             }
         }
+        // Only false is sent: join sets true by itself, and version 0.2.0 does not know the setting.
+        if (config.isSet(Setting.OVERLAY_UNREACHABLE) && !config.overlayUnreachable()) {
+            add(lines, Setting.OVERLAY_UNREACHABLE, false);
+        }
         if (!config.insecure()) {
             add(lines, Setting.KEY_FILE, config.keyFile());
         }

@@ -41,6 +41,7 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
             "packets for addresses of overlay-cidr that no known peer has follow the default"
                     + " route unencrypted; set overlay-unreachable to true if only this mesh uses overlay-cidr, or else to false";
 
+    private static final String NODE_IP = "node IP";
     private static final Logger LOG = LoggerFactory.getLogger(UnreachablePrefixes.class);
 
     private final Config config;
@@ -49,8 +50,11 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
     private final Supplier<List<Ip>> nameServers;
     private final ListFile<Prefix> file;
 
-    /** Why prefixes of the overlay get no route. A reason lasts for the run, or a lost peer in there could never return. */
+    /** Why prefixes of the overlay get no route. */
     private final Map<Prefix, String> exempt = new ConcurrentSkipListMap<>();
+
+    /** Prefixes that have contained a node IP stay exempt in this run. Otherwise a lost peer in there could not return. */
+    private final Set<Prefix> withNodes = new HashSet<>();
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
@@ -94,11 +98,11 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
         NavigableMap<Ip, String> underlay = new TreeMap<>();
         config.seeds().forEach(seed -> seed.address().ifPresent(address -> underlay.put(address, "seed")));
         dump.gateways().forEach(address -> underlay.put(address, "default gateway"));
-        view.peers().forEach(peer -> underlay.put(peer.nodeIp(), "node IP"));
-        underlay.put(nodeIp, "node IP");
+        view.peers().forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
+        underlay.put(nodeIp, NODE_IP);
         if (known == null) {
             List<Advertisement> cached = PeerCacheFile.read(config.stateDir());
-            cached.forEach(peer -> underlay.put(peer.nodeIp(), "node IP"));
+            cached.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
             known = new KnownSubnets(required ? earlierSubnets(dump, cached) : List.of());
         }
 
@@ -107,7 +111,7 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
             Set<Prefix> networks = new HashSet<>(ownSubnets);
             networks.addAll(dump.networksWithout(
                     List.of(config.tunnel(), config.bridge().orElse(""))));
-            List<Prefix> subnets = known.update(view.peers(), networks, underlay.navigableKeySet());
+            List<Prefix> subnets = known.update(view, networks, underlay.navigableKeySet());
             file.keep(subnets);
             desired.addAll(subnets);
         }
@@ -132,18 +136,31 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
         List<Prefix> subnets = new ArrayList<>(file.last());
         cached.forEach(peer -> subnets.addAll(peer.subnets()));
         dump.table().routes().stream().filter(Route::intact).map(Route::dst).forEach(subnets::add);
-        dump.table().unreachable().stream()
-                .filter(dst -> !config.overlay().contains(dst))
-                .forEach(subnets::add);
+        dump.table().unreachable().stream().filter(dst -> !isOverlay(dst)).forEach(subnets::add);
         subnets.removeIf(subnet -> config.overlay().stream().noneMatch(prefix -> prefix.contains(subnet)));
         return subnets;
     }
 
+    /** An earlier overlay is known by this host's subnet in it. */
+    private boolean isOverlay(Prefix dst) {
+        return config.overlay().contains(dst)
+                || config.subnets().stream().anyMatch(own -> dst.contains(own) && !dst.equals(own));
+    }
+
     private boolean isExempt(Prefix prefix, NavigableMap<Ip, String> underlay) {
-        Map.Entry<Ip, String> needed = underlay.ceilingEntry(prefix.base());
-        if (needed != null && prefix.contains(needed.getKey()) && !exempt.containsKey(prefix)) {
-            String reason = prefix + " gets no unreachable route, because it contains the " + needed.getValue() + " "
-                    + needed.getKey() + "; make overlay-cidr smaller, or set overlay-unreachable to false";
+        if (withNodes.contains(prefix)) {
+            return true;
+        }
+        NavigableMap<Ip, String> needed = underlay.subMap(prefix.base(), true, prefix.last(), true);
+        if (needed.containsValue(NODE_IP)) {
+            withNodes.add(prefix);
+        }
+        if (needed.isEmpty()) {
+            exempt.remove(prefix);
+        } else if (!exempt.containsKey(prefix)) {
+            String reason = prefix + " gets no unreachable route, because it contains the "
+                    + needed.firstEntry().getValue() + " " + needed.firstKey()
+                    + "; make overlay-cidr smaller, or set overlay-unreachable to false";
             exempt.put(prefix, reason);
             LOG.warn("{}", reason);
         }
@@ -160,7 +177,7 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
             return;
         }
         for (Failure failure : kernel.apply(changes(kernel.dump(), PeerView.EMPTY))) {
-            if (!UnreachableRoutes.existsAlready(failure)) {
+            if (!UnreachableRoutes.isHarmless(failure)) {
                 throw new KernelException(failure.toString(), failure.errno());
             }
         }

@@ -64,7 +64,7 @@ public final class TunnelSocket implements AutoCloseable {
         void refused(Ip to, int port);
 
         /**
-         * Called when a router or this host reports the largest packet that it can forward to the destination, in
+         * Called when an ICMP error reports the largest packet that can be forwarded to the destination, in
          * bytes.
          */
         void tooBig(Ip to, int mtu);

@@ -38,25 +38,27 @@ public final class KnownSubnets {
     }
 
     /**
-     * Takes the present peers. A subnet is forgotten if its peer has other subnets now, or if an unreachable route to it
+     * Takes the present peers. A subnet is forgotten if its peer claims other subnets now, or if an unreachable route to it
      * would hide something that is in use.
      *
      * @param networks this host's own subnets and connected networks
      * @param underlay addresses that must stay reachable without the mesh
      * @return the subnets of lost peers, the oldest first, and then those of the present ones
      */
-    public List<Prefix> update(List<Peer> peers, Set<Prefix> networks, NavigableSet<Ip> underlay) {
+    public List<Prefix> update(PeerView view, Set<Prefix> networks, NavigableSet<Ip> underlay) {
         Set<NodeName> present = new HashSet<>();
         lost.addAll(routed);
         routed = new LinkedHashSet<>();
-        for (Peer peer : peers) {
+        for (Peer peer : view.peers()) {
             for (Prefix subnet : peer.subnets()) {
                 present.add(peer.name());
                 routed.add(subnet);
                 owners.put(subnet, peer.name());
             }
         }
-        lost.removeIf(subnet -> present.contains(owners.get(subnet))
+        Set<Prefix> refused = new HashSet<>();
+        view.rejections().forEach(rejection -> refused.addAll(rejection.subnets()));
+        lost.removeIf(subnet -> (present.contains(owners.get(subnet)) && !refused.contains(subnet))
                 || isWithin(subnet, routed)
                 || isWithin(subnet, networks)
                 || !underlay.subSet(subnet.base(), true, subnet.last(), true).isEmpty());

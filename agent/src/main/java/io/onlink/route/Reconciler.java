@@ -105,7 +105,7 @@ public final class Reconciler {
         }
         PeerView view = admit.apply(dump);
         apply(unreachable.changes(dump, view), applied, failures);
-        failures.removeIf(UnreachableRoutes::existsAlready);
+        failures.removeIf(UnreachableRoutes::isHarmless);
         int tunnelMtu = dump.link(settings.tunnel()).map(Link::mtu).orElse(0);
         CarrierChoice choice = new CarrierChoice(carriers, settings, facts, view, dump.table());
         Set<Device> devices = choice.devices().keySet();

@@ -36,9 +36,12 @@ public interface UnreachableRoutes {
         return NONE.changes(dump, PeerView.EMPTY);
     }
 
-    /** Whether a refusal only says that another program has the same route. IPv6 ignores that the protocols differ. */
-    static boolean existsAlready(Failure failure) {
+    /**
+     * Whether a refusal only says that the route is not needed. Another program has the same one, because IPv6 ignores that
+     * the protocols differ; or the kernel has no IPv6.
+     */
+    static boolean isHarmless(Failure failure) {
         return failure.change() instanceof Change.SetUnreachable
-                && failure.errno().equals("EEXIST");
+                && Set.of("EEXIST", "EOPNOTSUPP").contains(failure.errno());
     }
 }

@@ -53,6 +53,12 @@ class MeshPageTest {
                 .doesNotContain("cni=/cni");
     }
 
+    @Test
+    void overlayWithOtherServersStaysReachableOnNewHosts() throws Exception {
+        assertThat(page(0, "--overlay-unreachable=false")).contains("overlay-unreachable=false");
+        assertThat(page(0, "--overlay-unreachable=true")).doesNotContain("overlay-unreachable");
+    }
+
     private static String page(int peers, String... more) throws Exception {
         List<String> flags = new ArrayList<>(List.of("--config=/dev/null", "--overlay-cidr=10.50.0.0/16"));
         flags.addAll(List.of(more));

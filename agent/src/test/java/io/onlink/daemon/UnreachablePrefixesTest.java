@@ -116,6 +116,7 @@ class UnreachablePrefixesTest {
     @CsvSource({
         "b 172.16.165.244 10.42.9.0/24, 10.42.9.0/24",
         "c 172.16.168.113 10.42.2.0/23, 10.42.2.0/23",
+        "'b 172.16.165.244 10.42.2.0/24 10.42.9.0/24 @2\nc 172.16.168.113 10.42.2.0/25', 10.42.2.0/25 10.42.2.0/24 10.42.9.0/24",
         "c 10.42.2.7 10.42.3.0/24,      10.42.3.0/24",
         "c 172.16.168.113 10.42.2.0/25, 10.42.2.0/25 10.42.2.0/24"
     })
@@ -135,7 +136,7 @@ class UnreachablePrefixesTest {
                     unreachable 10.42.0.0/16 metric 4294967295
                     unreachable 10.42.2.0/24 metric 4294967295
                     unreachable fd42::/48 dev lo metric 4294967295 pref medium""");
-            agent(REQUIRE, "");
+            agent("--overlay-cidr=10.0.0.0/8,fd42::/48 --encrypt=require", "");
             assertThat(routes()).isEqualTo(TO_B);
             agent("--encrypt=prefer", "");
             assertThat(routes()).isEmpty();

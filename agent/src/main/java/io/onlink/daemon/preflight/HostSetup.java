@@ -337,11 +337,15 @@ public final class HostSetup {
         }
         Ipv4 seed = found.get().address();
         detectedBy = seed;
-        Ipv4 source = sourceFor(seed, kernel.dump(), linux)
+        Dump dump = kernel.dump();
+        boolean hidden = dump.table().unreachable().stream().anyMatch(dst -> dst.contains(seed));
+        Ipv4 source = sourceFor(seed, dump, linux)
                 .orElseThrow(() -> new StartupException(
                         StartupException.UNAVAILABLE,
                         "node-ip: cannot be detected: the route to the seed "
-                                + found.get().seed() + " has no source address; set --node-ip"));
+                                + found.get().seed()
+                                + (hidden ? " is an unreachable route of the previous run" : " has no source address")
+                                + "; set --node-ip"));
         LOG.info(
                 "node IP {} detected by the route to the seed {}",
                 source,
