@@ -412,22 +412,6 @@
             </configuration>
           </execution>
           <execution>
-            <id>jar-index</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <java sourcefile="${project.basedir}/src/build/JarIndex.java" fork="true" failonerror="true">
-                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
-                  <arg value="${desugared}"/>
-                  <arg pathref="maven.runtime.classpath"/>
-                </java>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
             <!-- Removes jars of other versions, and the class archive: the JVM would not notice that it is outdated, because all
                  jars have the same time. -->
             <id>clear</id>
