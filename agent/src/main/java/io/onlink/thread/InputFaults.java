@@ -12,27 +12,25 @@ import org.slf4j.LoggerFactory;
  */
 public final class InputFaults {
     /** Datagrams and streams on the gossip port. */
-    public static final InputFaults GOSSIP = new InputFaults("gossip", true);
+    public static final InputFaults GOSSIP = new InputFaults("gossip");
 
     /** Probes, their replies and ICMP errors about them. */
-    public static final InputFaults PROBE = new InputFaults("probe", true);
+    public static final InputFaults PROBE = new InputFaults("probe");
 
     /** Messages of the key exchange. */
-    public static final InputFaults IPSEC = new InputFaults("ipsec", true);
+    public static final InputFaults IPSEC = new InputFaults("ipsec");
 
     /** Requests on the HTTP port and the control socket. */
-    public static final InputFaults HTTP = new InputFaults("http", false);
+    public static final InputFaults HTTP = new InputFaults("http");
 
     private static final long LOG_PAUSE = TimeUnit.MINUTES.toNanos(1);
 
     private final String input;
-    private final boolean routesNeedIt;
     private long count;
     private long loggedAt;
 
-    InputFaults(String input, boolean routesNeedIt) {
+    InputFaults(String input) {
         this.input = input;
-        this.routesNeedIt = routesNeedIt;
     }
 
     /** The number of faults since the process started, by kind of input. */
@@ -52,9 +50,6 @@ public final class InputFaults {
     /**
      * Records that the caller has dropped some input. Logs at most one fault in a minute.
      *
-     * <p>A {@link LinkageError} means that the installation is broken, whatever the packet contains, and all later packets
-     * would be dropped too. It ends the agent if routes depend on this kind of input.
-     *
      * @param what for the log, such as "a datagram from 192.0.2.1"
      */
     public void dropped(String what, Throwable fault) {
@@ -62,9 +57,7 @@ public final class InputFaults {
     }
 
     synchronized void dropped(String what, Throwable fault, long now) {
-        if (routesNeedIt && fault instanceof LinkageError) {
-            FatalErrors.report(fault);
-        } else if (++count == 1 || now - loggedAt >= LOG_PAUSE) {
+        if (++count == 1 || now - loggedAt >= LOG_PAUSE) {
             loggedAt = now;
             LoggerFactory.getLogger(InputFaults.class)
                     .error(

@@ -1,6 +1,7 @@
 package io.onlink.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -14,9 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class GossipSocketTest {
-    /** With a class missing, the agent would continue without gossip. */
     @Test
-    void onlyABrokenInstallationEndsTheAgent() throws Exception {
+    void errorDropsOnlyThatDatagram() throws Exception {
         CompletableFuture<Throwable> caught = new CompletableFuture<>();
         MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(
                 1,
@@ -40,8 +40,8 @@ class GossipSocketTest {
             long before = InputFaults.GOSSIP.count();
             assertThat(sender.send(ByteBuffer.wrap(new byte[] {0}), to)).isOne();
             assertThat(sender.send(ByteBuffer.wrap(new byte[] {1}), to)).isOne();
-            assertThat(caught.get(30, TimeUnit.SECONDS)).isSameAs(thrown);
-            assertThat(InputFaults.GOSSIP.count()).isEqualTo(before + 1);
+            await().atMost(30, TimeUnit.SECONDS).until(() -> InputFaults.GOSSIP.count() == before + 2);
+            assertThat(caught).isNotDone();
         } finally {
             var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }

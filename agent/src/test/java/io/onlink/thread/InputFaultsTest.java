@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class InputFaultsTest {
     @Test
     void faultsAreLoggedOnceAMinute() {
-        InputFaults faults = new InputFaults("gossip", true);
+        InputFaults faults = new InputFaults("gossip");
         try (LogLines log = new LogLines(InputFaults.class)) {
             for (int second = 0; second < 100; second++) {
                 faults.dropped("a datagram", new StackOverflowError(), TimeUnit.SECONDS.toNanos(second));
