@@ -60,15 +60,24 @@ make_host() {
   mkdir -p "$LAB_RUN/$1"
 }
 
+# make_container: creates the namespace box on A's bridge.
+make_container() {
+  # For remove_hosts.
+  NODE_IP[box]=10.42.1.2
+  ip netns add "$(netns box)"
+  on a ip link add box up master mybr0 type veth peer name eth0 netns "$(netns box)"
+  ip_on box "address add 10.42.1.2/24 dev eth0" "link set eth0 up" "route add default via 10.42.1.1"
+}
+
 # cable HOST up|down: sets the router's end of the host's link.
 cable() { on r ip link set "port-$1" "$2"; }
 
-# agent_command HOST [OPTION...]: puts the command that starts HOST's agent into AGENT_COMMAND.
+# agent_command HOST [OPTION...]: puts the command that starts HOST's agent into AGENT_COMMAND. KEY_FILE can name its own keys.
 AGENT_COMMAND=()
 agent_command() {
   AGENT_COMMAND=(onlink agent --node-name "$1" --node-ip "${NODE_IP[$1]}" --subnet "${SUBNET[$1]}"
     --seed "$SEEDS" --overlay-cidr 10.42.0.0/16 --bridge mybr0 --http 127.0.0.1:5115
-    --key-file "$LAB_RUN/key"
+    --key-file "${KEY_FILE:-$LAB_RUN/key}"
     --run-dir "$LAB_RUN/$1/run" --state-dir "$LAB_RUN/$1/state" "${@:2}")
 }
 
