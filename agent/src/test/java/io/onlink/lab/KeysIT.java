@@ -62,7 +62,7 @@ class KeysIT extends OnHosts {
                 .untilAsserted(() -> assertThat(net.onlink(2, "status")).doesNotContain("cannot be used"));
         assertThat(agents[0].isAlive()).isTrue();
         assertThat(net.routes(1)).isEqualTo(net.routesTo(2));
-        assertThat(net.log(1)).doesNotContain("delete");
+        assertThat(net.log(1)).doesNotContain("route del");
     }
 
     @Test
