@@ -366,16 +366,25 @@ class TransportTest {
         assertThat(two.stats.datagramsSent.sum()).isLessThan(5);
         assertThat(two.stats.sessions.sum()).isEqualTo(sessions);
         assertThat(receivedBy2).hasSize(1);
-        sendDuringFlood(one, noise);
+        sendDuringFlood(one, two, noise);
     }
 
-    private void sendDuringFlood(Transport one, byte[] noise) throws Exception {
+    /** This flood waits while the receiver has no processor. The kernel would otherwise drop the frames too. */
+    private void sendDuringFlood(Transport one, Transport two, byte[] noise) throws Exception {
+        eventually().until(() -> {
+            one.send(at(2), frame(100), error -> {});
+            return receivedBy2.size() > 1; // the earlier floods have left the socket
+        });
         receivedBy2.clear();
         Thread flood = new Thread(() -> {
             try (DatagramSocket socket = new DatagramSocket()) {
                 DatagramPacket packet = new DatagramPacket(noise, 300, at(2).socket());
+                long sent = two.stats.snapshot().datagramsReceived();
                 while (!Thread.currentThread().isInterrupted()) {
-                    socket.send(packet);
+                    long received = two.stats.snapshot().datagramsReceived() - receivedBy2.size();
+                    for (; sent < received + 100; sent++) {
+                        socket.send(packet);
+                    }
                 }
             } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
