@@ -24,6 +24,7 @@ import io.onlink.crypto.Session;
 import io.onlink.crypto.SessionCallback;
 import io.onlink.crypto.Sessions;
 import io.onlink.inet.Ipv4;
+import io.onlink.thread.AcceptErrors;
 import io.onlink.thread.EventLoops;
 import io.onlink.thread.InputFaults;
 import java.io.IOException;
@@ -121,6 +122,7 @@ final class Transport implements PacketSink {
                 new ServerBootstrap()
                         .group(group)
                         .channelFactory(sockets::listening)
+                        .handler(new AcceptErrors(InputFaults.GOSSIP))
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.ALLOCATOR, heap)
                         .childHandler(new ChannelInitializer<SocketChannel>() {

@@ -13,7 +13,9 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.Promise;
+import io.onlink.thread.AcceptErrors;
 import io.onlink.thread.EventLoops;
+import io.onlink.thread.InputFaults;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -123,6 +125,7 @@ public final class HttpServer implements AutoCloseable {
         return new ServerBootstrap()
                 .group(loop)
                 .channel(type)
+                .handler(new AcceptErrors(InputFaults.HTTP))
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
                         new FixedRecvByteBufAllocator(Limits.READ).maxMessagesPerRead(1))
