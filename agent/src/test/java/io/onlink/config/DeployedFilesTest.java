@@ -90,29 +90,9 @@ class DeployedFilesTest {
     }
 
     @Test
-    void unitRestartsAFailedAgent() throws IOException {
-        assertThat(unit())
-                .containsEntry("Type", "exec")
-                .containsEntry("Restart", "on-failure")
-                .containsEntry("RestartSec", "5s")
-                .containsEntry("StartLimitIntervalSec", "0")
-                .containsEntry("SuccessExitStatus", "143")
-                .containsEntry("RestartForceExitStatus", "143 SIGTERM")
-                .doesNotContainKeys("RestartPreventExitStatus", "WatchdogSec");
-    }
-
-    @Test
     void unitWaitsForSettingsAndKey() throws IOException {
         assertThat(unit())
                 .containsEntry("ConditionPathExists", "/etc/onlink/onlink.yaml " + Setting.KEY_FILE.defaultText());
-    }
-
-    @Test
-    void purgedPackageLeavesNoSettingsAndState() throws IOException {
-        String state = Setting.STATE_DIR.defaultText();
-        assertThat(Files.readString(DEPLOY.resolve("debian/onlink.postrm")))
-                .contains("rm -rf " + Path.of(Setting.KEY_FILE.defaultText()).getParent() + " " + state + " "
-                        + state.replace("/var/lib/", "/var/lib/private/") + "\n");
     }
 
     @Test

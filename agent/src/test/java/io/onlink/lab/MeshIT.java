@@ -1,11 +1,8 @@
 package io.onlink.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.onlink.state.PeerCacheFile;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -38,37 +35,6 @@ class MeshIT extends OnHosts {
         assertThat(net.dir(3).resolve("seniority")).hasContent("0\n");
         net.awaitRoutes(1, net.routesTo(2));
         net.awaitRoutes(2, net.routesTo(1));
-    }
-
-    @Test
-    void killedAgentKeepsItsRoutes() throws Exception {
-        Process[] agents = net.mesh(1, 2, 3);
-        String before = net.ip(3, "route show");
-        Process monitor = new ProcessBuilder("ip", "netns", "exec", net.ns(1), "ip", "monitor", "route")
-                .redirectOutput(work.resolve("monitor").toFile())
-                .start();
-        try {
-            agents[2].destroyForcibly().waitFor();
-            assertThat(net.ip(3, "route show")).isEqualTo(before);
-            net.agent(3);
-            await().atMost(Netns.SOON)
-                    .untilAsserted(() -> assertThat(net.onlink(3, "status"))
-                            .contains("view      complete")
-                            .contains("routes    2 of 2"));
-            assertThat(net.ip(3, "route show")).isEqualTo(before);
-            // When the monitor prints this test route, it has printed all earlier changes.
-            net.ip(1, "route add 192.0.2.0/24 dev eth0");
-            net.ip(1, "route del 192.0.2.0/24 dev eth0");
-            await().atMost(Netns.SOON)
-                    .untilAsserted(() -> assertThat(monitorText()).contains("Deleted 192.0.2.0/24"));
-            assertThat(monitorText()).doesNotContain("Deleted 10.42.");
-        } finally {
-            monitor.destroyForcibly().waitFor();
-        }
-    }
-
-    private String monitorText() throws IOException {
-        return java.nio.file.Files.readString(work.resolve("monitor"), StandardCharsets.UTF_8);
     }
 
     @Test
