@@ -124,6 +124,7 @@ install_for_lab() {
   need iptables-legacy iptables
   need python3 python3
   need mount mount
+  need mkfs.ext4 e2fsprogs
   need_file /etc/protocols netbase
   install_for_build
 }
