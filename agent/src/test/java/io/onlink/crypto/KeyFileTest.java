@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ class KeyFileTest {
     }
 
     @Test
+    @Tag("netns") // only root can give a file away
     void rejectsAFileOfAnotherUser() throws IOException {
         Path file = file(ONE, "rw-------");
         Files.setAttribute(file, "unix:uid", 65534, LinkOption.NOFOLLOW_LINKS);
