@@ -1,5 +1,6 @@
 package io.onlink.route;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.PeerView;
 import java.util.List;
@@ -41,7 +42,8 @@ public interface UnreachableRoutes {
      * the protocols differ; or the kernel has no IPv6.
      */
     static boolean isHarmless(Failure failure) {
-        return failure.change() instanceof Change.SetUnreachable
+        return failure.change() instanceof Change.SetUnreachable route
+                && route.dst().family() == Family.IPV6
                 && Set.of("EEXIST", "EOPNOTSUPP").contains(failure.errno());
     }
 }
