@@ -3,7 +3,7 @@ package io.onlink.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.config.SettingsTable;
-import io.onlink.grafana.AlertTable;
+import io.onlink.monitoring.AlertTable;
 import io.onlink.observe.metrics.MetricTable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
-package io.onlink.grafana;
+package io.onlink.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.grafana.Board.Panel;
+import io.onlink.monitoring.Board.Panel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,5 @@
 /** Tests dashboards, alert rules and runbooks, also with promtool and with a Prometheus that scrapes real agents. */
 @NullMarked
-package io.onlink.grafana;
+package io.onlink.monitoring;
 
 import org.jspecify.annotations.NullMarked;

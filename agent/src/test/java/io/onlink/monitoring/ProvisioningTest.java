@@ -1,4 +1,4 @@
-package io.onlink.grafana;
+package io.onlink.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,11 +1,11 @@
-package io.onlink.grafana;
+package io.onlink.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.grafana.Board.Panel;
 import io.onlink.lab.Ipip;
 import io.onlink.lab.Netns;
+import io.onlink.monitoring.Board.Panel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

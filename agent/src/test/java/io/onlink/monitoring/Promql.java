@@ -1,4 +1,4 @@
-package io.onlink.grafana;
+package io.onlink.monitoring;
 
 import java.util.ArrayList;
 import java.util.List;

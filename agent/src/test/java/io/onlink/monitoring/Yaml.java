@@ -1,4 +1,4 @@
-package io.onlink.grafana;
+package io.onlink.monitoring;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
