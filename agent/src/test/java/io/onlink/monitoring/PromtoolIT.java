@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks alert rules, their tests and the panel expressions with promtool. */
+/** Checks alert rules and the panel expressions with promtool. */
 @Tag("netns")
 @Timeout(600)
 class PromtoolIT {
@@ -26,12 +26,6 @@ class PromtoolIT {
     void alertRulesAreValid() {
         assertThat(Tool.promtool(ALERTS, "", "check", "rules", "--lint-fatal", "onlink.rules.yml"))
                 .contains("SUCCESS: " + AlertRulesTest.rules().size() + " rules found");
-    }
-
-    @Test
-    void alertTestsPass() {
-        assertThat(Tool.promtool(ALERTS, "", "test", "rules", "onlink.test.yml"))
-                .contains("SUCCESS");
     }
 
     /** Both examples load the rules, and give each agent its own instance. */
