@@ -48,6 +48,11 @@ public final class EphemeralKey {
         }
     }
 
+    /** Runs an exchange between two new keys. Throws whatever keeps this process from doing that. */
+    public static void selfTest(RandomGenerator random) {
+        var unused = new EphemeralKey(random).agree(new EphemeralKey(random).publicKey());
+    }
+
     /** The public key in the encoding of RFC 7748 section 5, as 64 hexadecimal digits. */
     public String publicKey() {
         return HexFormat.of().formatHex(publicKey);

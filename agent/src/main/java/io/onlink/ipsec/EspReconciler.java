@@ -1,5 +1,6 @@
 package io.onlink.ipsec;
 
+import io.onlink.crypto.EphemeralKey;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.route.KernelException;
@@ -117,7 +118,10 @@ public final class EspReconciler {
         return agent != null && received != null && received.boot == agent.boot() ? received.message : null;
     }
 
-    /** A pair acts on its peer's newest message in every pass. So only a fault without such a message is thrown. */
+    /**
+     * A pair acts on its peer's newest message in every pass. A fault is thrown only if the message cannot be its cause: there
+     * is none, or an exchange without one fails too.
+     */
     private PairStatus advanceOrDrop(Ipv4 address, Pair pair, Timers timers) {
         try {
             return advance(pair, timers);
@@ -125,6 +129,7 @@ public final class EspReconciler {
             if (!pair.dropMessage()) {
                 throw fault;
             }
+            EphemeralKey.selfTest(random);
             network.dropped(address, fault);
             timers.after(RETRY);
             return pair.conclude("its key message could not be handled; see the log");

@@ -96,6 +96,17 @@ class KeyExchangeTest {
     }
 
     @Test
+    void brokenKeyGenerationEndsTheAgent() {
+        start(1, REQUIRE, REQUIRE);
+        mesh.dropped = fault -> {};
+        mesh.newKey = () -> {
+            throw new NoClassDefFoundError("thrown by the test");
+        };
+        a.rekey();
+        assertThatThrownBy(() -> mesh.run(5)).hasMessage("thrown by the test");
+    }
+
+    @Test
     void faultThatOutlastsTheMessageEndsTheAgent() {
         start(1, REQUIRE, REQUIRE);
         mesh.dropped = fault -> {};

@@ -46,6 +46,9 @@ final class TwoNodes {
         throw new AssertionError(fault);
     };
 
+    /** Runs whenever a node creates a key. */
+    Runnable newKey = () -> {};
+
     /** Changes each message on its way. */
     UnaryOperator<KeyMessage> alter = message -> message;
 
@@ -57,7 +60,15 @@ final class TwoNodes {
     private long tick;
 
     TwoNodes(long seed) {
-        random = new Random(seed);
+        random = new Random(seed) {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public void nextBytes(byte[] key) {
+                newKey.run();
+                super.nextBytes(key);
+            }
+        };
     }
 
     void run(double seconds) {
