@@ -29,6 +29,11 @@ final class AdoptedRoutes {
         return adopted;
     }
 
+    /** The number of hosts that they lead to. */
+    int hosts() {
+        return Set.copyOf(gateways.values()).size();
+    }
+
     /** Removes peers that claim a subnet which is routed to another host: its owner may not have joined yet. */
     PeerView withoutConflicts(PeerView view) {
         List<Peer> peers = view.peers().stream()

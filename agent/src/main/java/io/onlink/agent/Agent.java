@@ -76,6 +76,9 @@ public final class Agent {
 
     private long adoptingUntil = Long.MAX_VALUE;
 
+    /** How many hosts those routes lead to, while the view is incomplete. */
+    private int adoptedHosts;
+
     /** Subnets that a member has claimed since the start. While adopting, only their routes may be deleted. */
     private final Set<Prefix> claimedSubnets = new HashSet<>();
 
@@ -223,7 +226,7 @@ public final class Agent {
         next = duplicates.until().isPresent()
                 ? Math.min(next, duplicates.until().getAsLong() - now)
                 : next;
-        return gossip.complete() && adopting ? Math.min(next, adoptingUntil - now) : next;
+        return adopting && adoptingUntil != Long.MAX_VALUE ? Math.min(next, adoptingUntil - now) : next;
     }
 
     /** How long kernel notifications alone must wait, in nanoseconds. */
@@ -235,9 +238,8 @@ public final class Agent {
         long start = context.clock.getAsLong();
         members.expire(start);
         Map<NodeName, Departure> departures = members.departures();
+        boolean adoptionEnds = adopting && adoptionEnds(start);
         Collection<Advertisement> claims = updateMembers(departures, start);
-        shortenAdoption(start);
-        boolean adoptionEnds = adopting && gossip.complete() && start - adoptingUntil >= 0;
         if (adoptionEnds) {
             adopting = false;
             claimedSubnets.clear();
@@ -284,12 +286,20 @@ public final class Agent {
         context.keyProofs.afterPass(members.peers(), wasGood && !adopting, end);
     }
 
-    /** After the deletion of a key, a route of the previous run may lead to a host that has no other. */
-    private void shortenAdoption(long now) {
+    /**
+     * After the deletion of a key, adoption ends earlier, and also without a view of the mesh: a route of the previous run
+     * may lead to a host that has no other key.
+     */
+    private boolean adoptionEnds(long now) {
         long latest = now + KeyProofs.GRACE.toNanos();
-        if (gossip.complete() && adoptingUntil - latest > 0 && context.keyProofs.isPending()) {
+        if (context.keyProofs.isPending() && (adoptingUntil == Long.MAX_VALUE || adoptingUntil - latest > 0)) {
             adoptingUntil = latest;
         }
+        if (adoptingUntil == Long.MAX_VALUE || now - adoptingUntil < 0) {
+            return false;
+        }
+        adoptingUntil = latest;
+        return gossip.complete() || members.expelsUnknown(adoptedHosts);
     }
 
     /** Asks the hosts of lost peers and ranks this node's claim. Returns all claims that count now. */
@@ -323,8 +333,10 @@ public final class Agent {
                 reserved,
                 dump.addresses());
         PeerView admitted = PeerView.of(here, claims);
-        if (!gossip.complete()) {
-            admitted = AdoptedRoutes.of(dump, claimedSubnets).withoutConflicts(admitted);
+        if (adopting && !gossip.complete()) {
+            AdoptedRoutes adopted = AdoptedRoutes.of(dump, claimedSubnets);
+            adoptedHosts = adopted.hosts();
+            admitted = adopted.withoutConflicts(admitted);
         }
 
         List<Rejection> rejections = new ArrayList<>();
@@ -443,7 +455,7 @@ public final class Agent {
         Set<NodeName> names = new HashSet<>();
         view.peers().forEach(peer -> names.add(peer.name()));
         List<Advertisement> peers = members.peers().stream()
-                .filter(member -> names.contains(member.name()))
+                .filter(member -> names.contains(member.name()) && context.keyProofs.mayStore(member))
                 .sorted(Comparator.comparing(Advertisement::name))
                 .toList();
         if (!peers.equals(storedPeers) && (!peers.isEmpty() || members.left() > 0 || keyDeleted)) {

@@ -29,11 +29,17 @@ public final class KeyProofs {
     /** A deletion stays pending for this time after the last peer was checked, so that the peers are saved first. */
     private static final Duration SETTLE = Duration.ofSeconds(10);
 
+    /** Stored beside the fingerprints once a deletion has been checked. New peers need a proof in all later runs too. */
+    private static final String DELETED = "deleted";
+
     private final Consumer<List<String>> store;
     private Set<String> keys;
 
     /** Deleted keys that may have admitted a peer. They stay in the store, so that a restart continues the check. */
     private final Set<String> pending = new HashSet<>();
+
+    /** Whether this run or an earlier one has finished the check of a deletion. */
+    private boolean checked;
 
     private final Set<Ipv4> proven = new HashSet<>();
     private final Map<Ipv4, Long> bootsHeard = new HashMap<>();
@@ -47,7 +53,8 @@ public final class KeyProofs {
      * @param store keeps fingerprints for the next run, without waiting
      */
     public KeyProofs(List<String> stored, Consumer<List<String>> store) {
-        this.keys = Set.copyOf(stored);
+        this.keys = stored.stream().filter(line -> !line.equals(DELETED)).collect(Collectors.toSet());
+        this.checked = stored.contains(DELETED);
         this.store = store;
     }
 
@@ -71,6 +78,8 @@ public final class KeyProofs {
             bootsHeard.clear();
             deletedAt = OptionalLong.of(now);
             checkedAt = OptionalLong.empty();
+        } else if (checked && deletedAt.isEmpty()) {
+            deletedAt = OptionalLong.of(now);
         }
         store();
         return deleted;
@@ -79,6 +88,9 @@ public final class KeyProofs {
     private void store() {
         Set<String> all = new TreeSet<>(keys);
         all.addAll(pending);
+        if (checked) {
+            all.add(DELETED);
+        }
         store.accept(List.copyOf(all));
     }
 
@@ -94,6 +106,18 @@ public final class KeyProofs {
         if (deletedAt.isPresent()) {
             proven.add(nodeIp);
         }
+    }
+
+    /** The previous run has stored this peer. That is a proof, unless a deletion is pending. */
+    synchronized void restored(Advertisement peer) {
+        if (checked && !isPending()) {
+            proven.add(peer.nodeIp());
+        }
+    }
+
+    /** Whether a peer may be stored for the next run, which checks it again only if a deletion is pending. */
+    public synchronized boolean mayStore(Advertisement peer) {
+        return isPending() || unprovenSince(peer).isEmpty();
     }
 
     /** When the last key was deleted, if the peer has given no proof since. */
@@ -129,6 +153,7 @@ public final class KeyProofs {
             checkedAt = OptionalLong.of(now);
         } else if (isPending() && now - checkedAt.getAsLong() >= SETTLE.toNanos()) {
             pending.clear();
+            checked = true;
             store();
         }
     }

@@ -137,6 +137,7 @@ public final class MemberTable {
             lose(entry, now);
             entry.askAt = now + GRACE.toNanos();
             entries.put(peer.name(), entry);
+            proofs.restored(peer);
         }
     }
 
@@ -399,6 +400,18 @@ public final class MemberTable {
         return entries.values().stream()
                 .anyMatch(entry -> (entry.state == PeerState.ALIVE || entry.state == PeerState.REACHABLE)
                         && proofs.unprovenSince(entry.advertisement).isEmpty());
+    }
+
+    /**
+     * Whether the hosts that only the kernel's routes name are expelled. To be asked when they have had {@link KeyProofs#GRACE}
+     * after a deletion, and gossip has reached no other host.
+     */
+    public boolean expelsUnknown(int hosts) {
+        if (hosts == 0 || !entries.isEmpty()) {
+            return false;
+        }
+        keyMayBeWrong = true;
+        return !policy.keepWhenIsolated() || hosts < FEW;
     }
 
     /** This host could not hear its peers until now, so they get more time to show a remaining key. */

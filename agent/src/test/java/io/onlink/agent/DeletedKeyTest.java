@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Host a deletes the key "old". The kernels of all its peers answer through the tunnel, whatever keys they have. */
 class DeletedKeyTest {
@@ -140,6 +142,68 @@ class DeletedKeyTest {
     }
 
     @Test
+    void forgottenOnlyPeerIsExpelled() throws InterruptedException {
+        a = new DrivenAgent(kernel, List.of());
+        alive(D);
+        a = new DrivenAgent(kernel, List.of());
+        a.keys("new");
+        run(15);
+        assertThat(kernel.toString()).contains("10.42.4.0/24");
+        run(7);
+        assertRoutesTo();
+        assertThat(a.status().text()).contains("may have the wrong key");
+    }
+
+    @Test
+    void wrongKeyKeepsRoutesOfForgottenPeers() throws InterruptedException {
+        alive(B, C, D);
+        a = new DrivenAgent(kernel, List.of());
+        a.keys("wrong");
+        run(200);
+        assertRoutesTo(B, C, D);
+        assertThat(a.status().text()).contains("may have the wrong key");
+
+        alive(B, C);
+        run(22, B, C);
+        assertRoutesTo(B, C);
+        assertThat(a.status().trouble()).isEmpty();
+    }
+
+    /** Only B is there during the deletion. Then B, which still has the old key, tells of D. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void hostThatHidDuringTheDeletionIsExpelled(boolean returnsBeforeRestart) throws InterruptedException {
+        a = new DrivenAgent(kernel, List.of());
+        a.keys("new");
+        alive(B);
+        run(100, B);
+        if (returnsBeforeRestart) {
+            alive(B, D);
+            run(100, B);
+        }
+        a = a.restart();
+        a.keys("new");
+        alive(B, D);
+        run(100, B);
+        assertRoutesTo(B, D);
+        alive(B);
+        run(22, B);
+        assertRoutesTo(B);
+    }
+
+    @Test
+    void proofOutlastsARestart() throws InterruptedException {
+        alive(B, C, D);
+        a.keys("new");
+        run(100, B, C, D);
+        a = a.restart();
+        a.keys("new");
+        alive(B);
+        run(200, B);
+        assertRoutesTo(B, C, D);
+    }
+
+    @Test
     void pausedAgentWaitsForProofsAgain() throws InterruptedException {
         alive(B, C);
         a.keys("new");
@@ -156,6 +220,6 @@ class DeletedKeyTest {
         run(100, B, C);
         assertThat(a.storedKeys).containsExactly(List.of("new", "old"));
         run(80, B, C, D);
-        assertThat(a.storedKeys).last().isEqualTo(List.of("new"));
+        assertThat(a.storedKeys).last().isEqualTo(List.of("deleted", "new"));
     }
 }

@@ -21,6 +21,9 @@ import java.util.Set;
 public final class DrivenAgent {
     private static final Advertisement SELF = Claims.one("a 172.16.165.33 10.42.1.0/24 @0");
 
+    /** The keys of the previous run. */
+    private static final List<String> KEYS = List.of("old", "new");
+
     public final FakeKernel kernel;
     public final EventQueue events = new EventQueue();
     public final List<PassReport> reports = new ArrayList<>();
@@ -40,8 +43,7 @@ public final class DrivenAgent {
 
     final List<List<String>> storedKeys = new ArrayList<>();
 
-    /** The previous run had the keys "old" and "new". */
-    final KeyProofs proofs = new KeyProofs(List.of("old", "new"), storedKeys::add);
+    final KeyProofs proofs;
 
     final Agent agent;
     private long now;
@@ -57,17 +59,24 @@ public final class DrivenAgent {
 
     /** As a node with that claim, in a mesh with or without an authority. */
     public DrivenAgent(long start, boolean nexthopObjects, Advertisement self, Optional<Authority> authority) {
-        this(new FakeKernel("172.16.165.33/24", nexthopObjects), start, self, authority, List.of(), Set.of());
+        this(new FakeKernel("172.16.165.33/24", nexthopObjects), start, self, authority, List.of(), Set.of(), KEYS);
     }
 
     /** With these seeds, which may include this node. */
     DrivenAgent(Set<Ipv4> seedAddresses) {
-        this(new FakeKernel("172.16.165.33/24", false), 0, SELF, Optional.empty(), List.of(), seedAddresses);
+        this(new FakeKernel("172.16.165.33/24", false), 0, SELF, Optional.empty(), List.of(), seedAddresses, KEYS);
     }
 
     /** After a previous run that had these peers. */
     DrivenAgent(FakeKernel kernel, List<Advertisement> cachedPeers) {
-        this(kernel, 0, SELF, Optional.empty(), cachedPeers, Set.of());
+        this(kernel, 0, SELF, Optional.empty(), cachedPeers, Set.of(), KEYS);
+    }
+
+    /** The next run, with what this one has stored. */
+    DrivenAgent restart() {
+        List<Advertisement> peers = storedPeers.get(storedPeers.size() - 1);
+        return new DrivenAgent(
+                kernel, 0, SELF, Optional.empty(), peers, Set.of(), storedKeys.get(storedKeys.size() - 1));
     }
 
     private DrivenAgent(
@@ -76,8 +85,10 @@ public final class DrivenAgent {
             Advertisement self,
             Optional<Authority> authority,
             List<Advertisement> cachedPeers,
-            Set<Ipv4> seedAddresses) {
+            Set<Ipv4> seedAddresses,
+            List<String> keys) {
         this.kernel = kernel;
+        proofs = new KeyProofs(keys, storedKeys::add);
         now = start;
         TunnelSettings links =
                 new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
