@@ -73,6 +73,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -215,7 +216,7 @@ public final class Daemon {
         }
     }
 
-    /** Reads all files and finds the node IP. Nothing on the host has changed if this fails. */
+    /** Reads all files and finds the node IP. If this fails, only unreachable routes of earlier runs were added. */
     private void load() throws StartupException, KernelException, MembershipException {
         linux = resources.add(LinuxKernel.open(config.tunnel()));
         if (dryRun == null) {
@@ -226,6 +227,7 @@ public final class Daemon {
         DiskWriter disk = new DiskWriter();
         originalState = OriginalState.in(config.stateDir(), disk);
         kernel = dryRun == null ? new RecordingKernel(linux, linux, originalState) : dryRun.apply(linux);
+        UnreachablePrefixes.restore(config, kernel);
         host = new HostSetup(config, kernel, linux, originalState);
         keys = resources.add(loadKeys());
         page.gossip = keys::text;
@@ -246,10 +248,17 @@ public final class Daemon {
             encryption.check(linux, nodeIp);
         }
         unreachable = resources.add(new UnreachablePrefixes(config, nodeIp, NameServers::ofThisHost));
+        keepSeedsReachable(Set::of);
         page.overlay = unreachable::text;
         ListFile<String> fingerprints = resources.add(ListFile.fingerprints(config.stateDir()));
         keyProofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
         checkForDeletion(keys.keyring());
+    }
+
+    /** The seed that gave the node IP counts before gossip has resolved it. Under an unreachable route, the next start would fail. */
+    private void keepSeedsReachable(Supplier<Set<Ipv4>> resolved) {
+        unreachable.resolvedSeeds(() -> Stream.concat(host.detectedBy().stream(), resolved.get().stream())
+                .collect(Collectors.toSet()));
     }
 
     private KeyReloader loadKeys() throws StartupException {
@@ -310,7 +319,7 @@ public final class Daemon {
                 page.subnet = () -> "subnet " + search.text() + "\n";
                 driver.start();
                 watchKeys();
-                unreachable.resolvedSeeds(driver::seeds);
+                keepSeedsReachable(driver::seeds);
                 Optional<Prefix> chosen = search.run(events, this::afterSearchStep);
                 if (chosen.isEmpty()) {
                     driver.leave();
@@ -394,7 +403,7 @@ public final class Daemon {
         sockets = new GossipSockets(node.gossipSettings());
         GossipDriver driver = resources.add(node.gossip(sockets, rejoinFile, router));
         membership = driver;
-        unreachable.resolvedSeeds(driver::seeds);
+        keepSeedsReachable(driver::seeds);
         probing = resources.add(
                 dryRun == null
                         ? PathProbing.start(config, links, keys.keyring(), probeCallbacks())
@@ -453,14 +462,16 @@ public final class Daemon {
     /** Passes new keys to gossip and probes. */
     private void watchKeys() {
         if (keysWatched) {
-            useKeys(keys.keyring());
+            useKeys();
             return;
         }
         keysWatched = true;
-        keys.watch(this::useKeys);
+        keys.watch(changed -> useKeys());
     }
 
-    private void useKeys(Keyring keyring) {
+    /** Two threads call this. The one that comes last must not bring older keys. */
+    private synchronized void useKeys() {
+        Keyring keyring = keys.keyring();
         probing.keyring(keyring);
         sockets.keyring(keyring);
         // Gossip changes its keys on its own thread. A message that it accepted before that must not count as a proof.

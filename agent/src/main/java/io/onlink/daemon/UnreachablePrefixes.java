@@ -7,6 +7,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.PeerView;
+import io.onlink.route.Change;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
@@ -73,6 +74,28 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
         }
     }
 
+    /**
+     * Adds the routes for the stored subnets of peers, before any check can end the start. {@link #install} reports what the
+     * kernel refuses.
+     */
+    static void restore(Config config, Kernel kernel) throws KernelException {
+        if (config.encrypt() != Config.Encrypt.REQUIRE) {
+            return;
+        }
+        try (ListFile<Prefix> stored = ListFile.subnets(config.stateDir())) {
+            Dump dump = kernel.dump();
+            var unused = kernel.apply(new KnownSubnets(stored.last())
+                            .update(
+                                    PeerView.EMPTY,
+                                    networks(config, dump),
+                                    seedsAndGateways(config, dump).navigableKeySet())
+                            .stream()
+                            .filter(dst -> !dump.table().unreachable().contains(dst))
+                            .<Change>map(dst -> new Change.SetUnreachable(dst, true))
+                            .toList());
+        }
+    }
+
     private boolean needsAdvice() {
         return required && !config.isSet(Setting.OVERLAY_UNREACHABLE);
     }
@@ -95,9 +118,7 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
         if (!isOn()) {
             return Set.of();
         }
-        NavigableMap<Ip, String> underlay = new TreeMap<>();
-        config.seeds().forEach(seed -> seed.address().ifPresent(address -> underlay.put(address, "seed")));
-        dump.gateways().forEach(address -> underlay.put(address, "default gateway"));
+        NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
         view.peers().forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
         underlay.put(nodeIp, NODE_IP);
         if (known == null) {
@@ -109,8 +130,7 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
         Set<Prefix> desired = new HashSet<>();
         if (required) {
             Set<Prefix> networks = new HashSet<>(ownSubnets);
-            networks.addAll(dump.networksWithout(
-                    List.of(config.tunnel(), config.bridge().orElse(""))));
+            networks.addAll(networks(config, dump));
             List<Prefix> subnets = known.update(view, networks, underlay.navigableKeySet());
             file.keep(subnets);
             desired.addAll(subnets);
@@ -125,6 +145,18 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
                     .forEach(desired::add);
         }
         return desired;
+    }
+
+    private static NavigableMap<Ip, String> seedsAndGateways(Config config, Dump dump) {
+        NavigableMap<Ip, String> underlay = new TreeMap<>();
+        config.seeds().forEach(seed -> seed.address().ifPresent(address -> underlay.put(address, "seed")));
+        dump.gateways().forEach(address -> underlay.put(address, "default gateway"));
+        return underlay;
+    }
+
+    private static Set<Prefix> networks(Config config, Dump dump) {
+        return Set.copyOf(
+                dump.networksWithout(List.of(config.tunnel(), config.bridge().orElse(""))));
     }
 
     private boolean isOn() {

@@ -2,8 +2,11 @@ package io.onlink.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.inet.Prefix;
+import io.onlink.state.ListFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,8 +41,11 @@ class FatalFaultIT {
     }
 
     @Test
-    void requiredEncryptionNeedsX25519ToStart() throws Exception {
+    void failedStartLeavesNoWayForPlainText() throws Exception {
         try (Netns net = new Netns(1, work)) {
+            try (ListFile<Prefix> earlierPeers = ListFile.subnets(Files.createDirectories(net.dir(1)))) {
+                earlierPeers.keep(List.of(Prefix.parse("10.42.2.0/24")));
+            }
             // Replaces the provider of elliptic curves.
             Path security = Files.writeString(work.resolve("security"), "security.provider.3=SunRsaSign\n");
             net.environment("ONLINK_JAVA_OPTS", "-Djava.security.properties=" + security);
@@ -47,6 +53,7 @@ class FatalFaultIT {
             assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(agent.exitValue()).isEqualTo(69);
             assertThat(net.log(1)).contains("encrypt: this Java has no X25519");
+            assertThat(net.ip(1, "route show type unreachable")).startsWith("unreachable 10.42.2.0/24 ");
         }
     }
 

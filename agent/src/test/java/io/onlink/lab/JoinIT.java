@@ -3,6 +3,8 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** {@code onlink init}, {@code invite} and {@code join} with real agents, on hosts without systemd. */
@@ -55,6 +57,18 @@ class JoinIT extends OnHosts {
                 .startsWith("0: this host already has settings")
                 .endsWith("\nconnected to 1 other host\n");
         assertThat(net.ip(2, "-br -4 addr show dev mybr0")).contains("10.42.2.1/24");
+    }
+
+    @Test
+    void seedWithANameIsNeverUnreachable() throws Exception {
+        Path names = Files.writeString(Files.createDirectories(net.dir(1)).resolve("hosts"), "10.42.200.1 seed\n");
+        net.environment("ONLINK_JAVA_OPTS", "-Djdk.net.hosts.file=" + names);
+        net.ip(1, "route add default via 172.31.7.2");
+        String flags = "--seed seed --subnet 10.42.1.0/24 --overlay-cidr 10.42.0.0/16 --overlay-unreachable true";
+        net.start(1, net.agentCommand(1, flags.split(" ", -1)));
+        net.awaitLog(1, "advertises");
+        assertThat(net.log(1)).containsSubsequence("because it contains the seed 10.42.200.1", "advertises");
+        assertThat(net.routes(1)).isEmpty();
     }
 
     @Test

@@ -81,6 +81,11 @@ public final class HostSetup {
         return config.nodeIp().isPresent() ? config.nodeIp().get() : detectNodeIp();
     }
 
+    /** The host whose route gave the node IP; empty if the node IP is set. */
+    public Optional<Ipv4> detectedBy() {
+        return Optional.ofNullable(detectedBy);
+    }
+
     /** Checks the settings against this host's addresses. */
     public TunnelSettings links(Ipv4 nodeIp, List<Prefix> subnets) throws StartupException, KernelException {
         TunnelSettings links = new TunnelSettings(
