@@ -122,3 +122,9 @@ remove_hosts() {
   rm -rf "$LAB_RUN"
   ((status == 0)) || exit 1
 }
+
+# sending_key HOST PEER: prints the SPI of the ESP key for that direction.
+sending_key() { on "$1" ip xfrm policy list dst "${NODE_IP[$2]}/32" proto 4 dir out | grep -o 'spi 0x[0-9a-f]*'; }
+
+# sending_key_is_not HOST PEER SPI: whether there is another one.
+sending_key_is_not() { [[ $(sending_key "$1" "$2") != @("$3"|) ]]; }
