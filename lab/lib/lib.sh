@@ -100,14 +100,18 @@ has_namespaces() {
   ((EUID == 0)) && unshare --net --mount true 2>/dev/null
 }
 
-install_for_build() {
+install_maven() {
   need javac openjdk-17-jdk-headless default-jdk-headless
   need mvn maven
-  need objcopy binutils # for jlink
   install_missing
   local release
   release=$(javac -version 2>&1 | sed -E 's/^javac ([0-9]+).*/\1/')
   ((release >= 17)) || die "the javac on the PATH has version $release; 17 or newer is needed"
+}
+
+install_for_build() {
+  need objcopy binutils # for jlink
+  install_maven
 }
 
 # Installs all that the build and the lab need, except a kernel with ipip.
