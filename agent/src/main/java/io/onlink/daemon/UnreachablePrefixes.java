@@ -90,7 +90,8 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
                                     networks(config, dump),
                                     seedsAndGateways(config, dump).navigableKeySet())
                             .stream()
-                            .filter(dst -> !dump.table().unreachable().contains(dst))
+                            .filter(dst -> isInOverlay(config, dst)
+                                    && !dump.table().unreachable().contains(dst))
                             .<Change>map(dst -> new Change.SetUnreachable(dst, true))
                             .toList());
         }
@@ -169,8 +170,12 @@ final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
         cached.forEach(peer -> subnets.addAll(peer.subnets()));
         dump.table().routes().stream().filter(Route::intact).map(Route::dst).forEach(subnets::add);
         dump.table().unreachable().stream().filter(dst -> !isOverlay(dst)).forEach(subnets::add);
-        subnets.removeIf(subnet -> config.overlay().stream().noneMatch(prefix -> prefix.contains(subnet)));
+        subnets.removeIf(subnet -> !isInOverlay(config, subnet));
         return subnets;
+    }
+
+    private static boolean isInOverlay(Config config, Prefix subnet) {
+        return config.overlay().stream().anyMatch(prefix -> prefix.contains(subnet));
     }
 
     /** An earlier overlay is known by this host's subnet in it. */

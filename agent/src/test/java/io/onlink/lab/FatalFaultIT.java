@@ -44,16 +44,18 @@ class FatalFaultIT {
     void failedStartLeavesNoWayForPlainText() throws Exception {
         try (Netns net = new Netns(1, work)) {
             try (ListFile<Prefix> earlierPeers = ListFile.subnets(Files.createDirectories(net.dir(1)))) {
-                earlierPeers.keep(List.of(Prefix.parse("10.42.2.0/24")));
+                earlierPeers.keep(List.of(Prefix.parse("10.42.2.0/24"), Prefix.parse("10.43.2.0/24")));
             }
             // Replaces the provider of elliptic curves.
             Path security = Files.writeString(work.resolve("security"), "security.provider.3=SunRsaSign\n");
             net.environment("ONLINK_JAVA_OPTS", "-Djava.security.properties=" + security);
-            Process agent = net.agent(1, "--encrypt", "require");
+            Process agent = net.agent(1, "--encrypt", "require", "--overlay-cidr", "10.42.0.0/16");
             assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(agent.exitValue()).isEqualTo(69);
             assertThat(net.log(1)).contains("encrypt: this Java has no X25519");
-            assertThat(net.ip(1, "route show type unreachable")).startsWith("unreachable 10.42.2.0/24 ");
+            assertThat(net.ip(1, "route show type unreachable"))
+                    .startsWith("unreachable 10.42.2.0/24 ")
+                    .hasLineCount(1);
         }
     }
 
