@@ -387,7 +387,7 @@ public final class MemberTable {
         long grace = KeyProofs.GRACE.toNanos();
         boolean overdue = now - deletedAt.getAsLong() >= grace && now - entry.lostAt >= grace;
         if (!hearsPeerWithKey()) {
-            keyMayBeWrong |= overdue;
+            keyMayBeWrong |= overdue && proofs.isPending();
             if (keepsRoutesAlone()) {
                 interrupted(now);
                 entry.state = overdue ? PeerState.ISOLATED : entry.state;

@@ -192,6 +192,22 @@ class DeletedKeyTest {
     }
 
     @Test
+    void laterOutageIsNotBlamedOnTheKey() throws InterruptedException {
+        a = new DrivenAgent(kernel, List.of());
+        a.keys("new");
+        alive(B, C);
+        run(100, B, C);
+        alive(B, C, D);
+        alive();
+        for (int i = 0; i < 60; i++) {
+            Stream.of(B, C, D).forEach(peer -> a.events.answered(peer.name(), peer.boot(), Reachability.SILENT_ALONE));
+            a.step(1);
+        }
+        assertRoutesTo(B, C, D);
+        assertThat(a.status().text()).contains("isolated").doesNotContain("wrong key");
+    }
+
+    @Test
     void proofOutlastsARestart() throws InterruptedException {
         alive(B, C, D);
         a.keys("new");
