@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Each reason why an agent does not start is one log line and an exit status. */
 class StartIT extends OnHosts {
@@ -24,7 +25,10 @@ class StartIT extends OnHosts {
 
     /** Runs an agent that ends by itself; returns status and output, without the log of its set-up. */
     private String ended(String prefix, String... flags) throws Exception {
-        String command = prefix + String.join(" ", net.agentCommand(1, flags));
+        return endedCommand(prefix + String.join(" ", net.agentCommand(1, flags)));
+    }
+
+    private String endedCommand(String command) throws Exception {
         return net.ended(1, command.split(" ", -1))
                 .replaceAll(
                         "(ip|sysctl) [^\n]* \\(startup\\)\n|(gossip is encrypted|INSECURE:|tunl0 is of kind|the packet guard (is|uses)) [^\n]*\n",
@@ -50,9 +54,14 @@ class StartIT extends OnHosts {
     }
 
     @Test
-    void otherUserCannotUseTheRunDirectory() throws Exception {
+    void otherUserCannotUseTheRunDirectory(@TempDir Path installed) throws Exception {
+        // The checkout may be in a home directory that only root can enter.
+        Netns.run("cp", "-aT", System.getProperty("onlink.home"), installed.toString());
+        Netns.run("chmod", "-R", "a+rX", installed.toString());
         Files.createDirectories(net.dir(1));
-        assertThat(ended("setpriv --reuid 65534 --regid 65534 --clear-groups ", insecure()))
+        String agent = String.join(" ", net.agentCommand(1, insecure()))
+                .replace(Netns.LAUNCHER, installed.resolve("bin/onlink").toString());
+        assertThat(endedCommand("setpriv --reuid 65534 --regid 65534 --clear-groups " + agent))
                 .startsWith("77: ")
                 .contains("permission denied for " + net.dir(1) + "; run the agent as root")
                 .as("one error, not two")
