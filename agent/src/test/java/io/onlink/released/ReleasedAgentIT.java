@@ -34,6 +34,7 @@ class ReleasedAgentIT {
             net.agent(2);
             Process agent = started(net);
             assertJsonFields(net);
+            await().atMost(Netns.SOON).untilAsserted(() -> assertStatusLines(net));
             await().atMost(Netns.SOON)
                     .untilAsserted(() -> assertThat(net.dir(1).resolve("subnet.env"))
                             .content()
@@ -80,6 +81,22 @@ class ReleasedAgentIT {
                             .as(words.get(0))
                             .containsAll(words.subList(1, words.size())));
         }
+    }
+
+    /** Scripts read these lines from a pipe, or from the field {@code lines}. */
+    private static void assertStatusLines(Netns net) throws Exception {
+        String text = net.onlink(1, "status");
+        String json = fetch(net, "socket GET /v1/status.json");
+        for (String line : Released.names("status.txt")) {
+            String[] labelAndText = line.split(" +", 2);
+            assertThat(text).containsPattern("(?m)^" + line + "$");
+            assertThat(json)
+                    .containsPattern("\\{\"label\":\"" + labelAndText[0] + "\",\"text\":\"" + labelAndText[1] + "\"}");
+        }
+        assertThat(json)
+                .contains("{\"ready\":true,")
+                .contains("{\"name\":\"h2\",\"node_ip\":\"172.31.7.2\",\"subnets\":[\"10.42.2.0/24\"],\"silent\":false,"
+                        + "\"encryption\":\"off\"");
     }
 
     private static Object json(Netns net, String source) throws Exception {
