@@ -1,15 +1,15 @@
 package io.onlink;
 
 import io.onlink.cli.Commands;
+import io.onlink.cli.Doctor;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
-import io.onlink.daemon.Doctor;
-import io.onlink.daemon.preflight.ConfigFileCheck;
 import io.onlink.daemon.warmup.CdsWarmup;
+import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.WorkloadCleanup;

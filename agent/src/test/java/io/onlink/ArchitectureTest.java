@@ -37,8 +37,27 @@ class ArchitectureTest {
 
     /** From top to bottom, as in docs/architecture.md. A package may use only packages after it in this list. */
     private static final List<String> LAYERS = List.of(
-            "daemon", "cli", "observe", "agent", "probe", "host", "state", "gossip", "linux", "ipsec", "guard", "route",
-            "mesh", "crypto", "config", "http", "thread", "log", "inet");
+            "daemon",
+            "cli",
+            "control",
+            "subsystem",
+            "observe",
+            "agent",
+            "probe",
+            "host",
+            "state",
+            "gossip",
+            "linux",
+            "ipsec",
+            "guard",
+            "route",
+            "mesh",
+            "crypto",
+            "config",
+            "http",
+            "thread",
+            "log",
+            "inet");
 
     @Test
     void packagesUseOnlyPackagesBelowThem() {

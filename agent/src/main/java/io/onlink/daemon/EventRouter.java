@@ -11,6 +11,7 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
 import io.onlink.observe.ConvergenceTimer;
 import io.onlink.observe.history.ChangeAttribution;
+import io.onlink.subsystem.PathProbing;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -12,6 +12,7 @@ import io.onlink.log.Logging;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.GossipCounts;
 import io.onlink.observe.metrics.Metric;
+import io.onlink.subsystem.KeyReloader;
 import io.onlink.thread.InputFaults;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.onlink.host;
 
 import io.onlink.host.HostProblem.Kind;
-import io.onlink.linux.nft.BlockingRule;
-import io.onlink.linux.nft.BlockingRule.Way;
+import io.onlink.linux.firewall.BlockingRule;
+import io.onlink.linux.firewall.BlockingRule.Way;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

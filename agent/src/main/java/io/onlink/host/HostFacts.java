@@ -2,7 +2,7 @@ package io.onlink.host;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.nft.BlockingRule;
+import io.onlink.linux.firewall.BlockingRule;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

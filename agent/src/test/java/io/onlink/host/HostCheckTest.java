@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.nft.BlockingRule;
-import io.onlink.linux.nft.BlockingRule.Owner;
-import io.onlink.linux.nft.BlockingRule.Way;
+import io.onlink.linux.firewall.BlockingRule;
+import io.onlink.linux.firewall.BlockingRule.Owner;
+import io.onlink.linux.firewall.BlockingRule.Way;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

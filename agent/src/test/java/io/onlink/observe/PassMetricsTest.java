@@ -3,7 +3,6 @@ package io.onlink.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.PassReport;
-import io.onlink.agent.ProbeTargets;
 import io.onlink.agent.Status;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
@@ -31,6 +30,7 @@ import io.onlink.route.Route;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.Via;
+import io.onlink.subsystem.ProbeTargets;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
-import io.onlink.daemon.preflight.ConfigFileCheck;
+import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.LibC;

@@ -178,8 +178,8 @@ public final class NatTable implements AutoCloseable {
     }
 
     private static @Nullable String attributesIfOurs(MessageReader message) throws NetlinkException {
-        AttributeReader attributes = message.attributes(NftReader.NFGENMSG_BYTES);
-        if (!attributes.next() || !attributes.text(NftRule.MAX_NAME_BYTES).equals(NAME)) {
+        AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
+        if (!attributes.next() || !attributes.text(NftUapi.MAX_NAME_BYTES).equals(NAME)) {
             return null;
         }
         StringBuilder text = new StringBuilder();

@@ -84,7 +84,7 @@ final class NftBatch {
             bytes += OBJECT_BYTES + chain.length();
         }
         for (Set<NftElement> set : installed.sets().values()) {
-            bytes += 2L * (OBJECT_BYTES + NftRule.MAX_NAME_BYTES) + (long) set.size() * OBJECT_BYTES;
+            bytes += 2L * (OBJECT_BYTES + NftUapi.MAX_NAME_BYTES) + (long) set.size() * OBJECT_BYTES;
         }
         return bytes;
     }

@@ -155,7 +155,7 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
                 if (verdict.type() == NftUapi.NFTA_VERDICT_CODE) {
                     code = verdict.be32();
                 } else if (verdict.type() == NftUapi.NFTA_VERDICT_CHAIN) {
-                    chain = verdict.text(NftRule.MAX_NAME_BYTES);
+                    chain = verdict.text(NftUapi.MAX_NAME_BYTES);
                 }
             }
         }

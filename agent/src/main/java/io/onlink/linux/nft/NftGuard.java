@@ -40,7 +40,7 @@ public final class NftGuard implements Guard {
     public static final String BACKEND = "nftables";
 
     /** Name of both tables. */
-    static final String TABLE = "onlink";
+    public static final String TABLE = "onlink";
 
     /** Table that {@link #probe} creates and deletes in one transaction. No packet ever passes it. */
     private static final String PROBE_TABLE = "onlink-trial";
@@ -351,10 +351,10 @@ public final class NftGuard implements Guard {
         if (message.type() == NftUapi.NFT_MSG_NEWGEN) {
             return false;
         }
-        AttributeReader attributes = message.attributes(NftReader.NFGENMSG_BYTES);
+        AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
         return attributes.next()
                 && attributes.type() == NftUapi.NFTA_TABLE
-                && attributes.text(NftRule.MAX_NAME_BYTES).equals(TABLE);
+                && attributes.text(NftUapi.MAX_NAME_BYTES).equals(TABLE);
     }
 
     private static NetlinkSocket openMonitorSocket() throws KernelException {

@@ -138,7 +138,7 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
                     case NftUapi.NFTA_CHAIN_HOOK -> hooked = hasHook(attributes.nest());
                     case NftUapi.NFTA_CHAIN_POLICY -> same &= attributes.be32() == NftUapi.NF_ACCEPT;
                     case NftUapi.NFTA_CHAIN_TYPE ->
-                        same &= attributes.text(NftRule.MAX_NAME_BYTES).equals("filter");
+                        same &= attributes.text(NftUapi.MAX_NAME_BYTES).equals("filter");
                     default -> {
                         // The request contained the name. The other attributes are set by the kernel.
                     }

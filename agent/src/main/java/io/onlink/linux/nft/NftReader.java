@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the guard's table: its layout, elements and counters. */
 final class NftReader {
-    /** {@code sizeof(struct nfgenmsg)}. */
-    static final int NFGENMSG_BYTES = 4;
 
     /**
      * A peer's rule in the form of {@link NftRule#canonical}. nft writes a range as two comparisons or as one expression,
@@ -91,7 +89,7 @@ final class NftReader {
         connection.request().start(NftUapi.NFT_MSG_GETGEN, 0).bytes(family, 0, 0, 0);
         int[] generation = new int[1];
         Map<Integer, NetlinkError> errors = connection.execute(message -> {
-            AttributeReader attributes = message.attributes(NFGENMSG_BYTES);
+            AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
             while (attributes.next()) {
                 if (attributes.type() == NftUapi.NFTA_GEN_ID) {
                     generation[0] = attributes.be32();
@@ -193,12 +191,12 @@ final class NftReader {
         NetlinkConnection.Answer<String> names = dump(answer, message -> {
             String of = "";
             String name = "";
-            AttributeReader attributes = message.attributes(NFGENMSG_BYTES);
+            AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
             while (attributes.next()) {
                 if (attributes.type() == NftUapi.NFTA_TABLE) {
-                    of = attributes.text(NftRule.MAX_NAME_BYTES);
+                    of = attributes.text(NftUapi.MAX_NAME_BYTES);
                 } else if (attributes.type() == nameAttribute) {
-                    name = attributes.text(NftRule.MAX_NAME_BYTES);
+                    name = attributes.text(NftUapi.MAX_NAME_BYTES);
                 }
             }
             return of.equals(table) ? name : null;
@@ -289,7 +287,7 @@ final class NftReader {
         get(NftUapi.NFT_MSG_GETTABLE, request -> {}, message -> {
             int use = 0;
             boolean active = true;
-            AttributeReader attributes = message.attributes(NFGENMSG_BYTES);
+            AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
             while (attributes.next()) {
                 if (attributes.type() == NftUapi.NFTA_TABLE_FLAGS) {
                     active = attributes.be32() == 0;
@@ -326,7 +324,7 @@ final class NftReader {
         for (NftSet set : sets) {
             boolean[] same = new boolean[1];
             get(NftUapi.NFT_MSG_GETSET, request -> request.text(NftUapi.NFTA_SET_NAME, set.name()), message -> {
-                same[0] = set.matches(message.attributes(NFGENMSG_BYTES));
+                same[0] = set.matches(message.attributes(NftUapi.NFGENMSG_BYTES));
                 return null;
             });
             if (!same[0]) {
@@ -339,7 +337,7 @@ final class NftReader {
     private boolean hasChain(NftLayout.Chain chain) throws KernelException {
         boolean[] same = new boolean[1];
         get(NftUapi.NFT_MSG_GETCHAIN, request -> request.text(NftUapi.NFTA_CHAIN_NAME, chain.name()), message -> {
-            same[0] = chain.matches(message.attributes(NFGENMSG_BYTES));
+            same[0] = chain.matches(message.attributes(NftUapi.NFGENMSG_BYTES));
             return null;
         });
         return same[0];
@@ -370,10 +368,10 @@ final class NftReader {
         NetlinkConnection.Answer<Map.Entry<String, byte[]>> answer = dump(NftUapi.NFT_MSG_NEWRULE, message -> {
             byte[] expressions = {};
             String in = "";
-            AttributeReader attributes = message.attributes(NFGENMSG_BYTES);
+            AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
             while (attributes.next()) {
                 switch (attributes.type()) {
-                    case NftUapi.NFTA_RULE_CHAIN -> in = attributes.text(NftRule.MAX_NAME_BYTES);
+                    case NftUapi.NFTA_RULE_CHAIN -> in = attributes.text(NftUapi.MAX_NAME_BYTES);
                     case NftUapi.NFTA_RULE_EXPRESSIONS -> expressions = attributes.bytes();
                     default -> {
                         // Handle and position are assigned by the kernel.
@@ -436,7 +434,7 @@ final class NftReader {
                 .text(NftUapi.NFTA_SET_ELEM_LIST_SET, set);
         NetlinkConnection.Answer<List<NftElement>> answer = dump(NftUapi.NFT_MSG_NEWSETELEM, message -> {
             List<NftElement> part = new ArrayList<>();
-            AttributeReader attributes = message.attributes(NFGENMSG_BYTES);
+            AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
             while (attributes.next()) {
                 if (attributes.type() == NftUapi.NFTA_SET_ELEM_LIST_ELEMENTS) {
                     AttributeReader list = attributes.nest();
@@ -478,11 +476,11 @@ final class NftReader {
             String of = "";
             String name = "";
             long packets = 0;
-            AttributeReader attributes = message.attributes(NFGENMSG_BYTES);
+            AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
             while (attributes.next()) {
                 switch (attributes.type()) {
-                    case NftUapi.NFTA_TABLE -> of = attributes.text(NftRule.MAX_NAME_BYTES);
-                    case NftUapi.NFTA_OBJ_NAME -> name = attributes.text(NftRule.MAX_NAME_BYTES);
+                    case NftUapi.NFTA_TABLE -> of = attributes.text(NftUapi.MAX_NAME_BYTES);
+                    case NftUapi.NFTA_OBJ_NAME -> name = attributes.text(NftUapi.MAX_NAME_BYTES);
                     case NftUapi.NFTA_OBJ_DATA -> packets = NftElement.counted(attributes.nest())[0];
                     default -> {
                         // Use count and handle.

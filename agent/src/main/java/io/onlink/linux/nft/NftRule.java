@@ -18,8 +18,6 @@ import java.util.TreeMap;
  * @param steps its expressions, in order
  */
 record NftRule(String chain, List<NftExpression> steps) {
-    /** Longest name accepted, in bytes ({@code NFT_NAME_MAXLEN}). */
-    static final int MAX_NAME_BYTES = 256;
 
     /** Room for the guard's longest rule, in bytes. */
     private static final int MAX_RULE_BYTES = 1024;
@@ -70,7 +68,7 @@ record NftRule(String chain, List<NftExpression> steps) {
             String data = "{}";
             while (attributes.next()) {
                 if (attributes.type() == NftUapi.NFTA_EXPR_NAME) {
-                    name = attributes.text(MAX_NAME_BYTES);
+                    name = attributes.text(NftUapi.MAX_NAME_BYTES);
                 } else if (attributes.type() == NftUapi.NFTA_EXPR_DATA) {
                     data = canonical(attributes.nest(), name);
                 } else {

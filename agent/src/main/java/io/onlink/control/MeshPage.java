@@ -1,0 +1,76 @@
+package io.onlink.control;
+
+import io.onlink.agent.Status;
+import io.onlink.config.Config;
+import io.onlink.config.Config.Effective;
+import io.onlink.config.Seed;
+import io.onlink.config.Setting;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Peer;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What {@code onlink invite} needs to know: the settings that all hosts of the mesh share, as {@code KEY=VALUE} lines. */
+public final class MeshPage {
+    /** Enough to join while three of them are down. */
+    private static final int MAX_SEEDS = 4;
+
+    /** Sent if they are set. The others belong to one host, or have defaults that suit every host. */
+    private static final Set<Setting> SHARED = EnumSet.of(
+            Setting.OVERLAY_CIDR,
+            Setting.MIN_PREFIX_LENGTH,
+            Setting.GOSSIP_PORT,
+            Setting.BRIDGE,
+            Setting.INSECURE,
+            Setting.MASQUERADE,
+            Setting.ENCRYPT,
+            Setting.DIRECT,
+            Setting.UDP,
+            Setting.LINKS,
+            Setting.MODE,
+            Setting.KEY,
+            Setting.TTL,
+            Setting.TOS,
+            Setting.PMTUDISC);
+
+    private MeshPage() {}
+
+    /** Without the contents of the files: the command reads them. */
+    public static String text(Config config, Ipv4 nodeIp, Status status) {
+        List<String> lines = new ArrayList<>();
+        String port = config.gossipPort() == Seed.DEFAULT_PORT ? "" : ":" + config.gossipPort();
+        Stream<Ipv4> live = status.view().peers().stream()
+                .filter(peer -> !status.lost().containsKey(peer.name()))
+                .map(Peer::nodeIp);
+        Stream.concat(Stream.of(nodeIp), live)
+                .limit(MAX_SEEDS)
+                .forEach(address -> add(lines, Setting.SEED, address + port));
+        for (Effective line : config.effective()) {
+            // Subnets of one size, but not one subnet.
+            boolean shared = SHARED.contains(line.setting())
+                    || (line.setting() == Setting.SUBNET && line.value().contains("auto/"));
+            if (shared && !line.isDefault()) {
+                for (String value : line.value().split(",", -1)) {
+                    add(lines, line.setting(), value);
+                }
+            }
+        }
+        // Only false is sent: join sets true by itself, and version 0.2.0 does not know the setting.
+        if (config.isSet(Setting.OVERLAY_UNREACHABLE) && !config.overlayUnreachable()) {
+            add(lines, Setting.OVERLAY_UNREACHABLE, false);
+        }
+        if (!config.insecure()) {
+            add(lines, Setting.KEY_FILE, config.keyFile());
+        }
+        config.authority().ifPresent(file -> add(lines, Setting.AUTHORITY, file));
+        return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    private static void add(List<String> lines, Setting setting, Object value) {
+        lines.add(setting.key() + "=" + value);
+    }
+}

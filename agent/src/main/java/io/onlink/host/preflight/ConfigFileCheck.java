@@ -1,0 +1,40 @@
+package io.onlink.host.preflight;
+
+import io.onlink.config.Config;
+import io.onlink.config.StartupException;
+import io.onlink.crypto.BadKeyFile;
+import io.onlink.crypto.KeyFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks the files that the settings name, for {@code onlink config}. The agent makes the same checks when it starts. */
+public final class ConfigFileCheck {
+    private ConfigFileCheck() {}
+
+    /** One line for each problem. */
+    public static List<String> problems(Config config) {
+        List<String> problems = new ArrayList<>();
+        if (!config.insecure()) {
+            try {
+                new KeyFile(config.keyFile(), credentials().orElse(null)).read();
+            } catch (BadKeyFile e) {
+                problems.add(e.getMessage() + " (key-file)");
+            }
+        }
+        try {
+            GrantFiles.check(config);
+        } catch (StartupException e) {
+            problems.add(e.text());
+        }
+        return problems;
+    }
+
+    /** Directory in which systemd places secrets (LoadCredential). */
+    public static Optional<Path> credentials() {
+        return Optional.ofNullable(System.getenv("CREDENTIALS_DIRECTORY"))
+                .filter(directory -> !directory.isEmpty())
+                .map(Path::of);
+    }
+}

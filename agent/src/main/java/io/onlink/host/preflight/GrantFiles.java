@@ -1,0 +1,109 @@
+package io.onlink.host.preflight;
+
+import io.onlink.config.Config;
+import io.onlink.config.InputText;
+import io.onlink.config.IoErrors;
+import io.onlink.config.StartupException;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.grant.Authority;
+import io.onlink.mesh.grant.Grant;
+import io.onlink.mesh.grant.GrantToken;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The authority's public key and this node's grant.
+ *
+ * @param authority verifies the grants of all nodes; empty if none is set
+ * @param grant proves this node's claim to the others
+ */
+public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
+    private static final Logger LOG = LoggerFactory.getLogger(GrantFiles.class);
+
+    /**
+     * Reads both files.
+     *
+     * @throws StartupException if one cannot be read, or if the grant does not cover this node
+     */
+    public static GrantFiles read(Config config, Ipv4 nodeIp) throws StartupException {
+        GrantFiles files = read(config, Optional.of(nodeIp));
+        files.authority()
+                .ifPresent(signer ->
+                        LOG.info("only claims with a grant of authority {} are accepted", signer.fingerprints()));
+        return files;
+    }
+
+    /** Makes the same checks as {@link #read}. Ignores the node IP if it is not set. */
+    static void check(Config config) throws StartupException {
+        read(config, config.nodeIp());
+    }
+
+    private static GrantFiles read(Config config, Optional<Ipv4> nodeIp) throws StartupException {
+        Optional<Authority> authority = Optional.empty();
+        if (config.authority().isPresent()) {
+            Path file = config.authority().get();
+            refuseWritable(file);
+            authority = Optional.of(parse("authority", file, Authority.MAX_FILE, Authority::parse));
+        }
+        GrantToken grant = GrantToken.NONE;
+        if (config.grant().isPresent()) {
+            grant = parse("grant", config.grant().get(), GrantToken.MAX_FILE, GrantToken::parse);
+        }
+        if (authority.isPresent()) {
+            check(config, nodeIp, authority.get().verify(grant));
+        }
+        return new GrantFiles(authority, grant);
+    }
+
+    private static void check(Config config, Optional<Ipv4> nodeIp, Authority.Verdict verdict) throws StartupException {
+        Grant granted = verdict.grant();
+        String problem = granted == null
+                ? verdict.problem()
+                : granted.excess(
+                        config.nodeName(), nodeIp.orElse(granted.nodeIps().get(0)), config.subnets());
+        if (!problem.isEmpty()) {
+            throw new StartupException(
+                    StartupException.CONFIG,
+                    "grant: " + config.grant().map(Path::toString).orElse("none") + ": " + problem
+                            + "; create a grant for this node's name, node IP and subnets (onlink authority)");
+        }
+    }
+
+    /** A user who can replace the authority's public key could accept any claim. */
+    private static void refuseWritable(Path file) throws StartupException {
+        try {
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
+            if (permissions.contains(PosixFilePermission.GROUP_WRITE)
+                    || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
+                throw new StartupException(
+                        StartupException.CONFIG,
+                        "authority: " + file + " is writable by other users; run chmod 644 " + file);
+            }
+        } catch (IOException e) {
+            throw unreadable("authority", file, e);
+        }
+    }
+
+    private static <T> T parse(String setting, Path file, int maxBytes, Function<String, T> parser)
+            throws StartupException {
+        try {
+            return parser.apply(InputText.read(file, maxBytes));
+        } catch (IOException e) {
+            throw unreadable(setting, file, e);
+        } catch (IllegalArgumentException e) {
+            throw new StartupException(StartupException.CONFIG, setting + ": " + file + " " + e.getMessage());
+        }
+    }
+
+    private static StartupException unreadable(String setting, Path file, IOException why) {
+        return new StartupException(
+                StartupException.CONFIG, setting + ": " + file + " cannot be read: " + IoErrors.text(why));
+    }
+}

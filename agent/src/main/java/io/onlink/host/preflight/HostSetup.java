@@ -1,0 +1,402 @@
+package io.onlink.host.preflight;
+
+import io.onlink.config.CarrierSettings;
+import io.onlink.config.Config;
+import io.onlink.config.IoErrors;
+import io.onlink.config.StartupException;
+import io.onlink.host.NetworkdFiles;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.PeerView;
+import io.onlink.route.Carriers;
+import io.onlink.route.Change;
+import io.onlink.route.DevicePlan;
+import io.onlink.route.Dump;
+import io.onlink.route.Failure;
+import io.onlink.route.Kernel;
+import io.onlink.route.KernelException;
+import io.onlink.route.Link;
+import io.onlink.route.LinkPlan;
+import io.onlink.route.Links;
+import io.onlink.route.ReconcileResult;
+import io.onlink.route.Reconciler;
+import io.onlink.route.Route;
+import io.onlink.route.SharedIpip;
+import io.onlink.route.TunnelSettings;
+import io.onlink.route.carrier.Selection;
+import io.onlink.state.AtomicFiles;
+import io.onlink.state.PeerCacheFile;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the node IP and creates the tunnel before the agent joins. Each problem has its own error message. */
+public final class HostSetup {
+    private static final Logger LOG = LoggerFactory.getLogger(HostSetup.class);
+
+    /** A destination that no route has. */
+    private static final Prefix NOWHERE = Prefix.parse("255.255.255.255/32");
+
+    private final Config config;
+    private final Kernel kernel;
+    private final LinuxKernel linux;
+    private final OriginalState before;
+
+    /** The host whose route gave the node IP; null if the node IP is set. Kept because resolving a seed may take long. */
+    private @Nullable Ipv4 detectedBy;
+
+    /** The tunnel, if it has another node IP. */
+    private Optional<Link> stale = Optional.empty();
+
+    /** Another ipip link with the node IP, such as the tunnel of an earlier setting. */
+    private Optional<Link> duplicate = Optional.empty();
+
+    /** Whether the kernel refuses the tunnel as long as that link exists. */
+    private boolean excluded;
+
+    public HostSetup(Config config, Kernel kernel, LinuxKernel linux, OriginalState before) {
+        this.config = config;
+        this.kernel = kernel;
+        this.linux = linux;
+        this.before = before;
+    }
+
+    /** The node IP that is set, or the one that fits the seeds. */
+    public Ipv4 nodeIp() throws StartupException, KernelException {
+        return config.nodeIp().isPresent() ? config.nodeIp().get() : detectNodeIp();
+    }
+
+    /** The host whose route gave the node IP; empty if the node IP is set. */
+    public Optional<Ipv4> detectedBy() {
+        return Optional.ofNullable(detectedBy);
+    }
+
+    /** Checks the settings against this host's addresses. */
+    public TunnelSettings links(Ipv4 nodeIp, List<Prefix> subnets) throws StartupException, KernelException {
+        TunnelSettings links = new TunnelSettings(
+                config.tunnel(),
+                subnets,
+                nodeIp,
+                config.mtu().orElse(0),
+                config.bridge().orElse(""),
+                config.ipForward());
+        checkName("tunnel", links.tunnel(), linux);
+        checkName("bridge", links.bridge(), linux);
+        Dump dump = kernel.dump();
+        Optional<String> problem = LinkPlan.unusable(dump, links);
+        if (problem.isPresent()) {
+            throw new StartupException(StartupException.CONFIG, problem.get());
+        }
+        Link underlay = LinkPlan.underlay(dump, links)
+                .orElseThrow(() -> new StartupException(
+                        StartupException.UNAVAILABLE,
+                        "node-ip: " + nodeIp + " is not an address of this host now; it has " + addresses(dump)));
+        checkSubnets(subnets, nodeIp, underlay);
+        stale = LinkPlan.stale(dump, links);
+        duplicate = LinkPlan.conflicting(dump, links);
+        excluded = LinkPlan.needsNodeIp(dump, links);
+        return links;
+    }
+
+    /**
+     * The carriers that the settings select.
+     *
+     * @param guarded whether the packet guard can check other carriers than the tunnel, or is off
+     * @throws StartupException if this host cannot have them
+     */
+    public Carriers carriers(TunnelSettings links, boolean guarded) throws StartupException, KernelException {
+        CarrierSettings settings = config.carriers();
+        boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;
+        if (always && !linux.hasUdpPorts()) {
+            throw new StartupException(
+                    StartupException.UNAVAILABLE, "udp: always needs the kernel module fou; run 'modprobe fou'");
+        }
+        Carriers carriers = Selection.of(
+                settings, config.encrypt(), links, always || (guarded && config.probe() && linux.hasUdpPorts()));
+        if (guarded) {
+            return carriers;
+        }
+        if (!carriers.list().stream().allMatch(SharedIpip.class::isInstance)) {
+            throw new StartupException(
+                    StartupException.CONFIG,
+                    "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
+        }
+        // Nothing would check the packets of links that an earlier run has left.
+        for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
+            throw new StartupException(StartupException.statusOf(failure.errno()), failure.toString());
+        }
+        return new Carriers(carriers.list(), carriers.header(), carriers.encrypts(), Carriers.PLAIN.guardRules());
+    }
+
+    /** Rejects an alternative name: the kernel would change the link that has it, such as the underlay. */
+    static void checkName(String setting, String name, Links links) throws StartupException, KernelException {
+        Optional<String> real = name.isEmpty() ? Optional.empty() : links.realName(name);
+        if (real.isPresent() && !real.get().equals(name)) {
+            throw new StartupException(
+                    StartupException.CONFIG,
+                    setting + ": " + name + " is an alternative name of the link " + real.get()
+                            + "; choose another name");
+        }
+    }
+
+    /**
+     * Rejects a subnet that overlaps a network of the underlay. A single address in the subnet, such as one that keepalived
+     * moves between hosts, is no network, unless it is the node IP.
+     */
+    static void checkSubnets(List<Prefix> subnets, Ipv4 nodeIp, Link underlay) throws StartupException {
+        for (Prefix subnet : subnets) {
+            for (Link.Address address : underlay.allAddresses().toList()) {
+                boolean network = address.length() < address.ip().family().bits()
+                        || address.ip().equals(nodeIp);
+                if (network && address.prefix().overlaps(subnet)) {
+                    throw new StartupException(
+                            StartupException.CONFIG,
+                            "subnet: " + subnet + " overlaps the underlay network " + address.prefix() + " on "
+                                    + underlay.name() + "; choose a subnet outside it");
+                }
+            }
+        }
+    }
+
+    /**
+     * Deletes a tunnel that has another node IP, unless other programs use it. The first pass creates it again.
+     *
+     * <p>The kernel can also change the address in place, except for tunl0. If other programs use the link, the error
+     * message shows the operator how.
+     */
+    static void deleteStale(Kernel kernel, Ipv4 nodeIp, StaleTunnel link) throws StartupException, KernelException {
+        Link stale = link.link();
+        String what = stale.name() + " has the node IP " + stale.local() + " instead of " + nodeIp;
+        Optional<String> objection = link.objection(nodeIp);
+        if (objection.isPresent()) {
+            throw new StartupException(StartupException.UNAVAILABLE, "tunnel: " + what + "; " + objection.get());
+        }
+        delete(kernel, stale, what);
+        LOG.info("{}; deleted it to create it again", what);
+    }
+
+    /**
+     * Deletes another ipip link with the node IP, unless other programs use it. If it stays, the agent continues if the
+     * kernel allows both: packets to the peers still leave through the tunnel.
+     */
+    static void deleteDuplicate(Kernel kernel, TunnelSettings links, StaleTunnel link, boolean excluded)
+            throws StartupException, KernelException {
+        Link duplicate = link.link();
+        String what = duplicate.name() + " has the node IP " + links.nodeIp() + " too, and "
+                + (excluded
+                        ? "the kernel allows only one such ipip link"
+                        : "packets from peers arrive there, not on " + links.tunnel());
+        Optional<String> objection = link.objection(links.nodeIp());
+        if (objection.isEmpty()) {
+            delete(kernel, duplicate, what);
+            LOG.info("{}; deleted it", what);
+        } else if (excluded) {
+            throw new StartupException(StartupException.UNAVAILABLE, "tunnel: " + what + "; " + objection.get());
+        } else if (duplicate.up()) {
+            LOG.warn("{}; {}", what, objection.get());
+        }
+    }
+
+    private static void delete(Kernel kernel, Link link, String what) throws StartupException, KernelException {
+        for (Failure failure : kernel.apply(List.of(new Change.DeleteLink(link.name())))) {
+            throw new StartupException(StartupException.statusOf(failure.errno()), "tunnel: " + what + ": " + failure);
+        }
+    }
+
+    /** Creates the directory of the control socket. */
+    public static void prepareRunDir(Path directory) throws StartupException {
+        try {
+            AtomicFiles.makeDirectory(directory);
+        } catch (AccessDeniedException e) {
+            throw noPermission(directory);
+        } catch (IOException e) {
+            throw new StartupException(
+                    StartupException.UNAVAILABLE,
+                    "run-dir: cannot create " + directory + ": " + IoErrors.text(e) + "; choose another --run-dir");
+        }
+        if (!Files.isWritable(directory)) {
+            throw noPermission(directory);
+        }
+    }
+
+    private static StartupException noPermission(Path directory) {
+        return new StartupException(
+                StartupException.NO_PERMISSION, "permission denied for " + directory + "; run the agent as root");
+    }
+
+    /** Creates the tunnel. Without it the agent must not join, because peers would send it packets that it cannot receive. */
+    public void setUp(Reconciler reconciler, TunnelSettings links) throws StartupException, KernelException {
+        if (duplicate.isPresent()) {
+            deleteDuplicate(kernel, links, StaleTunnel.of(duplicate.get(), linux, before), excluded);
+        }
+        if (stale.isPresent()) {
+            deleteStale(kernel, links.nodeIp(), StaleTunnel.of(stale.get(), linux, before));
+        }
+        ReconcileResult result = reconciler.reconcile(dump -> PeerView.EMPTY, dst -> false);
+        for (Change change : result.applied()) {
+            LOG.info("{} (startup)", change);
+        }
+        // A node that also has IPv4 goes on without the link for IPv6, and reports the failure.
+        boolean isolated = links.subnet(Family.IPV4).isEmpty()
+                && result.failures().stream().anyMatch(failure -> failure.change() instanceof Change.WriteDevice);
+        if (result.tunnelUp() && !isolated) {
+            result.dump()
+                    .link(config.tunnel())
+                    .filter(link -> !link.kind().equals("ipip"))
+                    .ifPresent(link -> LOG.warn(
+                            "{} is of kind {}, not ipip: it gets the routes, but packets are not encapsulated (for tests only)",
+                            link.name(),
+                            link.kind()));
+            warnOfOtherTunnels(result.dump());
+            warnOfNetworkd(links);
+            checkRights();
+            return;
+        }
+        // Later failures are mostly consequences of the first.
+        Failure first = result.failures().stream()
+                .filter(failure -> !(failure.change() instanceof Change.EnableForwarding))
+                .findFirst()
+                .orElse(result.failures().get(0));
+        throw StartupException.statusOf(first.errno()) == StartupException.NO_PERMISSION
+                ? new StartupException(StartupException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + first)
+                : new StartupException(StartupException.UNAVAILABLE, "cannot create the tunnel: " + first);
+    }
+
+    private void warnOfOtherTunnels(Dump dump) {
+        if (config.guard() != Config.PacketGuard.OFF) {
+            LinkPlan.otherTunnels(dump, config.tunnel())
+                    .forEach(name -> LOG.warn(
+                            "{} is an ipip link too. The packet guard drops packets for it unless they come from a peer of"
+                                    + " this mesh. To use that link, set guard to off and filter IPIP with your own firewall",
+                            name));
+        }
+    }
+
+    private static void warnOfNetworkd(TunnelSettings links) {
+        for (String link : List.of(links.tunnel(), links.bridge())) {
+            NetworkdFiles.managing(link)
+                    .ifPresent(file -> LOG.warn(
+                            "{} matches {}, so systemd-networkd removes the mesh's addresses and routes when it starts; run"
+                                    + " 'onlink doctor --fix'",
+                            file,
+                            link));
+        }
+    }
+
+    /** Tests the permission by deleting a route that does not exist. If the links are complete, nothing else has needed it. */
+    private void checkRights() throws StartupException, KernelException {
+        Change nothing =
+                new Change.DeleteRoute(Route.plain(NOWHERE, NOWHERE.base().v4()));
+        for (Failure failure : kernel.apply(List.of(nothing))) {
+            throw new StartupException(
+                    StartupException.statusOf(failure.errno()),
+                    "this needs root or CAP_NET_ADMIN: cannot write routes: " + failure.errno() + ", "
+                            + failure.reason());
+        }
+    }
+
+    /**
+     * The node IP that would be detected now, if it differs from the current one; empty if the node IP is set.
+     *
+     * <p>Before another host has answered, the current address may be wrong although it exists: the right one may have been
+     * missing at the start.
+     */
+    public Optional<Ipv4> otherNodeIp(Dump dump, TunnelSettings links, boolean heard) throws KernelException {
+        Ipv4 target = detectedBy;
+        if (target == null || (heard && LinkPlan.underlay(dump, links).isPresent())) {
+            return Optional.empty();
+        }
+        return sourceFor(target, dump, linux).filter(now -> !now.equals(links.nodeIp()));
+    }
+
+    /** The address that this host has for good and from which it sends to another host. */
+    public static Optional<Ipv4> sourceFor(Ipv4 host, Dump dump, LinuxKernel linux) throws KernelException {
+        return linux.sourceFor(host).filter(Ipv4::isUnicast).map(source -> LinkPlan.fixedAddress(dump, source));
+    }
+
+    /** Uses the source address of the route to the first seed that resolves or, without one, to peers of the previous run. */
+    private Ipv4 detectNodeIp() throws StartupException, KernelException {
+        if (config.seeds().isEmpty()) {
+            throw new StartupException(
+                    StartupException.CONFIG, "node-ip: cannot be detected without a seed; set --node-ip");
+        }
+        Optional<SeedLookup.Found> found =
+                new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(config.seeds());
+        if (found.isEmpty()) {
+            return nodeIpByPreviousPeers();
+        }
+        Ipv4 seed = found.get().address();
+        detectedBy = seed;
+        Dump dump = kernel.dump();
+        boolean hidden = dump.table().unreachable().stream().anyMatch(dst -> dst.contains(seed));
+        Ipv4 source = sourceFor(seed, dump, linux)
+                .orElseThrow(() -> new StartupException(
+                        StartupException.UNAVAILABLE,
+                        "node-ip: cannot be detected: the route to the seed "
+                                + found.get().seed()
+                                + (hidden ? " is an unreachable route of the previous run" : " has no source address")
+                                + "; set --node-ip"));
+        LOG.info(
+                "node IP {} detected by the route to the seed {}",
+                source,
+                found.get().seed());
+        return source;
+    }
+
+    /** After a power failure of a whole site, name servers behind the mesh are unreachable until some host starts. */
+    private Ipv4 nodeIpByPreviousPeers() throws StartupException, KernelException {
+        Map<Ipv4, Ipv4> sources = new LinkedHashMap<>();
+        Dump dump = kernel.dump();
+        for (Advertisement peer : PeerCacheFile.read(config.stateDir())) {
+            sourceFor(peer.nodeIp(), dump, linux).ifPresent(source -> sources.put(peer.nodeIp(), source));
+        }
+        String none = "none of the seeds " + config.seeds() + " resolves to an IPv4 address of another host";
+        Map.Entry<Ipv4, Ipv4> route = mostFrequent(sources)
+                .orElseThrow(() -> new StartupException(
+                        StartupException.UNAVAILABLE, "node-ip: cannot be detected: " + none + "; set --node-ip"));
+        detectedBy = route.getKey();
+        LOG.warn(
+                "{}; node IP {} detected by the route to {}, a peer of the previous run",
+                none,
+                route.getValue(),
+                detectedBy);
+        return route.getValue();
+    }
+
+    /**
+     * Chooses the most frequent source address, and the first host with it. A single peer may have an address from a local
+     * network of this host, such as docker0. A host that is its own source is this host.
+     *
+     * @param sources source address of the route to each host
+     */
+    static Optional<Map.Entry<Ipv4, Ipv4>> mostFrequent(Map<Ipv4, Ipv4> sources) {
+        List<Map.Entry<Ipv4, Ipv4>> others = sources.entrySet().stream()
+                .filter(route -> !route.getKey().equals(route.getValue()))
+                .toList();
+        Map<Ipv4, Long> counts =
+                others.stream().collect(Collectors.groupingBy(Map.Entry::getValue, Collectors.counting()));
+        return others.stream().max(Comparator.comparingLong(route -> counts.getOrDefault(route.getValue(), 0L)));
+    }
+
+    private static String addresses(Dump dump) {
+        return dump.links().stream()
+                .flatMap(link -> link.fixedAddresses().stream().map(a -> a.local() + " on " + link.name()))
+                .limit(20)
+                .collect(Collectors.joining(", "));
+    }
+}

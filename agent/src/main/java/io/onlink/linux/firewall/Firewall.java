@@ -1,0 +1,171 @@
+package io.onlink.linux.firewall;
+
+import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.firewall.BlockingRule.Owner;
+import io.onlink.linux.firewall.FirewallRules.BaseChain;
+import io.onlink.linux.firewall.FirewallRules.Name;
+import io.onlink.linux.firewall.FirewallRules.Rule;
+import io.onlink.linux.firewall.FirewallRules.Table;
+import io.onlink.linux.netlink.Datagrams;
+import io.onlink.linux.netlink.MessageWriter;
+import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.netlink.NetlinkException;
+import io.onlink.linux.netlink.Uapi;
+import io.onlink.linux.nft.NftUapi;
+import io.onlink.route.KernelException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds rules of the host's firewall that drop the mesh's packets. Covers everything that the kernel stores in nftables,
+ * which includes iptables-nft.
+ */
+public final class Firewall {
+    /** Most single destinations for which a chain is evaluated. */
+    private static final int MAX_DESTINATIONS = 16;
+
+    private static final int READ_ATTEMPTS = 3;
+
+    /** The table of the setting {@code masquerade}. It keeps the sources of the mesh's packets, whatever later rules say. */
+    private static final String OWN_NAT = "onlink-nat";
+
+    private final FirewallRules rules;
+
+    Firewall(FirewallRules rules) {
+        this.rules = rules;
+    }
+
+    /** Reads the firewall. It is empty if the kernel has no nftables or the agent may not read it. */
+    public static Firewall read() throws KernelException {
+        return read(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
+    }
+
+    static Firewall read(Datagrams.Source source) throws KernelException {
+        try (NetlinkConnection connection = new NetlinkConnection(source)) {
+            for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+                FirewallRules rules = new FirewallRules();
+                if (read(connection, rules)) {
+                    return new Firewall(rules);
+                }
+            }
+        }
+        throw new KernelException("the firewall changed during each of " + READ_ATTEMPTS + " readings", "EINTR");
+    }
+
+    /** Returns false if a dump was interrupted, so that rules may be missing. */
+    private static boolean read(NetlinkConnection connection, FirewallRules rules) throws KernelException {
+        boolean complete =
+                dump(connection, rules, NftUapi.NFT_MSG_GETCHAIN, NftUapi.NFT_MSG_NEWCHAIN, new Table(0, ""), "");
+        Set<Table> tables = new LinkedHashSet<>();
+        rules.baseChains().forEach(base -> tables.add(base.name().table()));
+        for (Table table : tables) {
+            complete &= dump(connection, rules, NftUapi.NFT_MSG_GETRULE, NftUapi.NFT_MSG_NEWRULE, table, "");
+            complete &= dump(connection, rules, NftUapi.NFT_MSG_GETSET, NftUapi.NFT_MSG_NEWSET, table, "");
+            for (Name set : rules.sets(table)) {
+                complete &= dump(
+                        connection, rules, NftUapi.NFT_MSG_GETSETELEM, NftUapi.NFT_MSG_NEWSETELEM, table, set.name());
+            }
+        }
+        return complete;
+    }
+
+    private static boolean dump(
+            NetlinkConnection connection, FirewallRules rules, int request, int answer, Table table, String set)
+            throws KernelException {
+        MessageWriter message =
+                connection.request().start(request, Uapi.NLM_F_DUMP).bytes(table.family(), 0, 0, 0);
+        if (!table.name().isEmpty()) {
+            message.text(NftUapi.NFTA_TABLE, table.name());
+        }
+        if (!set.isEmpty()) {
+            message.text(NftUapi.NFTA_SET_ELEM_LIST_SET, set);
+        }
+        return !connection
+                .dumpOnce(answer, part -> {
+                    rules.add(part);
+                    return null;
+                })
+                .interrupted();
+    }
+
+    /** The rules that drop the mesh's packets. */
+    public List<BlockingRule> blocking(MeshTraffic traffic) throws KernelException {
+        Set<BlockingRule> blocking = new LinkedHashSet<>();
+        boolean keepsSources = rules.baseChains().stream()
+                .anyMatch(base -> base.name().table().name().equals(OWN_NAT));
+        List<MeshPacket> packets = traffic.packets().stream()
+                .filter(packet -> !keepsSources || packet.way() != BlockingRule.Way.SUBNET_SOURCE)
+                .distinct()
+                .toList();
+        try {
+            for (BaseChain base : rules.baseChains()) {
+                for (MeshPacket packet : packets) {
+                    if (packet.way().passes(base.hook()) && base.name().table().filters(packet.family())) {
+                        find(base, packet).ifPresent(blocking::add);
+                    }
+                }
+            }
+        } catch (NetlinkException e) {
+            throw new KernelException("cannot decode the firewall: " + e.getMessage(), "");
+        }
+        return List.copyOf(blocking);
+    }
+
+    private Optional<BlockingRule> find(BaseChain base, MeshPacket packet) throws NetlinkException {
+        FirewallWalk walk = new FirewallWalk(rules, packet);
+        Optional<Rule> drop = walk.drop(base);
+        if (drop.isPresent()) {
+            boolean passesReplies =
+                    new FirewallWalk(rules, packet.asReply()).drop(base).isEmpty();
+            // Packets that arrive although the rules drop them were not understood here.
+            return packet.heard() && !passesReplies
+                    ? Optional.empty()
+                    : Optional.of(rule(base, drop.get(), packet, Optional.empty(), passesReplies));
+        }
+        for (Ip address : walk.destinations().stream().limit(MAX_DESTINATIONS).toList()) {
+            Optional<Rule> single = new FirewallWalk(
+                            rules, packet.to(Prefix.of(address, address.family().bits())))
+                    .drop(base);
+            if (single.isPresent()) {
+                return Optional.of(rule(base, single.get(), packet, Optional.of(address), false));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private BlockingRule rule(
+            BaseChain base, Rule rule, MeshPacket packet, Optional<Ip> destination, boolean passesReplies) {
+        return new BlockingRule(
+                owner(base),
+                base.name().table() + " " + base.name().name(),
+                rule.chain.table() + " " + rule.chain.name(),
+                rule.handle,
+                packet.way(),
+                packet.peerLink().name(),
+                packet.port(),
+                destination,
+                passesReplies);
+    }
+
+    private Owner owner(BaseChain base) {
+        Table table = base.name().table();
+        if (table.name().equals("firewalld")) {
+            return Owner.FIREWALLD;
+        }
+        if (rules.hasChain(table, "ufw-") || rules.hasChain(table, "ufw6-")) {
+            return Owner.UFW;
+        }
+        if (rules.hasChain(table, "DOCKER")) {
+            return Owner.DOCKER;
+        }
+        boolean hasIptablesName =
+                Set.of("filter", "nat", "raw", "mangle", "security").contains(table.name())
+                        && table.family() != NftUapi.NFPROTO_INET
+                        && Set.of("PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING")
+                                .contains(base.name().name());
+        return hasIptablesName ? Owner.IPTABLES : Owner.NFTABLES;
+    }
+}

@@ -1,0 +1,134 @@
+package io.onlink.subsystem;
+
+import io.onlink.agent.Status;
+import io.onlink.config.Config;
+import io.onlink.host.workload.CniFiles;
+import io.onlink.host.workload.ContainerRuntime;
+import io.onlink.host.workload.Network;
+import io.onlink.host.workload.NetworkCheck;
+import io.onlink.host.workload.NetworkSetup;
+import io.onlink.host.workload.NetworkSetup.Stage;
+import io.onlink.host.workload.Problem;
+import io.onlink.http.Response;
+import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.Rejection;
+import io.onlink.route.KernelException;
+import io.onlink.route.Link;
+import io.onlink.route.ReconcileResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * What the commands say about the network of this host's workloads. The bridge's ports are read for each answer.
+ *
+ * @param config the settings, with this host's subnets
+ * @param network how the network should be
+ * @param links this host's links at the last pass
+ * @param conflict which other host or link has the subnet
+ * @param setup state of files and masquerading
+ */
+public record WorkloadPage(
+        Config config, Network network, List<Link> links, Optional<String> conflict, NetworkSetup.Result setup) {
+    /** The state after a pass, and after {@code setup} has acted on it. */
+    public static WorkloadPage after(
+            Config config,
+            Status status,
+            ReconcileResult result,
+            BiFunction<Network, Stage, NetworkSetup.Result> setup) {
+        Network network = Network.of(config, result.workloadMtu());
+        List<Link> links = result.dump().links();
+        Optional<String> conflict = refusal(config, network, status).or(() -> NetworkCheck.subnetInUse(network, links));
+        Stage stage = conflict.isPresent() ? Stage.CONFLICT : status.ready() ? Stage.READY : Stage.WAITING;
+        return new WorkloadPage(config, network, links, conflict, setup.apply(network, stage));
+    }
+
+    private static Optional<String> refusal(Config config, Network network, Status status) {
+        return status.view().rejections().stream()
+                .filter(one -> !network.bridge().isEmpty() && one.member().equals(config.nodeName()))
+                // These are about another host with this node's name.
+                .filter(one ->
+                        one.reason() != Rejection.Reason.OWN_NAME && one.reason() != Rejection.Reason.DUPLICATE_NAME)
+                .flatMap(one -> one.subnets().stream())
+                .filter(network.pools()::contains)
+                .findFirst()
+                .map(subnet -> "peers do not route " + subnet + " to this host (see 'refused' in 'onlink status'); "
+                        + (config.autoSubnet().isPresent() ? "run 'onlink renumber'" : "correct the settings")
+                        + ", then restart the workloads");
+    }
+
+    /** Whether the settings {@code masquerade} and {@code cni} are in effect. */
+    public boolean ready() {
+        return setup.masquerading() == config.masquerade()
+                && (config.cni().isEmpty()
+                        || (setup.conflist() && setup.problems().stream().allMatch(Problem::isNote)));
+    }
+
+    /** The lines for {@code onlink status}. */
+    public String text() {
+        List<String> lines = new ArrayList<>();
+        List<Problem> problems = check(check -> {
+            if (!network.bridge().isEmpty()) {
+                lines.add("bridge " + check.summary());
+            }
+        });
+        if (setup.masquerading()) {
+            lines.add("nat masquerading outside "
+                    + network.overlay().stream().map(Prefix::toString).collect(Collectors.joining(", ")));
+        }
+        config.cni()
+                .ifPresent(directory -> lines.add("cni " + directory.resolve(CniFiles.CONFLIST)
+                        + (setup.conflist() ? "" : " is not written yet")));
+        problems.forEach(problem -> lines.add("workload " + problem.text()));
+        return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    /** Adds to the facts of {@code onlink explain}. */
+    public void explain(Ip address, Map<String, Object> facts) {
+        if (network.overlay().stream().noneMatch(prefix -> prefix.contains(address))) {
+            if (!network.bridge().isEmpty() || network.masquerade()) {
+                facts.put(
+                        "nat",
+                        setup.masquerading()
+                                ? "workloads reach it with this host's address"
+                                : "none by Onlink; workloads need 'masquerade: true', or a route back to their subnet");
+            }
+            return;
+        }
+        List<Problem> problems = check(check -> check.locate(address).ifPresent(port -> facts.put("port", port)));
+        if (!problems.isEmpty()) {
+            facts.put("workload", problems.stream().map(Problem::text).toList());
+        }
+    }
+
+    /** The answer to {@code onlink network}. */
+    public Response connect(ContainerRuntime runtime) {
+        return runtime.objection(network)
+                .or(() -> conflict)
+                .map(objection -> Response.text(409, objection))
+                .orElseGet(() -> Response.lines(200, runtime.text(network)));
+    }
+
+    public List<Problem> problems() {
+        return check(check -> {});
+    }
+
+    /** Reads the bridge, shows it to {@code reader} if that succeeds, and returns all problems. */
+    private List<Problem> check(Consumer<NetworkCheck> reader) {
+        List<Problem> problems = new ArrayList<>(setup.problems());
+        conflict.map(Problem::new).ifPresent(problems::add);
+        try {
+            NetworkCheck check = NetworkCheck.read(network, links);
+            reader.accept(check);
+            problems.addAll(check.problems());
+        } catch (KernelException e) {
+            problems.add(new Problem(e.text(), true));
+        }
+        return problems;
+    }
+}

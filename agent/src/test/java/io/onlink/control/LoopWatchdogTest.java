@@ -1,0 +1,29 @@
+package io.onlink.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LoopWatchdogTest {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 30, 3600})
+    void onlyAHangingLoopIsReported(int resync) {
+        LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(resync));
+        pass(watchdog, 3 * resync + 115);
+        assertThat(watchdog.problem()).isEmpty();
+        pass(watchdog, 10);
+        assertThat(watchdog.problem())
+                .startsWith("the route loop hangs: no pass for ")
+                .endsWith(" s; restart the agent (a restart changes no route)");
+        watchdog.passed();
+        assertThat(watchdog.problem()).isEmpty();
+    }
+
+    private static void pass(LoopWatchdog watchdog, int seconds) {
+        for (int i = 0; i < seconds / LoopWatchdog.CHECK_SECONDS; i++) {
+            watchdog.check();
+        }
+    }
+}

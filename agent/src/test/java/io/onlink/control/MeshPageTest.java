@@ -1,0 +1,87 @@
+package io.onlink.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.agent.Status;
+import io.onlink.config.ConfigReader;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.PeerState;
+import io.onlink.mesh.PeerView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class MeshPageTest {
+    private static final Ipv4 SELF = Ipv4.parse("172.16.0.1");
+
+    /** This node first, so that the mesh can be joined before others have. A silent peer is no seed. */
+    @Test
+    void seedsAreLiveMembers() throws Exception {
+        assertThat(page(0)).isEqualTo("seed=172.16.0.1\noverlay-cidr=10.50.0.0/16\nkey-file=/etc/onlink/key\n");
+        assertThat(page(9, "--gossip-port=6000", "--bridge=br7", "--mtu=1400", "--authority=/a", "--grant=/g"))
+                .isEqualTo("""
+                        seed=172.16.0.1:6000
+                        seed=172.16.0.3:6000
+                        seed=172.16.0.4:6000
+                        seed=172.16.0.5:6000
+                        overlay-cidr=10.50.0.0/16
+                        gossip-port=6000
+                        bridge=br7
+                        key-file=/etc/onlink/key
+                        authority=/a
+                        """);
+        assertThat(page(0, "--insecure")).endsWith("\ninsecure=true\n");
+    }
+
+    @Test
+    void carriersAndSubnetSizesAreShared() throws Exception {
+        assertThat(page(
+                                0,
+                                "--subnet=auto,auto/80",
+                                "--overlay-cidr=fd42::/48",
+                                "--encrypt=prefer",
+                                "--ttl=64",
+                                "--bridge=br7",
+                                "--cni=/cni")
+                        .lines())
+                .contains("subnet=auto", "subnet=auto/80", "overlay-cidr=fd42::/48", "encrypt=prefer", "ttl=64")
+                .doesNotContain("cni=/cni");
+    }
+
+    @Test
+    void overlayWithOtherServersStaysReachableOnNewHosts() throws Exception {
+        assertThat(page(0, "--overlay-unreachable=false")).contains("overlay-unreachable=false");
+        assertThat(page(0, "--overlay-unreachable=true")).doesNotContain("overlay-unreachable");
+    }
+
+    private static String page(int peers, String... more) throws Exception {
+        List<String> flags = new ArrayList<>(List.of("--config=/dev/null", "--overlay-cidr=10.50.0.0/16"));
+        flags.addAll(List.of(more));
+        Map<String, String> environment = Map.of("ONLINK_SUBNET", "10.50.1.0/24", "ONLINK_NODE_NAME", "a");
+        List<Peer> others = IntStream.range(2, 2 + peers)
+                .mapToObj(i -> new Peer(
+                        new NodeName("h" + i),
+                        Ipv4.parse("172.16.0." + i),
+                        List.of(Prefix.parse("10.50." + i + ".0/24"))))
+                .toList();
+        Status status = new Status(
+                true,
+                true,
+                0,
+                0,
+                0,
+                new PeerView(others, List.of()),
+                0,
+                "",
+                "",
+                0,
+                true,
+                Map.of(new NodeName("h2"), PeerState.UNDERLAY));
+        return MeshPage.text(new ConfigReader().read(flags, environment), SELF, status);
+    }
+}

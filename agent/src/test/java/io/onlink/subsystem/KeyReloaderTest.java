@@ -1,0 +1,50 @@
+package io.onlink.subsystem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.crypto.Key;
+import io.onlink.crypto.KeyFile;
+import io.onlink.crypto.Keyring;
+import io.onlink.log.LogLines;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KeyReloaderTest {
+    @TempDir
+    private Path directory;
+
+    private void link(Path link, Path to) throws IOException {
+        Files.deleteIfExists(link);
+        Files.createSymbolicLink(link, to);
+    }
+
+    /** Reading /proc/self/mem from its start fails with an I/O error. */
+    @Test
+    void anUnreadableKeyFileIsLoggedOnce() throws Exception {
+        Path file = Files.writeString(directory.resolve("mem"), Key.newText(new SecureRandom()));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        Path place = directory.resolve("place");
+        link(place, directory);
+        List<Keyring> changes = new ArrayList<>();
+        try (KeyReloader keys = new KeyReloader(new KeyFile(place.resolve("mem"), null));
+                LogLines log = new LogLines(KeyReloader.class)) {
+            link(place, Path.of("/proc/self"));
+            keys.check(changes::add);
+            keys.check(changes::add);
+            assertThat(log.taken()).singleElement().asString().contains("cannot be read (Input/output error)");
+            assertThat(keys.state().fileBad()).isTrue();
+            Files.writeString(file, Key.newText(new SecureRandom()));
+            link(place, directory);
+            keys.check(changes::add);
+            assertThat(changes).containsExactly(keys.keyring());
+            assertThat(keys.state().fileBad()).isFalse();
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.onlink.subsystem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.onlink.config.Config;
+import io.onlink.config.ConfigReader;
+import io.onlink.guard.FakeGuard;
+import io.onlink.guard.GuardChange;
+import io.onlink.guard.Tables;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.GuardBackend;
+import io.onlink.mesh.PeerView;
+import io.onlink.observe.history.History;
+import io.onlink.route.FakeKernel;
+import io.onlink.route.KernelException;
+import io.onlink.route.Reconciler;
+import io.onlink.route.TunnelSettings;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PacketGuardTest {
+    private static final TunnelSettings LINKS =
+            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+
+    private final List<String> log = new ArrayList<>();
+    private final FakeGuard nftables = new FakeGuard("nftables", log);
+    private final FakeGuard tc = new FakeGuard("tc", log);
+    private final List<GuardBackend> backEnds =
+            List.of(new GuardBackend("nftables", tunnel -> nftables), new GuardBackend("tc", tunnel -> tc));
+
+    private final History history = new History(InstantSource.system());
+
+    private static Config config(String guard) throws Exception {
+        List<String> flags = List.of("--subnet", "10.42.1.0/24", "--insecure", "true", "--guard", guard);
+        return new ConfigReader().read(flags, Map.of());
+    }
+
+    private void pass(PacketGuard guard) throws KernelException {
+        FakeKernel kernel = new FakeKernel("172.16.165.33/24", false);
+        new Reconciler(kernel, LINKS, false, guard.gate()).reconcile(dump -> PeerView.EMPTY, dst -> false);
+    }
+
+    @Test
+    void oldFilterGoesWhenTheNewOneWorks() throws Exception {
+        tc.apply(new GuardChange.Rewrite(Tables.ofPeers(1)));
+        log.clear();
+        try (PacketGuard guard = PacketGuard.choose(config("auto"), backEnds, history)) {
+            assertThat(log).isEmpty();
+            pass(guard);
+            guard.replaceOthers();
+            assertThat(log).containsExactly("guard = []", "tc guard removed");
+            assertThat(guard.text()).isEqualTo("filter nftables\n");
+        }
+    }
+
+    @Test
+    void repairsOfTheFilterAreInTheHistory() throws Exception {
+        try (PacketGuard guard = PacketGuard.choose(config("auto"), backEnds, history)) {
+            pass(guard);
+            pass(guard);
+            assertThat(history.entries()).isEmpty();
+            nftables.remove();
+            pass(guard);
+            assertThat(history.entries()).singleElement().satisfies(entry -> {
+                assertThat(entry.what().word()).isEqualTo("guard_repaired");
+                assertThat(entry.text()).isEqualTo("another program removed the packet guard; restored it (nftables)");
+            });
+        }
+    }
+
+    @Test
+    void guardOffRemovesTheFilter() throws Exception {
+        nftables.apply(new GuardChange.Rewrite(Tables.ofPeers(1)));
+        log.clear();
+        try (PacketGuard guard = PacketGuard.choose(config("off"), backEnds, history)) {
+            pass(guard);
+            guard.replaceOthers();
+            assertThat(log).containsExactly("nftables guard removed");
+            assertThat(guard.text()).isEqualTo("filter off\n");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EOPNOTSUPP", "EPROTONOSUPPORT", "EINVAL"})
+    void aMissingBackEndHasNothingToRemove(String errno) throws KernelException {
+        assertThat(lacking(errno).remove("tunl0")).isFalse();
+    }
+
+    @Test
+    void aRefusedRemovalIsAnError() {
+        assertThatThrownBy(() -> lacking("EPERM").remove("tunl0")).hasMessageContaining("no");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto, nf_tables", "nftables, nf_tables", "tc, -a sch_ingress cls_u32 act_gact"})
+    void missingKernelModulesAreNamed(String setting, String modules) {
+        List<GuardBackend> none = List.of(lacking("nftables", "ENOENT"), lacking("tc", "ENOENT"));
+        assertThatThrownBy(() -> PacketGuard.choose(config(setting), none, history))
+                .hasMessageContaining("run 'modprobe " + modules + "'");
+    }
+
+    private static GuardBackend lacking(String errno) {
+        return lacking("nftables", errno);
+    }
+
+    private static GuardBackend lacking(String name, String errno) {
+        return new GuardBackend(name, tunnel -> {
+            throw new KernelException("no", errno);
+        });
+    }
+}

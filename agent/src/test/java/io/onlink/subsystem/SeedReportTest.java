@@ -1,0 +1,54 @@
+package io.onlink.subsystem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.agent.PassReport;
+import io.onlink.agent.Status;
+import io.onlink.config.Seed;
+import io.onlink.inet.Ipv4;
+import io.onlink.log.LogLines;
+import io.onlink.mesh.PeerView;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class SeedReportTest {
+    private static final Ipv4 SELF = Ipv4.parse("172.31.7.2");
+
+    private long now;
+
+    private SeedReport report(String... seeds) {
+        return new SeedReport(List.of(seeds).stream().map(Seed::parse).toList(), SELF, () -> now);
+    }
+
+    private static PassReport pass(boolean viewComplete, int alive) {
+        Status status = new Status(true, viewComplete, 0, 0, 0, PeerView.EMPTY, 0, "", "", 0, true, Map.of());
+        return new PassReport("event", 1, null, status, new PassReport.Members(alive, 0, 0, 0), false, List.of());
+    }
+
+    @Test
+    void silentSeedIsNamedWithTheUsualCauses() {
+        SeedReport report = report("172.31.7.1", "172.31.7.2");
+        report.update(pass(false, 0));
+        now = 10_500_000_000L;
+        try (LogLines log = new LogLines(SeedReport.class)) {
+            report.warn();
+            assertThat(log.taken())
+                    .containsExactly("WARN no answer from 172.31.7.1:5114 for 10 s. Is an agent running there,"
+                            + " is the port open (UDP and TCP), is the key the same?");
+        }
+    }
+
+    @Test
+    void nothingIsReportedOnceAHostAnswers() {
+        SeedReport report = report("172.31.7.1");
+        report.update(pass(false, 1));
+        assertThat(report.text()).isEmpty();
+    }
+
+    @Test
+    void theFirstHostHasNoSeedToReport() {
+        assertThat(report().text()).isEmpty();
+        assertThat(report("172.31.7.2").text()).isEmpty();
+    }
+}

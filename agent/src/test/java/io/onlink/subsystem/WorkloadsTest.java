@@ -1,0 +1,109 @@
+package io.onlink.subsystem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.onlink.agent.PassReport;
+import io.onlink.agent.Status;
+import io.onlink.config.Config;
+import io.onlink.config.ConfigReader;
+import io.onlink.host.workload.ContainerRuntime;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.Namespace;
+import io.onlink.mesh.PeerView;
+import io.onlink.mesh.Rejection;
+import io.onlink.route.Dump;
+import io.onlink.route.ReconcileResult;
+import io.onlink.route.Table;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("netns")
+class WorkloadsTest {
+    private final Workloads workloads = new Workloads();
+
+    @TempDir
+    private Path directory;
+
+    private Config config() throws Exception {
+        return new ConfigReader()
+                .read(
+                        List.of(
+                                "--node-name=a",
+                                "--subnet=10.42.1.0/24",
+                                "--bridge=mybr0",
+                                "--cni=" + directory,
+                                "--run-dir=" + directory,
+                                "--state-dir=" + directory),
+                        Map.of("ONLINK_CONFIG", "/dev/null"));
+    }
+
+    private void running(Namespace.Body body) throws Exception {
+        Namespace.inside(() -> {
+            try (workloads) {
+                workloads.start(config());
+                body.run();
+            }
+        });
+    }
+
+    /** Reports a pass and waits for its effect, which the MTU identifies. */
+    private WorkloadPage pass(int mtu, boolean complete, Rejection... rejections) {
+        PeerView view = new PeerView(List.of(), List.of(rejections));
+        Dump dump = new Dump(List.of(), Table.EMPTY, Set.of(), false, true);
+        ReconcileResult result =
+                new ReconcileResult(view, dump, Table.EMPTY, List.of(), List.of(), true, true, List.of(), mtu);
+        Status status = new Status(true, complete, 0, 0, 0, view, 0, "", "", 0, true, Map.of());
+        workloads.update(
+                new PassReport("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+        return await().until(
+                        workloads::page,
+                        page -> page.isPresent() && page.get().network().mtu() == mtu)
+                .orElseThrow();
+    }
+
+    private static Rejection contested(String loser) {
+        return new Rejection(loser, Rejection.Reason.CONTESTED, "overlaps", List.of(Prefix.parse("10.42.1.0/24")));
+    }
+
+    @Test
+    void filesExistFromReadinessUntilLeave() throws Exception {
+        running(() -> {
+            assertThat(pass(1480, false).ready()).isFalse();
+            assertThat(workloads.text()).contains("is not written yet");
+            assertThat(pass(1446, true).ready()).isTrue();
+            workloads.close();
+            assertThat(directory.toFile().list()).contains("10-onlink.conflist", "subnet.env");
+            workloads.withdraw(config());
+            assertThat(directory).isEmptyDirectory();
+        });
+    }
+
+    @Test
+    void notReadyWhilePodsUseAnotherNetwork() throws Exception {
+        Files.createFile(directory.resolve("10-flannel.conflist"));
+        running(() -> assertThat(pass(1480, true).ready()).isFalse());
+    }
+
+    @Test
+    void onlyTheLoserOfASubnetRefusesContainers() throws Exception {
+        running(() -> {
+            assertThat(pass(1480, true, contested("b"))
+                            .connect(ContainerRuntime.DOCKER)
+                            .status())
+                    .isEqualTo(200);
+            assertThat(pass(1446, true, contested("a"))
+                            .connect(ContainerRuntime.DOCKER)
+                            .status())
+                    .isEqualTo(409);
+            assertThat(workloads.text()).contains("workload peers do not route 10.42.1.0/24");
+            assertThat(directory.resolve("10-onlink.conflist")).doesNotExist();
+        });
+    }
+}
