@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -111,6 +112,32 @@ class ArchitectureTest {
     @ValueSource(strings = {"io.onlink.(*)..", "io.onlink.(**)"})
     void packagesHaveNoCycles(String packages) {
         slices().matching(packages).should().beFreeOfCycles().check(MAIN);
+    }
+
+    /** Who a peer is and how it is reached are separate: these take a peer's endpoints from the plan. */
+    @Test
+    void consumersOfThePlanIgnoreNodeIps() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.onlink.guard", "io.onlink.ipsec", "io.onlink.probe")
+                .or()
+                .haveNameMatching(".*\\.(DesiredTable|CarrierChoice).*")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "Peer.nodeIp",
+                        access -> access.getTarget().getFullName().equals("io.onlink.mesh.Peer.nodeIp()")))
+                .check(MAIN);
+    }
+
+    @Test
+    void gossipDoesNotKnowWhatItCarries() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.onlink.gossip..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.onlink.ipsec")
+                .check(MAIN);
     }
 
     /** These packages read no files, open no sockets and start no threads. */

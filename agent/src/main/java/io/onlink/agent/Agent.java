@@ -279,7 +279,8 @@ public final class Agent {
                 overrun,
                 repairs,
                 newMtu,
-                new PassReport.News(gossipAt, departures, rejections));
+                new PassReport.News(heard.alive(), gossipAt, departures, rejections),
+                context.paths);
         wasGood = result != null && result.good();
         conflicts = report.conflicts();
         context.reports.accept(report);

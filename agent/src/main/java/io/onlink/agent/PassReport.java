@@ -1,14 +1,15 @@
 package io.onlink.agent;
 
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Departure;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.Rejection;
 import io.onlink.route.Change;
 import io.onlink.route.Failure;
+import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param repairs changes that undid what another program did
  * @param newMtu the tunnel's new MTU, if the underlay's MTU has changed
  * @param news what gossip reported before the pass
+ * @param paths what probes and encryption know about the paths
  */
 public record PassReport(
         String trigger,
@@ -39,18 +41,8 @@ public record PassReport(
         boolean overrun,
         List<Change> repairs,
         Optional<Change.SetMtu> newMtu,
-        News news) {
-    /** A pass without news from gossip. */
-    public PassReport(
-            String trigger,
-            long nanos,
-            @Nullable ReconcileResult result,
-            Status status,
-            Members members,
-            boolean overrun,
-            List<Change> repairs) {
-        this(trigger, nanos, result, status, members, overrun, repairs, Optional.empty(), News.NONE);
-    }
+        News news,
+        PathFacts paths) {
 
     /** Subnets without a route because another program has a route to the same destination. */
     public Set<Prefix> conflicts() {
@@ -70,8 +62,7 @@ public record PassReport(
         if (result == null || !result.tunnelUp()) {
             return Set.of();
         }
-        Set<Prefix> missing = new HashSet<>();
-        result.failures().forEach(failure -> failure.change().destination().ifPresent(missing::add));
+        Set<Prefix> missing = result.missing().keySet();
         return result.view().peers().stream()
                 .filter(peer -> peer.subnets().stream().noneMatch(missing::contains))
                 .map(Peer::name)
@@ -81,13 +72,16 @@ public record PassReport(
     /**
      * News from gossip.
      *
+     * @param alive the advertisements of all other members that gossip considers alive
      * @param eventAt when the first of it arrived, by {@link System#nanoTime}; empty if there is none
      * @param departed members that left or were removed
      * @param rejections claims whose rejection was logged in this pass: at most one a minute for each member and reason
      */
-    public record News(OptionalLong eventAt, Map<NodeName, Departure> departed, List<Rejection> rejections) {
-        static final News NONE = new News(OptionalLong.empty(), Map.of(), List.of());
-    }
+    public record News(
+            List<Advertisement> alive,
+            OptionalLong eventAt,
+            Map<NodeName, Departure> departed,
+            List<Rejection> rejections) {}
 
     /**
      * Number of members, without this node.

@@ -33,6 +33,7 @@ import io.onlink.route.Dump;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.route.LinkPlan;
+import io.onlink.route.Plan;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Route;
 import io.onlink.route.Table;
@@ -350,8 +351,8 @@ public final class Doctor {
         List<Peer> peers = new ArrayList<>();
         subnets.forEach((gateway, routes) -> peers.add(new Peer(new NodeName(gateway.toString()), gateway, routes)));
         boolean up = dump.link(links.tunnel()).filter(Link::up).isPresent();
-        ReconcileResult now =
-                new ReconcileResult(new PeerView(peers, List.of()), dump, Table.EMPTY, List.of(), List.of(), true, up);
+        ReconcileResult now = new ReconcileResult(
+                new PeerView(peers, List.of()), Plan.EMPTY, dump, Table.EMPTY, List.of(), List.of(), up, List.of(), 0);
         for (HostProblem problem :
                 new HostWatch(kernel, links, config.gossipPort(), original, later -> {}).problems(now, Set.of())) {
             if (problem.kind() != HostProblem.Kind.FORWARDING) {

@@ -15,6 +15,7 @@ import io.onlink.control.StatusPage;
 import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
+import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
@@ -55,7 +56,6 @@ import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Reconciler;
-import io.onlink.route.TunnelFilter;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.UnreachableRoutes;
 import io.onlink.state.DiskWriter;
@@ -254,7 +254,7 @@ public final class Daemon {
         }
         links = host.links(nodeIp, config.subnets());
         GossipSockets.checkPort(config.bind().orElse(links.nodeIp()), config.gossipPort());
-        encryption = resources.add(new Encryption(config, history, () -> probing.paths()));
+        encryption = resources.add(new Encryption(config, history));
         if (dryRun == null) {
             encryption.check(linux, nodeIp);
         }
@@ -312,18 +312,15 @@ public final class Daemon {
             Node searching = new Node(
                     nodeSettings(List.of()),
                     kernel,
-                    TunnelFilter.OPEN,
+                    Carriers.PLAIN,
+                    List.of(),
                     nodeState,
                     PeerCacheFile.read(config.stateDir()),
                     new SecureRandom());
             sockets = new GossipSockets(searching.gossipSettings());
-            EventRouter router = new EventRouter(
-                    events,
-                    new ConvergenceTimer(metrics::converged),
-                    attribution,
-                    PathProbing::none,
-                    snapshot -> {},
-                    keyProofs);
+            EventRouter router =
+                    new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, keyProofs);
+
             try (RejoinFile places = new RejoinFile(config.stateDir());
                     GossipDriver driver = searching.gossip(sockets, places, router)) {
                 SubnetSearch search = auto.search(searching.self(), rules(), driver, System::nanoTime);
@@ -384,11 +381,13 @@ public final class Daemon {
         node = new Node(
                 nodeSettings(config.subnets()),
                 kernel,
-                encryption.open(ipv6, guard.gate()),
+                carriers,
+                Stream.concat(encryption.open(ipv6).stream(), guard.protections().stream())
+                        .toList(),
                 nodeState,
                 PeerCacheFile.read(config.stateDir()),
                 new SecureRandom());
-        reconciler = node.reconciler().with(carriers).with(unreachable);
+        reconciler = node.reconciler().with(unreachable);
         host.setUp(reconciler, links);
         guard.replaceOthers();
 
@@ -406,8 +405,7 @@ public final class Daemon {
     /** Connects gossip, probes and kernel notifications to the loop, and starts them. */
     private void join() throws KernelException, MembershipException {
         ConvergenceTimer convergence = new ConvergenceTimer(metrics::converged);
-        EventRouter router =
-                new EventRouter(events, convergence, attribution, () -> probing, encryption::gossip, keyProofs);
+        EventRouter router = new EventRouter(events, convergence, attribution, keyProofs);
 
         peerCache = resources.add(new PeerCacheFile(config.stateDir()));
         rejoinFile = resources.add(new RejoinFile(config.stateDir()));
@@ -657,7 +655,7 @@ public final class Daemon {
         return new ProbeThread.Callbacks(
                 events::pathsChanged,
                 guard::droppedSources,
-                peer -> probing.alive(peer).ifPresent(sockets::tellProbesArrive),
+                peer -> probing.alive(peer).ifPresent(to -> sockets.send(to, FrameType.HEARD, new byte[0])),
                 keyProofs::probeFrom);
     }
 
@@ -697,7 +695,6 @@ public final class Daemon {
                 config.viewMaxAge(),
                 config.nexthops() == Config.Nexthops.AUTO,
                 version.version(),
-                Stream.concat(encryption.features().stream(), carriers.features().stream())
-                        .collect(Collectors.toSet()));
+                encryption.features());
     }
 }

@@ -11,9 +11,6 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
 import io.onlink.observe.ConvergenceTimer;
 import io.onlink.observe.history.ChangeAttribution;
-import io.onlink.subsystem.PathProbing;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,30 +22,21 @@ final class EventRouter implements Membership.Listener, KernelMonitor.Listener {
     private final EventQueue events;
     private final ConvergenceTimer convergence;
     private final ChangeAttribution attribution;
-    private final Supplier<PathProbing> probing;
-    private final Consumer<MembershipSnapshot> encryption;
+
     private final KeyProofs proofs;
 
-    /** Probing starts after gossip, so it comes from a supplier. */
-    EventRouter(
-            EventQueue events,
-            ConvergenceTimer convergence,
-            ChangeAttribution attribution,
-            Supplier<PathProbing> probing,
-            Consumer<MembershipSnapshot> encryption,
-            KeyProofs proofs) {
+    EventRouter(EventQueue events, ConvergenceTimer convergence, ChangeAttribution attribution, KeyProofs proofs) {
+
         this.events = events;
         this.convergence = convergence;
         this.attribution = attribution;
-        this.probing = probing;
-        this.encryption = encryption;
+
         this.proofs = proofs;
     }
 
     @Override
     public void gossip(MembershipSnapshot snapshot, long eventAt) {
-        probing.get().gossip(snapshot);
-        encryption.accept(snapshot);
+
         events.gossip(snapshot, eventAt, System.nanoTime());
     }
 
@@ -60,11 +48,6 @@ final class EventRouter implements Membership.Listener, KernelMonitor.Listener {
     @Override
     public void heard(Ipv4 address, long boot) {
         proofs.gossipFrom(address, boot);
-    }
-
-    @Override
-    public void heardThere(long boot) {
-        probing.get().heardThere(boot);
     }
 
     @Override

@@ -19,9 +19,10 @@ import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.route.Carriers;
 import io.onlink.route.Kernel;
+import io.onlink.route.Protection;
 import io.onlink.route.Reconciler;
-import io.onlink.route.TunnelFilter;
 import io.onlink.route.TunnelSettings;
 import io.onlink.state.NodeStateFile;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One node of the mesh: connects its state files, gossip, the loop and the kernel.
@@ -47,7 +49,7 @@ public final class Node {
      * @param keepWhenIsolated whether all routes stay while no other node is heard
      * @param cachedPeersMaxAge how long peers of the previous run stay without news; zero to ignore them
      * @param version shown to other nodes
-     * @param features advertised to other nodes
+     * @param features advertised to other nodes, besides those of the carriers
      */
     public record Settings(
             NodeName name,
@@ -78,14 +80,15 @@ public final class Node {
     /**
      * A node that has not joined yet. Counts this run in the state file.
      *
-     * @param filter the packet guard
+     * @param protections IPsec and the packet guard, in this order, if this node has them
      * @param cachedPeers the peers of the previous run
      * @param random unpredictable in production, seeded in the simulation
      */
     public Node(
             Settings settings,
             Kernel kernel,
-            TunnelFilter filter,
+            Carriers carriers,
+            List<Protection> protections,
             NodeStateFile state,
             List<Advertisement> cachedPeers,
             RandomGenerator random) {
@@ -93,7 +96,12 @@ public final class Node {
         this.state = state;
         this.cachedPeers = settings.cachedPeersMaxAge().isZero() ? List.of() : cachedPeers;
         this.random = random;
-        this.reconciler = new Reconciler(kernel, settings.links(), settings.nexthops(), filter);
+        this.reconciler = new Reconciler(
+                        kernel,
+                        settings.links(),
+                        settings.nexthops() ? Reconciler.MAX_PLAIN_PEERS : Integer.MAX_VALUE,
+                        protections)
+                .with(carriers);
         List<Prefix> subnets = settings.subnets().stream().sorted().toList();
         long generation = state.nextGeneration();
         long seniority = state.seniority(subnets);
@@ -109,7 +117,8 @@ public final class Node {
                         settings.version(),
                         settings.grant(),
                         false)
-                .offering(settings.features());
+                .offering(Stream.concat(settings.features().stream(), carriers.features().stream())
+                        .collect(Collectors.toSet()));
     }
 
     /** The first advertisement of this run. */

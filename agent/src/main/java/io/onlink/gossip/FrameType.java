@@ -3,7 +3,7 @@ package io.onlink.gossip;
 import org.jspecify.annotations.Nullable;
 
 /** The type of a frame. The codes are part of the wire format and must not change. Codes 1 to 5 are reserved. */
-enum FrameType {
+public enum FrameType {
     /** A message of the membership protocol, see {@link GossipCodec}. */
     MEMBERSHIP(6),
 

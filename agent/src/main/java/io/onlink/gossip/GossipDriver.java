@@ -112,11 +112,6 @@ public final class GossipDriver implements Membership {
                 swim.counts().received(message.kind());
                 step(now -> swim.receive(now, from, message));
             }
-
-            @Override
-            public void probesArrive(long boot) {
-                listener.heardThere(boot);
-            }
         });
         io.execute(this::join);
     }

@@ -22,9 +22,6 @@ public interface GossipIo {
     /** Receives what arrives. */
     interface Receiver {
         void message(Contact from, Message message);
-
-        /** The run with this boot id says that our probes reach it. */
-        void probesArrive(long boot);
     }
 
     /** A task that has not run yet. */

@@ -6,18 +6,17 @@ import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.ipsec.EspReconciler;
-import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
 import io.onlink.thread.EventLoops;
 import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -34,7 +33,7 @@ public final class GossipSockets implements GossipIo {
     final Transport transport;
     private volatile BiFunction<Ipv4, List<Prefix>, CompletableFuture<Boolean>> tunnel =
             (nodeIp, address) -> new CompletableFuture<>();
-    private volatile BiConsumer<Ipv4, EspReconciler.Received> keyMessages = (from, message) -> {};
+    private final Map<FrameType, Handler> handlers = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
 
     public GossipSockets(GossipSettings settings) {
@@ -66,21 +65,25 @@ public final class GossipSockets implements GossipIo {
         return stats.snapshot();
     }
 
-    /** Tells a peer that its probes arrive here, because it does not receive our replies. Any thread. */
-    public void tellProbesArrive(Advertisement peer) {
-        Endpoint to = new Endpoint(peer.nodeIp(), peer.gossipPort(), peer.boot());
-        transport.send(to, Frame.oneWay(FrameType.HEARD, new byte[0]), lost -> {});
+    /** Receives the messages of one type, on the event loop. */
+    public interface Handler {
+        /**
+         * Takes a message from the run with this boot id.
+         *
+         * @return false if it is malformed
+         */
+        boolean receive(Ipv4 from, long boot, byte[] payload);
     }
 
-    /** Sets the receiver of the key exchange's messages. It is called on the event loop, with the sender's node IP. */
-    public void keyMessages(BiConsumer<Ipv4, EspReconciler.Received> to) {
-        keyMessages = to;
+    /** Sets the receiver of a type other than {@link FrameType#MEMBERSHIP}. Without one, such messages are ignored. */
+    public void handle(FrameType type, Handler handler) {
+        handlers.put(type, handler);
     }
 
-    /** Sends a message of the key exchange to this run of a peer. Any thread. */
-    public void sendKeyMessage(Advertisement peer, KeyMessage message) {
+    /** Sends a message to this run of a peer, in their sealed session. It can be lost. Any thread. */
+    public void send(Advertisement peer, FrameType type, byte[] payload) {
         Endpoint to = new Endpoint(peer.nodeIp(), peer.gossipPort(), peer.boot());
-        execute(() -> transport.send(to, Frame.oneWay(FrameType.KEYS, message.encode()), lost -> {}));
+        execute(() -> transport.send(to, Frame.oneWay(type, payload), lost -> {}));
     }
 
     /** A datagram that the gossip port ignores. Tests of ESP keys go to that port, because firewalls leave it open. */
@@ -117,16 +120,9 @@ public final class GossipSockets implements GossipIo {
                 LOG.debug("{}: {}", source, e.getMessage());
                 stats.refused(RejectReason.CONTENT);
             }
-        } else if (frame.type == FrameType.KEYS) {
-            KeyMessage.decode(frame.payload)
-                    .ifPresentOrElse(
-                            message ->
-                                    keyMessages.accept(source.ip(), new EspReconciler.Received(source.boot(), message)),
-                            () -> stats.refused(RejectReason.CONTENT));
-        } else if (frame.payload.length != 0) {
+        } else if (!handlers.getOrDefault(frame.type, (from, boot, payload) -> true)
+                .receive(source.ip(), source.boot(), frame.payload)) {
             stats.refused(RejectReason.CONTENT);
-        } else {
-            to.probesArrive(source.boot());
         }
     }
 

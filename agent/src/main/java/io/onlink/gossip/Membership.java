@@ -57,9 +57,6 @@ public interface Membership extends AutoCloseable {
          */
         void gossip(MembershipSnapshot snapshot, long eventAt);
 
-        /** The run with this boot id says that our probes reach it through the tunnel. */
-        default void heardThere(long boot) {}
-
         /** A message has come directly from the run with this boot id, sealed with one of the present keys. */
         default void heard(Ipv4 address, long boot) {}
 

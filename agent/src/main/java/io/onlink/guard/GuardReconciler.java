@@ -1,16 +1,14 @@
 package io.onlink.guard;
 
 import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.mesh.Peer;
-import io.onlink.mesh.PeerView;
-import io.onlink.route.GuardRule;
 import io.onlink.route.KernelException;
+import io.onlink.route.Plan;
+import io.onlink.route.Protection;
 import io.onlink.route.Route;
-import io.onlink.route.TunnelFilter;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each pass reads the guard from the kernel. The result of the last pass is kept only to notice that another program
  * has changed the guard. {@link #state} is thread-safe.
  */
-public final class GuardReconciler implements TunnelFilter {
+public final class GuardReconciler implements Protection {
     private final Guard guard;
     private final Collection<Prefix> own;
     private final Listener listener;
@@ -33,10 +31,10 @@ public final class GuardReconciler implements TunnelFilter {
     /** The carriers' rules after the last call; null if they are not known. */
     private @Nullable CarrierTable lastCarriers;
 
-    /** The guard that {@link #lastView} needs. Most passes need the same again. */
-    private @Nullable GuardTable forLastView;
+    /** The guard that {@link #lastPeers} needs. Most passes need the same again. */
+    private @Nullable GuardTable forLastPeers;
 
-    private PeerView lastView = PeerView.EMPTY;
+    private List<Plan.Candidates> lastPeers = List.of();
     private boolean repaired;
     private volatile State state = new State(false, 0);
 
@@ -70,7 +68,7 @@ public final class GuardReconciler implements TunnelFilter {
     }
 
     @Override
-    public void ensure(Collection<Route> routes) throws KernelException {
+    public void ensure(Plan plan) throws KernelException {
         boolean ensured = false;
         long repairs = state.repairs();
         repaired = false;
@@ -83,7 +81,7 @@ public final class GuardReconciler implements TunnelFilter {
                 listener.repaired(installed.standing());
             }
             if (installed.standing() != InstalledGuard.Standing.INTACT) {
-                change(GuardDiff.widen(installed, table(PeerView.EMPTY, routes)));
+                change(GuardDiff.widen(installed, table(plan)));
             }
             ensured = true;
         } finally {
@@ -91,11 +89,14 @@ public final class GuardReconciler implements TunnelFilter {
         }
     }
 
-    @Override
-    public void carriers(Set<GuardRule> rules, PeerView view, Collection<Route> routes) throws KernelException {
-        CarrierTable desired = rules.isEmpty()
+    /** The tc guard has no rules for carriers. It is not used together with any that need some. */
+    private CarrierTable carrierTable(Plan plan) {
+        return plan.guardRules().isEmpty() || !guard.coversCarriers()
                 ? CarrierTable.NONE
-                : new CarrierTable(rules, GuardTable.of(sources(view, routes), own));
+                : new CarrierTable(plan.guardRules(), GuardTable.of(sources(plan), own));
+    }
+
+    private void setCarriers(CarrierTable desired) throws KernelException {
         CarrierTable expected = lastCarriers;
         lastCarriers = null;
         try {
@@ -114,20 +115,25 @@ public final class GuardReconciler implements TunnelFilter {
     }
 
     @Override
-    public void widen(PeerView view, Collection<Route> routes) throws KernelException {
-        GuardTable desired = table(view, routes);
+    public void widen(Plan plan) throws KernelException {
+        setCarriers(carrierTable(plan));
+        GuardTable desired = table(plan);
         if (!installed.equals(InstalledGuard.intact(desired))) {
             change(GuardDiff.widen(installed, desired));
         }
     }
 
     @Override
-    public void narrow(PeerView view, Collection<Route> remaining) throws KernelException {
-        GuardTable desired = table(view, remaining);
+    public void narrow(Plan plan) throws KernelException {
+        GuardTable desired = table(plan);
         if (!installed.table().equals(desired)) {
             change(GuardDiff.narrow(installed.table(), desired));
         }
         lastWritten = installed.table();
+        CarrierTable carriers = carrierTable(plan);
+        if (!carriers.equals(lastCarriers)) {
+            setCarriers(carriers);
+        }
     }
 
     @Override
@@ -170,32 +176,34 @@ public final class GuardReconciler implements TunnelFilter {
     }
 
     /** The table for plain IPIP, which carries only IPv4. */
-    private GuardTable table(PeerView view, Collection<Route> routes) {
-        if (forLastView == null || !view.equals(lastView)) {
-            forLastView = newTable(view, List.of());
+    private GuardTable table(Plan plan) {
+        if (forLastPeers == null || !plan.peers().equals(lastPeers)) {
+            forLastPeers = newTable(plan.keeping(List.of()));
         }
-        lastView = view;
-        for (Route route : routes) {
-            if (!forLastView.pairs().contains(new AllowedSource(route.gateway(), route.dst()))) {
-                return newTable(view, routes);
+        lastPeers = plan.peers();
+        for (Route route : plan.kept().routes()) {
+            if (!forLastPeers.pairs().contains(new AllowedSource(route.gateway(), route.dst()))) {
+                return newTable(plan);
             }
         }
-        return forLastView;
+        return forLastPeers;
     }
 
-    private GuardTable newTable(PeerView view, Collection<Route> routes) {
-        SortedSet<AllowedSource> pairs = sources(view, routes);
+    private GuardTable newTable(Plan plan) {
+        SortedSet<AllowedSource> pairs = sources(plan);
         pairs.removeIf(pair -> pair.inner().family() != Family.IPV4);
         return new GuardTable(pairs, new TreeSet<>(Family.IPV4.among(own)));
     }
 
     /** The subnets of all peers, and the destinations of routes even if no peer claims them. */
-    private static SortedSet<AllowedSource> sources(PeerView view, Collection<Route> routes) {
+    private static SortedSet<AllowedSource> sources(Plan plan) {
         SortedSet<AllowedSource> pairs = new TreeSet<>();
-        for (Peer peer : view.peers()) {
-            peer.subnets().forEach(subnet -> pairs.add(new AllowedSource(peer.nodeIp(), subnet)));
+        for (Plan.Candidates to : plan.peers()) {
+            for (Ipv4 endpoint : to.endpoints()) {
+                to.peer().subnets().forEach(subnet -> pairs.add(new AllowedSource(endpoint, subnet)));
+            }
         }
-        routes.stream()
+        plan.kept().routes().stream()
                 .filter(Route::intact)
                 .forEach(route -> pairs.add(new AllowedSource(route.gateway(), route.dst())));
         return pairs;

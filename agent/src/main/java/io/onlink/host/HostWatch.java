@@ -1,6 +1,5 @@
 package io.onlink.host;
 
-import io.onlink.config.IoErrors;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
@@ -22,7 +21,6 @@ import io.onlink.route.Link;
 import io.onlink.route.LinkPlan;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.TunnelSettings;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,9 +54,6 @@ public final class HostWatch {
     private final int gossipPort;
     private final OriginalState original;
     private final LongConsumer checkLater;
-
-    /** Links whose forwarding could not be enabled, which was logged. */
-    private final Set<String> readOnly = new HashSet<>();
 
     private boolean checked;
     private long checkedAt;
@@ -97,10 +92,7 @@ public final class HostWatch {
      * @param now nanoseconds of a monotonic clock
      */
     public void check(ReconcileResult result, Set<NodeName> heard, long now) {
-        if (settings.forwarding()) {
-            enableForwarding(settings.tunnel());
-            enableForwarding(settings.bridge());
-        }
+
         long wait = checkedAt + MIN_INTERVAL + extraInterval - now;
         if (checked && wait > 0) {
             if (now - scheduledAt >= 0) {
@@ -149,24 +141,6 @@ public final class HostWatch {
         problems.forEach(
                 problem -> text.append("host    ").append(problem.text()).append('\n'));
         return text.toString();
-    }
-
-    /** A link may have forwarding disabled although {@code ip_forward} is on. */
-    private void enableForwarding(String link) {
-        String name = "conf/" + link + "/forwarding";
-        if (link.isEmpty() || ProcFiles.read(name).orElse(1) != 0) {
-            return;
-        }
-        original.noteSysctl(name, 0);
-        try {
-            ProcFiles.write(name, 1);
-            LOG.info("sysctl -w {}=1", ProcFiles.sysctl(name));
-        } catch (IOException e) {
-            if (readOnly.add(link)) {
-                String sysctl = ProcFiles.sysctl(name);
-                LOG.warn("cannot set {}: {}; on the host, run: sysctl -w {}=1", sysctl, IoErrors.text(e), sysctl);
-            }
-        }
     }
 
     /** Only the families of this node's subnets need to be forwarded. */

@@ -65,6 +65,10 @@ public final class EspReconciler {
         this.random = random;
     }
 
+    EspSettings settings() {
+        return settings;
+    }
+
     /** Makes the next pass start to replace all keys. */
     public void rekey() {
         pairs.values().forEach(Pair::rekey);

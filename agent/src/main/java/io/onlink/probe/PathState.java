@@ -1,6 +1,7 @@
 package io.onlink.probe;
 
 import io.onlink.inet.Ip;
+import io.onlink.route.Trial;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +69,10 @@ final class PathState {
         this.tunnelMtu = tunnelMtu;
         this.mtu = tunnelMtu;
         this.dueAt = firstAt;
-        this.mtuInherited = target.mtu() >= MtuSearch.FLOOR && target.mtu() < tunnelMtu;
+        this.mtuInherited = target.hop().peer().mtu() >= MtuSearch.FLOOR
+                && target.hop().peer().mtu() < tunnelMtu;
         if (mtuInherited) {
-            mtu = target.mtu();
+            mtu = target.hop().peer().mtu();
             mtuKnown = true;
             raiseTimer.expireAt(firstAt);
         }
@@ -84,6 +86,13 @@ final class PathState {
     void target(Target updated, long now) {
         if (updated.routed() && !target.routed()) {
             dueAt = now;
+        }
+        if (target.lacksKeys() && !updated.lacksKeys()) {
+            // The probes that were lost so far say nothing about the path.
+            forgetWaiting(now);
+            outage.end();
+            losses.clear();
+            largeLosses = 0;
         }
         target = updated;
     }
@@ -385,6 +394,11 @@ final class PathState {
         return changed;
     }
 
+    /** Whether small packets are answered. */
+    Trial result() {
+        return !target.routed() || isSilent() ? Trial.FAILS : answered ? Trial.PASSES : Trial.UNKNOWN;
+    }
+
     Path path(long now) {
         PathVerdict verdict = verdict(now);
         return new Path(
@@ -392,11 +406,11 @@ final class PathState {
                 address(),
                 verdict,
                 text(verdict, now),
-                answered && target.routed() && !isSilent(),
+                result().passes(),
                 roundTrip.nanos(),
                 losses.share(),
                 mtuKnown ? mtu : 0,
-                target.carrier().name());
+                target.hop().carrier());
     }
 
     private PathVerdict verdict(long now) {
@@ -404,7 +418,9 @@ final class PathState {
             return PathVerdict.ROUTE_MISSING;
         }
         if (isSilent()) {
-            return outage.verdict(target.alive(), lastHeard, now);
+            return target.alive() && target.lacksKeys()
+                    ? PathVerdict.NO_KEYS
+                    : outage.verdict(target.alive(), lastHeard, now);
         }
         if (!answered || portClosed) {
             return PathVerdict.NOT_PROBED;
@@ -423,7 +439,8 @@ final class PathState {
             case ONE_WAY, GUARD_DROPS -> outage.text(verdict, lastHeard, now);
             case PROTOCOL_4_DROPPED ->
                 "the agents can talk, but no tunnel packet arrives: do all firewalls allow "
-                        + target.carrier().needs() + "?";
+                        + target.hop().needs() + "?";
+            case NO_KEYS -> "waiting for keys: encryption is required, and does not work yet";
             case AGENT_SILENT -> "agent silent: it answers neither gossip nor probes";
             case ROUTE_MISSING -> "route missing";
             case NOT_PROBED ->

@@ -14,6 +14,8 @@ public enum PathVerdict {
     ONE_WAY,
     /** Gossip considers the peer alive, but no packet passes through the tunnel. */
     PROTOCOL_4_DROPPED,
+    /** One of the two hosts requires encryption, and they have no keys that work. */
+    NO_KEYS,
     /** The packet guard of one of the two hosts drops the other's packets. */
     GUARD_DROPS,
     /** The peer answers neither gossip nor probes. */

@@ -156,6 +156,11 @@ public final class ProbeThread implements AutoCloseable {
         return trials.result(peer, carrier);
     }
 
+    /** Whether probes through the carrier in use are answered. */
+    public synchronized Trial inUse(NodeName peer) {
+        return problem.isEmpty() ? prober.inUse(peer) : Trial.UNKNOWN;
+    }
+
     /** Whether the path to a peer is blocked, and it is time to try a fallback. */
     public synchronized boolean blocked(NodeName peer) {
         hasFallback = true;
@@ -263,7 +268,7 @@ public final class ProbeThread implements AutoCloseable {
         long now = System.nanoTime();
         wake();
         return targets.stream()
-                .filter(target -> target.routed() && target.nodeIp().equals(nodeIp))
+                .filter(target -> target.routed() && target.endpoint().equals(nodeIp))
                 .filter(target -> subnets.stream().map(Prefix::tunnelAddress).anyMatch(target.addresses()::contains))
                 .findFirst()
                 .flatMap(target -> prober.path(target.name(), now))
@@ -330,7 +335,9 @@ public final class ProbeThread implements AutoCloseable {
                 || routeMtus.size() == targets.size()
                 || targets.stream().anyMatch(target -> {
                     Integer measured = routeMtus.get(target.name());
-                    return measured != null && !measured.equals(before.getOrDefault(target.name(), target.mtu()));
+                    return measured != null
+                            && !measured.equals(before.getOrDefault(
+                                    target.name(), target.hop().peer().mtu()));
                 });
     }
 
@@ -361,7 +368,7 @@ public final class ProbeThread implements AutoCloseable {
 
     private void send(TunnelSocket open, Trials.Send trial) {
         open.sendThrough(
-                trial.link(),
+                trial.link().isEmpty() ? place.tunnel() : trial.link(),
                 trial.to(),
                 place.port(),
                 trial.packet().encode(trialMac, new Packet.Addresses(place.address(), trial.to())));

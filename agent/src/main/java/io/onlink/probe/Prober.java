@@ -5,6 +5,7 @@ import io.onlink.guard.DroppedSource;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
+import io.onlink.route.Trial;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -118,10 +119,9 @@ public final class Prober {
         byAddress.clear();
         for (Target target : targets) {
             PathState known = before.remove(target.name());
-            int newMtu = Math.min(
-                    target.carrier().maxMtu() == 0 ? mtu : target.carrier().maxMtu(), MAX_SIZE);
-            if (known != null
-                    && !known.target().carrier().link().equals(target.carrier().link())) {
+            int newMtu =
+                    Math.min(target.hop().maxMtu() == 0 ? mtu : target.hop().maxMtu(), MAX_SIZE);
+            if (known != null && !known.target().link().equals(target.link())) {
                 routeMtus.remove(target.name());
             }
             PathState path;
@@ -345,7 +345,7 @@ public final class Prober {
                         .map(byInner::get)
                         .filter(Objects::nonNull)
                         .findFirst()
-                        .orElse(byOuter.get(target.nodeIp()));
+                        .orElse(byOuter.get(target.endpoint()));
                 path.guardReason(source == null ? "" : reason(target, source));
                 update(path, now);
             }
@@ -353,9 +353,9 @@ public final class Prober {
     }
 
     private static String reason(Target target, DroppedSource source) {
-        return source.outer().equals(target.nodeIp())
+        return source.outer().equals(target.endpoint())
                 ? "its packets have the inner source " + source.inner() + ", which is in none of its subnets"
-                : "its packets come from " + source.outer() + ", not from its node IP " + target.nodeIp();
+                : "its packets come from " + source.outer() + ", not from its node IP " + target.endpoint();
     }
 
     /** The host of that address reports that the probe port is closed. */
@@ -381,7 +381,12 @@ public final class Prober {
     /** The node IP of the peer with this tunnel address. */
     Optional<Ipv4> nodeIp(Ip address) {
         return Optional.ofNullable(byAddress.get(address))
-                .map(path -> path.target().nodeIp());
+                .map(path -> path.target().endpoint());
+    }
+
+    Trial inUse(NodeName peer) {
+        PathState path = byName.get(peer);
+        return path == null ? Trial.UNKNOWN : path.result();
     }
 
     /** The path to one peer. */
@@ -391,8 +396,7 @@ public final class Prober {
 
     /** The link for which the path to a peer is measured. */
     Optional<String> link(NodeName peer) {
-        return Optional.ofNullable(byName.get(peer))
-                .map(path -> path.target().carrier().link());
+        return Optional.ofNullable(byName.get(peer)).map(path -> path.target().link());
     }
 
     /** Every path, in the order of the peers given. */

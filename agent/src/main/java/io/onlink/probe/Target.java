@@ -1,52 +1,69 @@
 package io.onlink.probe;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
-import io.onlink.route.SharedIpip;
+import io.onlink.route.Hop;
+import io.onlink.route.PathFacts;
+import io.onlink.route.ReconcileResult;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A peer to probe.
  *
- * @param name its node name
+ * @param hop how packets go there. Its MTU is that of the routes, which may be from the agent's previous run
  * @param addresses the tunnel addresses of its subnets of one family, not empty; its tunnel has one of them, usually the first
  * @param alive whether gossip considers it alive
  * @param routed whether its routes are in the kernel
- * @param nodeIp the outer source address that its packets should have
- * @param mtu the MTU that its routes have from the agent's previous run, in bytes; 0 for none
- * @param carrier how packets go there
+ * @param lacksKeys whether no packet may pass until the key exchange has finished
  */
-public record Target(
-        NodeName name, List<Ip> addresses, boolean alive, boolean routed, Ipv4 nodeIp, int mtu, Carrier carrier) {
-    /**
-     * The carrier in use, and the other candidates.
-     *
-     * @param name for people
-     * @param needs what the underlay must allow, for people
-     * @param link the link in use
-     * @param maxMtu the largest packet that it takes, in bytes; 0 for the tunnel's MTU
-     * @param links the link of each candidate, by the id of its format
-     */
-    public record Carrier(String name, String needs, String link, int maxMtu, Map<Integer, String> links) {}
-
-    /** A peer behind the tunnel. */
-    public Target(NodeName name, List<Ip> addresses, boolean alive, boolean routed, Ipv4 nodeIp, int mtu) {
-        this(name, addresses, alive, routed, nodeIp, mtu, new Carrier("", SharedIpip.FORMAT.needs(), "", 0, Map.of()));
+public record Target(Hop hop, List<Ip> addresses, boolean alive, boolean routed, boolean lacksKeys) {
+    /** The peers to probe with one family after a pass. */
+    public static List<Target> after(
+            ReconcileResult result, List<Advertisement> heard, PathFacts facts, Family family) {
+        Set<NodeName> alive = heard.stream().map(Advertisement::name).collect(Collectors.toSet());
+        Set<Prefix> missing = result.missing().keySet();
+        return result.hops().stream()
+                .filter(hop -> hop.family() == family)
+                .map(hop -> new Target(
+                        hop,
+                        hop.peer().subnets().stream().map(Prefix::tunnelAddress).toList(),
+                        alive.contains(hop.peer().name()),
+                        result.tunnelUp() && hop.peer().subnets().stream().noneMatch(missing::contains),
+                        facts.lacksKeys(hop.peer(), hop.way().endpoint())))
+                .toList();
     }
 
-    public Target {
-        addresses = List.copyOf(addresses);
-        if (addresses.isEmpty()) {
-            throw new IllegalArgumentException(name + " has no address");
-        }
+    NodeName name() {
+        return hop.peer().name();
+    }
+
+    /** The outer source address that its packets should have. */
+    Ipv4 endpoint() {
+        return hop.way().endpoint();
+    }
+
+    /** The link in use; empty for the tunnel. */
+    String link() {
+        return hop.way().via().link();
+    }
+
+    /** The link of the way with this format; empty if there is no such way. */
+    Optional<String> link(int format) {
+        return hop.ways().stream()
+                .filter(way -> way.carrier().format().id() == format)
+                .map(way -> way.via().link())
+                .findFirst();
     }
 
     /** Whether both have the same addresses and link, so that measurements of one hold for the other. */
     boolean hasSamePath(Target other) {
-        return nodeIp.equals(other.nodeIp)
-                && addresses.equals(other.addresses)
-                && carrier.link.equals(other.carrier.link);
+        return endpoint().equals(other.endpoint()) && addresses.equals(other.addresses) && link().equals(other.link());
     }
 }

@@ -4,6 +4,7 @@ import io.onlink.crypto.TokenBucket;
 import io.onlink.inet.Ip;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.Trial;
+import io.onlink.route.Way;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +33,7 @@ final class Trials {
 
     private static final int STABLE = 10;
 
-    /** A packet to send through a link. */
+    /** A packet to send through a link; that is empty for the tunnel. */
     record Send(String link, Ip to, Packet packet) {}
 
     private record Key(NodeName peer, int carrier) {}
@@ -84,12 +85,12 @@ final class Trials {
         long dueAt = now;
         for (Target target : targets) {
             target.addresses().forEach(address -> byAddress.put(address, target));
-            Set<Integer> carriers = target.carrier().links().keySet();
-            for (int carrier : carriers.size() > 1 ? carriers : Set.<Integer>of()) {
-                Key key = new Key(target.name(), carrier);
+            List<Way> ways = target.hop().ways();
+            for (Way way : ways.size() > 1 ? ways : List.<Way>of()) {
+                Key key = new Key(target.name(), way.carrier().format().id());
                 State state = before.get(key);
                 if (state == null
-                        || !state.target.nodeIp().equals(target.nodeIp())
+                        || !state.target.endpoint().equals(target.endpoint())
                         || !state.target.addresses().equals(target.addresses())) {
                     dueAt += SECOND / RATE;
                     state = new State(target, dueAt, random.nextLong());
@@ -118,7 +119,7 @@ final class Trials {
                     ? state.address
                     : addresses.get(Math.floorMod(state.number, addresses.size()));
             due.add(new Send(
-                    state.target.carrier().links().getOrDefault(key.carrier, ""),
+                    state.target.link(key.carrier).orElse(""),
                     to,
                     new Packet(false, Packet.SMALL, key.carrier, 0, state.number)));
         });
@@ -131,7 +132,7 @@ final class Trials {
         if (target == null) {
             return Optional.empty();
         }
-        String link = target.carrier().links().get(packet.heard());
+        String link = target.link(packet.heard()).orElse(null);
         if (link == null) {
             invitations.add(target.name());
             return Optional.empty();

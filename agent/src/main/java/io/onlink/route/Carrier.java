@@ -3,7 +3,6 @@ package io.onlink.route;
 import io.onlink.inet.Family;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
-import io.onlink.mesh.PeerView;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,21 +15,9 @@ public interface Carrier {
      * @param name for people
      * @param overhead bytes that it adds to each packet, before encryption
      * @param families what it can carry
-     * @param needs what the underlay must allow, for people
+     * @param outer its packets in the underlay; empty if it does not encapsulate, so that it cannot be encrypted
      */
-    record Format(int id, String name, int overhead, Set<Family> families, String needs) {}
-
-    /**
-     * How a carrier reaches one peer.
-     *
-     * @param device the link that has to be created for it
-     */
-    record Way(Carrier carrier, Via via, Optional<Device> device) {
-        /** Through a link that leads to this peer only. */
-        public static Way through(Carrier carrier, Device device) {
-            return new Way(carrier, Via.peerLink(device.name()), Optional.of(device));
-        }
-    }
+    record Format(int id, String name, int overhead, Set<Family> families, Optional<Outer> outer) {}
 
     Format format();
 
@@ -66,8 +53,8 @@ public interface Carrier {
         return Optional.empty();
     }
 
-    /** What the guard has to check for packets that arrive without a {@link Device}. */
-    default Optional<GuardRule> guardRule(PeerView view, Table installed) {
+    /** What the guard has to check for its packets, besides those that arrive on a link for one peer. */
+    default Optional<GuardRule> guardRule(Plan plan) {
         return Optional.empty();
     }
 }

@@ -3,16 +3,12 @@ package io.onlink.route;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Peer;
-import io.onlink.mesh.PeerView;
-import io.onlink.route.Carrier.Way;
-import java.util.ArrayList;
+import io.onlink.route.Plan.Candidates;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Chooses the carrier for each peer and family, in one pass.
@@ -23,84 +19,47 @@ import java.util.stream.Collectors;
 final class CarrierChoice {
     private final TunnelSettings settings;
     private final PathFacts facts;
-    private final List<Candidates> candidates = new ArrayList<>();
-    private final Map<Device, Carrier> devices = new LinkedHashMap<>();
 
-    private record Candidates(Peer peer, Family family, List<Way> ways) {}
-
-    /** Finds the candidates. A family that this node or the peer lacks has none. */
-    CarrierChoice(Carriers carriers, TunnelSettings settings, PathFacts facts, PeerView view, Table installed) {
+    CarrierChoice(TunnelSettings settings, PathFacts facts) {
         this.settings = settings;
         this.facts = facts;
-        carriers.list().forEach(carrier -> carrier.sharedDevice().ifPresent(device -> devices.put(device, carrier)));
-        Set<String> routedLinks =
-                installed.routes().stream().map(route -> route.via().link()).collect(Collectors.toSet());
-        for (Prefix own : settings.firstSubnets()) {
-            Family family = own.family();
-            List<Carrier> able = carriers.list().stream()
-                    .filter(carrier -> carrier.format().families().contains(family))
-                    .toList();
-            if (!able.isEmpty()) {
-                view.peers().forEach(peer -> addCandidates(peer, family, able, routedLinks));
-            }
-        }
     }
 
-    private void addCandidates(Peer peer, Family family, List<Carrier> able, Set<String> routedLinks) {
-        List<Prefix> subnets = family.among(peer.subnets());
-        if (subnets.isEmpty()) {
-            return;
-        }
-        List<Way> ways = new ArrayList<>(able.size());
-        for (Carrier carrier : able) {
-            Way way = carrier.to(peer, facts, routedLinks).orElse(null);
-            if (way != null) {
-                ways.add(way);
-                way.device().ifPresent(device -> devices.put(device, way.carrier()));
-            }
-        }
-        candidates.add(new Candidates(peer.withSubnets(subnets), family, List.copyOf(ways)));
-    }
-
-    /** The links that the candidates need. */
-    Map<Device, Carrier> devices() {
-        return devices;
-    }
-
-    /** Chooses among the candidates whose links are ready. */
-    List<Hop> hops(Dump dump, int tunnelMtu) {
+    /** Chooses among the ways whose links are ready. */
+    List<Hop> hops(Plan plan, Dump dump, int tunnelMtu) {
         Map<String, Link> links = new HashMap<>();
         dump.links().forEach(link -> links.put(link.name(), link));
         Map<Prefix, Route> routes = new HashMap<>();
         dump.table().routes().stream().filter(Route::intact).forEach(route -> routes.put(route.dst(), route));
-        return candidates.stream()
+        return plan.peers().stream()
+                .filter(one -> !one.ways().isEmpty())
                 .map(one -> hop(one, links, routes, tunnelMtu))
                 .toList();
     }
 
     private Hop hop(Candidates one, Map<String, Link> links, Map<Prefix, Route> routes, int tunnelMtu) {
-        Peer peer = one.peer;
-        Optional<Route> installed = firstRoute(peer, routes);
-        List<Way> ways = ready(one.ways, links);
+        Peer peer = one.peer();
+        Family family = peer.subnets().get(0).family();
+        Optional<Route> installed = firstRoute(one, routes);
+        List<Way> ways = ready(one.ways(), links);
         Way way = ways.size() == 1
                 ? ways.get(0)
-                : choose(one, ways, installed.map(route -> route.via().link()));
-        String name = way.via().linkOr(settings.tunnel());
-        Link link = links.get(name);
-        boolean encrypted = way.carrier().format().overhead() > 0 && facts.encrypted(peer.nodeIp());
+                : choose(peer, family, ways, installed.map(route -> route.via().link()));
+        Link link = links.get(way.via().linkOr(settings.tunnel()));
+        boolean encrypted = way.carrier().format().outer().isPresent() && facts.encrypted(way.endpoint());
         int linkMtu = link == null ? 0 : link.mtu();
-        int max = Math.min(linkMtu, Math.max(one.family.minMtu(), Carriers.mtu(way.carrier(), tunnelMtu, encrypted)));
-        int measured = facts.mtu(peer, one.family, name)
+        int max = Math.min(linkMtu, Math.max(family.minMtu(), Carriers.mtu(way.carrier(), tunnelMtu, encrypted)));
+        int measured = facts.mtu(peer, family, way.via().link())
                 .orElseGet(() ->
                         installed.map(route -> inheritedMtu(route, way, ways)).orElse(0));
-        int mtu = measured == 0 ? max : Math.min(max, Math.max(one.family.minMtu(), measured));
+        int mtu = measured == 0 ? max : Math.min(max, Math.max(family.minMtu(), measured));
         return new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max);
     }
 
-    private static Optional<Route> firstRoute(Peer peer, Map<Prefix, Route> routes) {
-        for (Prefix subnet : peer.subnets()) {
+    private static Optional<Route> firstRoute(Candidates to, Map<Prefix, Route> routes) {
+        for (Prefix subnet : to.peer().subnets()) {
             Route route = routes.get(subnet);
-            if (route != null && route.gateway().equals(peer.nodeIp())) {
+            if (route != null && to.endpoints().contains(route.gateway())) {
                 return Optional.of(route);
             }
         }
@@ -135,7 +94,7 @@ final class CarrierChoice {
         return List.copyOf(byFormat.values());
     }
 
-    private Way choose(Candidates to, List<Way> ways, Optional<String> installedLink) {
+    private Way choose(Peer peer, Family family, List<Way> ways, Optional<String> installedLink) {
         Way present = ways.stream()
                 .filter(way -> installedLink.equals(Optional.of(way.via().link())))
                 .findFirst()
@@ -143,8 +102,8 @@ final class CarrierChoice {
                         ways.stream().filter(way -> !way.carrier().needsTrial()).findFirst())
                 .orElseThrow();
         for (Way way : ways) {
-            Trial trial = facts.trial(
-                    to.peer.name(), to.family, way.carrier().format().id());
+            Trial trial =
+                    facts.trial(peer.name(), family, way.carrier().format().id());
             if (way.equals(present) ? trial != Trial.FAILS : trial.passes()) {
                 return way;
             }

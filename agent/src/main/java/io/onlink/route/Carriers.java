@@ -1,16 +1,18 @@
 package io.onlink.route;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The carriers of this node.
@@ -18,23 +20,48 @@ import java.util.stream.Collectors;
  * @param list the best one first. For each family of this node, one of them reaches every peer without a trial
  * @param header options for the tunnel's outer headers; empty to leave them as they are
  * @param encrypts whether this node encrypts with peers that do
- * @param guardRules what the guard has to check while these links exist and these UDP ports are open. They may be left
- *     by a run with other carriers
+ * @param required whether nothing may leave unencrypted
+ * @param idle carriers that are off. Their links and ports may be left by another run, and have to be guarded
  */
 public record Carriers(
-        List<Carrier> list,
-        Optional<OuterHeader> header,
-        boolean encrypts,
-        BiFunction<Collection<Device>, Set<Integer>, Set<GuardRule>> guardRules) {
+        List<Carrier> list, Optional<OuterHeader> header, boolean encrypts, boolean required, List<Carrier> idle) {
     /** The tunnel only. */
     public static final Carriers PLAIN =
-            new Carriers(List.of(new SharedIpip()), Optional.empty(), false, (devices, ports) -> Set.of());
+            new Carriers(List.of(new SharedIpip()), Optional.empty(), false, false, List.of());
 
     /** Bytes of the outer IPv4 header, and of ESP's header, IV and ICV with AES-GCM (RFC 4106). */
     private static final int AROUND_CIPHERTEXT = 20 + 8 + 8 + 16;
 
     /** Pad length and next header (RFC 4303 section 2). */
     private static final int ESP_TRAILER = 2;
+
+    /** The ways to a peer for one family, the best one first. */
+    List<Way> ways(Peer peer, Family family, PathFacts facts, Set<String> routedLinks) {
+        boolean esp = required || (encrypts && peer.features().contains(Feature.ENCRYPT));
+        List<Way> ways = new ArrayList<>(1);
+        for (Carrier carrier : list) {
+            if (carrier.format().families().contains(family)) {
+                carrier.to(peer, facts, routedLinks)
+                        .map(way -> esp ? way.withEsp() : way)
+                        .filter(way -> way.esp() || !required)
+                        .ifPresent(ways::add);
+            }
+        }
+        return ways;
+    }
+
+    Set<GuardRule> guardRules(Plan plan) {
+        Set<GuardRule> rules = new HashSet<>();
+        plan.allDevices().stream()
+                .filter(device -> !device.isShared())
+                .forEach(device -> rules.add(new GuardRule.PeerLink(device.name(), device.remote())));
+        Stream.concat(list.stream(), idle.stream())
+                .forEach(carrier -> carrier.guardRule(plan).ifPresent(rules::add));
+        if (required) {
+            rules.add(new GuardRule.WithoutTunnel(Set.of()));
+        }
+        return rules;
+    }
 
     /** What this node advertises for them. */
     public Set<Feature> features() {

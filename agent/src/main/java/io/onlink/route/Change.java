@@ -182,11 +182,17 @@ public sealed interface Change {
         }
     }
 
-    /** Enables {@code net.ipv4.ip_forward}. */
-    record EnableForwarding() implements Change {
+    /** Enables IPv4 forwarding on a link or, if that is empty, {@code net.ipv4.ip_forward}. */
+    record EnableForwarding(String link) implements Change {
+        /** The path of the sysctl below {@code net.ipv4}. */
+        public String path() {
+            return link.isEmpty() ? "ip_forward" : "conf/" + link + "/forwarding";
+        }
+
         @Override
         public String toString() {
-            return "sysctl -w net.ipv4.ip_forward=1";
+            return "sysctl -w net.ipv4." + (link.isEmpty() ? path() : "conf." + link.replace('.', '/') + ".forwarding")
+                    + "=1";
         }
     }
 

@@ -3,7 +3,6 @@ package io.onlink.route;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Peer;
-import io.onlink.mesh.PeerView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -12,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Computes the desired routes and nexthop objects from the peers. */
-public final class DesiredTable {
+/** Computes the desired routes and nexthop objects from the hops. */
+final class DesiredTable {
     /** First id for our nexthop objects. Other programs usually count up from 1. */
     static final long FIRST_NEXTHOP = 114_000_001L;
 
@@ -28,16 +27,15 @@ public final class DesiredTable {
      * @param nexthops whether routes through the tunnel use nexthop objects
      */
     static Table of(List<Hop> hops, Dump dump, boolean nexthops) {
-        List<Peer> tunnelled = new ArrayList<>();
+        List<Hop> tunnelled = new ArrayList<>();
         List<Route> routes = new ArrayList<>();
         for (Hop hop : hops) {
             if (hop.way().via().isTunnel()) {
-                tunnelled.add(hop.peer());
+                tunnelled.add(hop);
             }
             addOtherRoutes(hop, routes);
         }
-        PeerView view = new PeerView(tunnelled, List.of());
-        Table tunnel = nexthops ? throughNexthops(view, dump) : plain(view);
+        Table tunnel = nexthops ? throughNexthops(tunnelled, dump) : plain(tunnelled);
         if (routes.isEmpty()) {
             return tunnel;
         }
@@ -48,23 +46,25 @@ public final class DesiredTable {
     /** Adds all routes of a hop, except those in use through the tunnel. */
     private static void addOtherRoutes(Hop hop, List<Route> routes) {
         Peer peer = hop.peer();
-        for (Carrier.Way way : hop.ways()) {
+        for (Way way : hop.ways()) {
             boolean standby = !way.via().link().equals(hop.way().via().link());
             if (standby || !way.via().isTunnel()) {
                 for (Prefix subnet : peer.subnets()) {
-                    routes.add(new Route(subnet, peer.nodeIp(), 0, standby ? 0 : peer.mtu(), true, way.via(), standby));
+                    routes.add(
+                            new Route(subnet, way.endpoint(), 0, standby ? 0 : peer.mtu(), true, way.via(), standby));
                 }
             }
         }
     }
 
     /** A plain route for each subnet of each peer, as an administrator would add it. */
-    public static Table plain(PeerView view) {
+    private static Table plain(List<Hop> hops) {
         List<Route> routes = new ArrayList<>();
-        for (Peer peer : view.peers()) {
-            peer.subnets()
-                    .forEach(subnet ->
-                            routes.add(Route.plain(subnet, peer.nodeIp()).withMtu(peer.mtu())));
+        for (Hop hop : hops) {
+            for (Prefix subnet : hop.peer().subnets()) {
+                routes.add(Route.plain(subnet, hop.way().endpoint())
+                        .withMtu(hop.peer().mtu()));
+            }
         }
         return Table.of(routes, List.of());
     }
@@ -76,8 +76,7 @@ public final class DesiredTable {
      * IP needs only one change for all routes. An altered object is not kept, because it may be a group, and the kernel
      * cannot turn a group into a single nexthop. New objects get unused ids.
      */
-    public static Table throughNexthops(PeerView view, Dump dump) {
-        List<Peer> peers = List.copyOf(view.peers());
+    private static Table throughNexthops(List<Hop> peers, Dump dump) {
         long[] ids = new long[peers.size()];
         Set<Long> used = new HashSet<>(dump.foreignNexthops());
         Table intact = new Table(
@@ -92,14 +91,14 @@ public final class DesiredTable {
         List<Nexthop> nexthops = new ArrayList<>();
         dump.table().nexthops().forEach(nexthop -> used.add(nexthop.id()));
         for (int i = 0; i < ids.length; i++) {
-            Peer peer = peers.get(i);
+            Peer peer = peers.get(i).peer();
             if (ids[i] == NO_ID) {
                 while (used.contains(next)) {
                     next++;
                 }
                 ids[i] = next++;
             }
-            Nexthop nexthop = new Nexthop(ids[i], peer.nodeIp(), true);
+            Nexthop nexthop = new Nexthop(ids[i], peers.get(i).way().endpoint(), true);
             nexthops.add(nexthop);
             peer.subnets()
                     .forEach(subnet -> routes.add(Route.through(subnet, nexthop).withMtu(peer.mtu())));
@@ -107,18 +106,18 @@ public final class DesiredTable {
         return Table.of(routes, nexthops);
     }
 
-    private static void reuseByGateway(List<Peer> peers, List<Nexthop> nexthops, long[] ids, Set<Long> used) {
+    private static void reuseByGateway(List<Hop> peers, List<Nexthop> nexthops, long[] ids, Set<Long> used) {
         Map<Ipv4, Long> byGateway = new HashMap<>();
         nexthops.forEach(nexthop -> byGateway.putIfAbsent(nexthop.gateway(), nexthop.id()));
         for (int i = 0; i < ids.length; i++) {
-            Long id = byGateway.get(peers.get(i).nodeIp());
+            Long id = byGateway.get(peers.get(i).way().endpoint());
             if (id != null && used.add(id)) {
                 ids[i] = id;
             }
         }
     }
 
-    private static void reuseByRoute(List<Peer> peers, Table table, long[] ids, Set<Long> used) {
+    private static void reuseByRoute(List<Hop> peers, Table table, long[] ids, Set<Long> used) {
         if (Arrays.stream(ids).noneMatch(id -> id == NO_ID)) {
             return;
         }
@@ -133,7 +132,7 @@ public final class DesiredTable {
             }
         }
         for (int i = 0; i < ids.length; i++) {
-            Peer peer = peers.get(i);
+            Peer peer = peers.get(i).peer();
             Long id = byDst.get(peer.subnets().get(0));
             if (id == null || ids[i] != NO_ID) {
                 continue;

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * @param gateways gateways of this host's default route, unless it leads through the tunnel
  * @param forwarding whether {@code net.ipv4.ip_forward} is on
  * @param ipv6Forwarding whether {@code net.ipv6.conf.all.forwarding} is on
+ * @param notForwarding names of the links that do not forward the IPv4 packets that arrive on them
  * @param udpPorts ports of ours on which the kernel decapsulates packets
  */
 public record Dump(
@@ -28,6 +29,7 @@ public record Dump(
         Set<Ipv4> gateways,
         boolean forwarding,
         boolean ipv6Forwarding,
+        Set<String> notForwarding,
         Set<Integer> udpPorts) {
     public Dump {
         links = List.copyOf(links);
@@ -35,20 +37,9 @@ public record Dump(
         gateways = Set.copyOf(gateways);
     }
 
-    /** Without IPv6 forwarding and ports. */
-    public Dump(
-            List<Link> links,
-            Table table,
-            Set<Long> foreignNexthops,
-            boolean nexthopObjects,
-            Set<Ipv4> gateways,
-            boolean forwarding) {
-        this(links, table, foreignNexthops, nexthopObjects, gateways, forwarding, false, Set.of());
-    }
-
-    /** Without a default route. */
+    /** Without a default route, IPv6 forwarding and ports. */
     public Dump(List<Link> links, Table table, Set<Long> foreignNexthops, boolean nexthopObjects, boolean forwarding) {
-        this(links, table, foreignNexthops, nexthopObjects, Set.of(), forwarding);
+        this(links, table, foreignNexthops, nexthopObjects, Set.of(), forwarding, false, Set.of(), Set.of());
     }
 
     /** The link with that name. */

@@ -3,6 +3,7 @@ package io.onlink.route;
 import io.onlink.inet.Family;
 import io.onlink.mesh.Peer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How packets of one family go to one peer.
@@ -13,7 +14,7 @@ import java.util.List;
  * @param encrypted whether ESP protects the packets
  * @param maxMtu the largest packet in bytes that the way takes if the underlay passes full packets
  */
-public record Hop(Peer peer, Carrier.Way way, List<Carrier.Way> ways, boolean encrypted, int maxMtu) {
+public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int maxMtu) {
     public Family family() {
         return peer.subnets().get(0).family();
     }
@@ -25,6 +26,8 @@ public record Hop(Peer peer, Carrier.Way way, List<Carrier.Way> ways, boolean en
 
     /** What the underlay must allow, for people. */
     public String needs() {
-        return encrypted ? "IP protocol 50 (ESP)" : way.carrier().format().needs();
+        Optional<Outer> outer =
+                encrypted ? Optional.of(Outer.ESP) : way.carrier().format().outer();
+        return outer.map(Outer::toString).orElse("packets between the subnets");
     }
 }

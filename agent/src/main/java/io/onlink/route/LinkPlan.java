@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Computes the changes that configure this host's tunnel and bridge. It removes only addresses that are marked as added
@@ -93,7 +94,11 @@ public final class LinkPlan {
     public static List<Change> between(Dump dump, TunnelSettings want) {
         List<Change> changes = new ArrayList<>();
         if (want.forwarding() && !dump.forwarding()) {
-            changes.add(new Change.EnableForwarding());
+            changes.add(new Change.EnableForwarding(""));
+        } else if (want.forwarding()) {
+            Stream.of(want.tunnel(), want.bridge())
+                    .filter(dump.notForwarding()::contains)
+                    .forEach(link -> changes.add(new Change.EnableForwarding(link)));
         }
         if (want.forwarding()
                 && !dump.ipv6Forwarding()

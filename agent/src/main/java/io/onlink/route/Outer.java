@@ -3,7 +3,7 @@ package io.onlink.route;
 import java.util.List;
 
 /**
- * What a carrier's packets look like between two node IPs, before any encryption.
+ * What a carrier's packets look like between two node IPs.
  *
  * @param protocol IP protocol number
  * @param port UDP destination port; 0 for other protocols
@@ -21,11 +21,15 @@ public record Outer(int protocol, int port) {
     /** IPIP in UDP, ip-fou(8). */
     public static final Outer FOU = new Outer(17, 5117);
 
-    /** All that any carrier sends. */
+    /** RFC 4303. */
+    public static final Outer ESP = new Outer(50, 0);
+
+    /** All that any carrier sends unencrypted. */
     public static final List<Outer> ALL = List.of(IPIP, SIT, GRE, FOU);
 
     @Override
     public String toString() {
-        return port == 0 ? "IP protocol " + protocol : "UDP port " + port;
+        String name = equals(IPIP) ? " (IPIP)" : equals(GRE) ? " (GRE)" : equals(ESP) ? " (ESP)" : "";
+        return port == 0 ? "IP protocol " + protocol + name : "UDP port " + port;
     }
 }

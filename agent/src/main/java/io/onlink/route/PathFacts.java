@@ -7,17 +7,22 @@ import io.onlink.mesh.Peer;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What is known about the paths to peers. The defaults know nothing. */
+/** What is known about the paths to peers now. The defaults know nothing. Any thread, except {@link #neighbourOn}. */
 public interface PathFacts {
     PathFacts NONE = new PathFacts() {};
 
-    /** The measured path MTU through a link in bytes: 0 for all that the carrier allows, empty while it is unknown. */
+    /** The measured path MTU through a {@link Via#link} in bytes: 0 for all that the carrier allows, empty while it is unknown. */
     default OptionalInt mtu(Peer peer, Family family, String link) {
         return OptionalInt.of(peer.mtu());
     }
 
     /** The result of probes through the carrier with this {@link Carrier.Format#id}. */
     default Trial trial(NodeName peer, Family family, int carrier) {
+        return Trial.UNKNOWN;
+    }
+
+    /** Whether probes through the carrier in use are answered: {@link Trial#PASSES} or {@link Trial#FAILS} if that is known. */
+    default Trial inUse(NodeName peer, Family family) {
         return Trial.UNKNOWN;
     }
 
@@ -28,6 +33,11 @@ public interface PathFacts {
 
     /** Whether packets to this node IP are encrypted, or are about to be. */
     default boolean encrypted(Ipv4 nodeIp) {
+        return false;
+    }
+
+    /** Whether one of the two hosts requires encryption, and they do not have keys that work. */
+    default boolean lacksKeys(Peer peer, Ipv4 endpoint) {
         return false;
     }
 

@@ -1,7 +1,10 @@
 package io.onlink.route;
 
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.PeerView;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -10,36 +13,25 @@ import java.util.stream.Stream;
  * The result of one reconcile pass.
  *
  * @param view the peers to route to
+ * @param plan the ways to them, and what is left over after the pass
  * @param dump the kernel's state before routes were changed
  * @param desired the desired routes and nexthop objects
  * @param applied successful changes, in order
  * @param failures refused changes
- * @param settled whether the kernel is now as desired
  * @param tunnelUp whether the tunnel exists, is up and has its address
  * @param hops the carrier of each peer and family
  * @param workloadMtu the largest packet in bytes that every carrier in normal use takes; 0 without a tunnel
  */
 public record ReconcileResult(
         PeerView view,
+        Plan plan,
         Dump dump,
         Table desired,
         List<Change> applied,
         List<Failure> failures,
-        boolean settled,
         boolean tunnelUp,
         List<Hop> hops,
         int workloadMtu) {
-    /** Without knowledge of carriers. */
-    public ReconcileResult(
-            PeerView view,
-            Dump dump,
-            Table desired,
-            List<Change> applied,
-            List<Failure> failures,
-            boolean settled,
-            boolean tunnelUp) {
-        this(view, dump, desired, applied, failures, settled, tunnelUp, List.of(), 0);
-    }
 
     public ReconcileResult {
         applied = List.copyOf(applied);
@@ -49,6 +41,18 @@ public record ReconcileResult(
     /** Whether the kernel is as desired, except for routes that conflict with foreign ones. Those may be intended. */
     public boolean good() {
         return tunnelUp && failures.stream().allMatch(Failure::foreign);
+    }
+
+    /** Whether the kernel is now as desired. */
+    public boolean settled() {
+        return tunnelUp && failures.isEmpty();
+    }
+
+    /** The refused changes that leave a subnet without its route. */
+    public Map<Prefix, Failure> missing() {
+        Map<Prefix, Failure> missing = new HashMap<>();
+        failures.forEach(failure -> failure.change().destination().ifPresent(dst -> missing.putIfAbsent(dst, failure)));
+        return missing;
     }
 
     /** Changes that the kernel refused for any reason. */
@@ -63,10 +67,7 @@ public record ReconcileResult(
 
     /** Number of desired routes that are in the kernel now. */
     public int installed() {
-        long refused = failures.stream()
-                .filter(f -> f.change().destination().isPresent())
-                .count();
-        return tunnelUp ? (int) Math.max(0, desired.routes().size() - refused) : 0;
+        return tunnelUp ? Math.max(0, desired.routes().size() - missing().size()) : 0;
     }
 
     /** The names of the links that encapsulate: the tunnel, and those of other carriers. */

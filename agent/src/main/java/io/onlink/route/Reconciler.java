@@ -12,17 +12,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Runs reconcile passes: reads the kernel's state, compares it with the desired one and applies the difference. */
 public final class Reconciler {
     /** Up to this number of peers, routes are plain. Beyond it, nexthop objects make changes faster. */
-    static final int MAX_PLAIN_PEERS = 1000;
+    public static final int MAX_PLAIN_PEERS = 1000;
 
     private final Kernel kernel;
     private final TunnelSettings settings;
     private final int maxPlainPeers;
-    private final TunnelFilter filter;
+    private final List<Protection> protections;
     private final DevicePlan devicePlan = new DevicePlan();
     private Carriers carriers = Carriers.PLAIN;
     private UnreachableRoutes unreachable = UnreachableRoutes.NONE;
@@ -32,27 +31,16 @@ public final class Reconciler {
 
     private boolean tunnelUp;
 
-    /** Without a packet guard. */
-    public Reconciler(Kernel kernel, TunnelSettings settings, boolean nexthopObjects) {
-        this(kernel, settings, nexthopObjects, TunnelFilter.OPEN);
-    }
-
     /**
      * A reconciler for one kernel.
      *
-     * @param nexthopObjects whether to use nexthop objects in a large mesh if the kernel supports them
-     * @param filter the packet guard
+     * @param maxPlainPeers with more peers, routes use nexthop objects if the kernel supports them
      */
-    public Reconciler(Kernel kernel, TunnelSettings settings, boolean nexthopObjects, TunnelFilter filter) {
-        this(kernel, settings, nexthopObjects ? MAX_PLAIN_PEERS : Integer.MAX_VALUE, filter);
-    }
-
-    /** The same with another limit, for tests and benchmarks. */
-    public Reconciler(Kernel kernel, TunnelSettings settings, int maxPlainPeers, TunnelFilter filter) {
+    public Reconciler(Kernel kernel, TunnelSettings settings, int maxPlainPeers, List<Protection> protections) {
         this.kernel = kernel;
         this.settings = settings;
         this.maxPlainPeers = maxPlainPeers;
-        this.filter = filter;
+        this.protections = List.copyOf(protections);
     }
 
     /** Uses these carriers instead of the tunnel alone. Call it before the first pass. */
@@ -74,7 +62,7 @@ public final class Reconciler {
 
     /** Whether the last pass repaired the packet guard after another program had changed it. */
     public boolean filterRepaired() {
-        return filter.repaired();
+        return protections.stream().anyMatch(Protection::repaired);
     }
 
     /** Runs one pass without knowledge of paths. It deletes no links of carriers. */
@@ -97,53 +85,61 @@ public final class Reconciler {
         Dump dump = dump();
         List<Change> applied = new ArrayList<>();
         List<Failure> failures = new ArrayList<>();
-        filter.ensure(dump.table().routes());
+        ensure(dump);
         if (configureLinks(dump, applied, failures)) {
             dump = dump();
-            // The filter must also cover links that have just come up.
-            filter.ensure(dump.table().routes());
+            // The guard must also cover links that have just come up.
+            ensure(dump);
         }
         PeerView view = admit.apply(dump);
-        apply(unreachable.changes(dump, view), applied, failures);
+        Plan plan = Plan.of(carriers, settings, facts, view, dump, unreachable.desired(dump, view));
+        apply(UnreachableRoutes.changes(dump, plan.unreachable()), applied, failures);
         failures.removeIf(UnreachableRoutes::isHarmless);
         int tunnelMtu = dump.link(settings.tunnel()).map(Link::mtu).orElse(0);
-        CarrierChoice choice = new CarrierChoice(carriers, settings, facts, view, dump.table());
-        Set<Device> devices = choice.devices().keySet();
         boolean up = tunnelUp;
         if (up) {
-            filter.carriers(guardRules(dump, devices, view), view, dump.table().routes());
-            dump = configureDevices(dump, choice, tunnelMtu, applied, failures);
+            for (Protection protection : protections) {
+                protection.widen(plan);
+            }
+            dump = configureDevices(dump, plan, tunnelMtu, applied, failures);
         }
-        List<Hop> hops = choice.hops(dump, tunnelMtu);
+        List<Hop> hops = new CarrierChoice(settings, facts).hops(plan, dump, tunnelMtu);
         // Never back to plain routes in the same run: a mesh near the limit would rewrite all its routes repeatedly.
         largeMesh |= view.peers().size() > maxPlainPeers;
         Table desired = DesiredTable.of(hops, dump, largeMesh && dump.nexthopObjects());
         if (up) {
-            filter.widen(view, dump.table().routes());
             apply(RouteDiff.between(dump.table(), desired, mayDelete), applied, failures);
             List<Route> remaining = remaining(dump.table(), desired, applied, failures);
-            filter.narrow(view, remaining);
-            List<Change> deletions =
-                    now.isEmpty() ? List.of() : devicePlan.delete(dump, devices, remaining, now.getAsLong());
+            List<Change> deletions = now.isEmpty()
+                    ? List.of()
+                    : devicePlan.delete(dump, plan.devices().keySet(), remaining, now.getAsLong());
             apply(deletions, applied, failures);
-            if (!applied.isEmpty()) {
-                filter.carriers(guardRules(deletions.isEmpty() ? dump : dump(), devices, view), view, remaining);
-            }
+            plan = (deletions.isEmpty() ? plan : plan.over(dump(), carriers)).keeping(remaining);
+            narrow(plan);
         }
-        boolean settled = up && failures.isEmpty();
         int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);
-        return new ReconcileResult(
-                withMtus(view, hops), dump, desired, applied, failures, settled, up, hops, workloadMtu);
+        return new ReconcileResult(withMtus(view, hops), plan, dump, desired, applied, failures, up, hops, workloadMtu);
+    }
+
+    private void ensure(Dump dump) throws KernelException {
+        for (Protection protection : protections) {
+            protection.ensure(Plan.EMPTY.keeping(dump.table().routes()));
+        }
+    }
+
+    private void narrow(Plan plan) throws KernelException {
+        for (int i = protections.size() - 1; i >= 0; i--) {
+            protections.get(i).narrow(plan);
+        }
     }
 
     /** Creates the links of carriers, then configures those that exist. Returns the kernel's state after that. */
-    private Dump configureDevices(
-            Dump before, CarrierChoice choice, int tunnelMtu, List<Change> applied, List<Failure> failures)
+    private Dump configureDevices(Dump before, Plan wanted, int tunnelMtu, List<Change> applied, List<Failure> failures)
             throws KernelException {
         Dump dump = before;
         Set<Change> tried = new HashSet<>();
         while (true) {
-            List<Change> plan = new ArrayList<>(DevicePlan.create(dump, choice.devices(), settings, tunnelMtu));
+            List<Change> plan = new ArrayList<>(DevicePlan.create(dump, wanted.devices(), settings, tunnelMtu));
             plan.removeAll(tried);
             if (!tried.addAll(plan)) {
                 return dump;
@@ -151,17 +147,6 @@ public final class Reconciler {
             apply(plan, applied, failures);
             dump = dump();
         }
-    }
-
-    /** The guard's rules for the links and ports that exist or are wanted. */
-    private Set<GuardRule> guardRules(Dump dump, Set<Device> wanted, PeerView view) {
-        Map<String, Device> devices = new HashMap<>();
-        Stream.concat(dump.devices().stream(), wanted.stream()).forEach(device -> devices.put(device.name(), device));
-        Set<Integer> ports = new HashSet<>(dump.udpPorts());
-        ports.addAll(DevicePlan.ports(wanted));
-        Set<GuardRule> rules = new HashSet<>(carriers.guardRules().apply(devices.values(), ports));
-        carriers.list().forEach(carrier -> carrier.guardRule(view, dump.table()).ifPresent(rules::add));
-        return rules;
     }
 
     /** Gives each peer the MTU of its first routes. */
@@ -212,7 +197,7 @@ public final class Reconciler {
         if (up > 0) {
             // A new tunnel must be filtered before it is up.
             apply(plan.subList(0, up), applied, failures);
-            filter.ensure(dump.table().routes());
+            ensure(dump);
         }
         apply(plan.subList(Math.max(up, 0), plan.size()), applied, failures);
         return !plan.isEmpty();
@@ -237,10 +222,11 @@ public final class Reconciler {
         List<Change> applied = new ArrayList<>();
         List<Failure> failures = new ArrayList<>();
         apply(changes, applied, failures);
-        List<Route> remaining = remaining(dump.table(), Table.EMPTY, applied, failures);
-        filter.ensure(remaining);
-        filter.narrow(PeerView.EMPTY, remaining);
-        filter.carriers(guardRules(dump, Set.of(), PeerView.EMPTY), PeerView.EMPTY, remaining);
+        Plan plan = Plan.EMPTY.over(dump, carriers).keeping(remaining(dump.table(), Table.EMPTY, applied, failures));
+        for (Protection protection : protections) {
+            protection.ensure(plan);
+        }
+        narrow(plan);
         return failures;
     }
 

@@ -8,9 +8,7 @@ import java.util.Set;
 /** IPIP (RFC 2003) through the tunnel that all peers share. Every agent receives it. */
 public final class SharedIpip implements Carrier {
     public static final Format FORMAT =
-            new Format(1, "ipip", LinkPlan.OVERHEAD, Set.of(Family.IPV4), "IP protocol 4 (IPIP)");
-
-    private final Optional<Way> way = Optional.of(new Way(this, Via.TUNNEL, Optional.empty()));
+            new Format(1, "ipip", LinkPlan.OVERHEAD, Set.of(Family.IPV4), Optional.of(Outer.IPIP));
 
     @Override
     public Format format() {
@@ -19,7 +17,7 @@ public final class SharedIpip implements Carrier {
 
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
-        return way;
+        return Optional.of(Way.of(this, peer.nodeIp(), Via.TUNNEL));
     }
 
     @Override

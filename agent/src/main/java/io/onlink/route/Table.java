@@ -47,9 +47,10 @@ public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> stan
         return new Table(routes, nexthops, standby, destinations);
     }
 
-    /** All routes that do not use the tunnel, standby routes too. */
-    public Stream<Route> besideTunnel() {
-        return Stream.concat(routes.stream(), standby.stream())
-                .filter(route -> !route.via().isTunnel());
+    /** The routes in use, and then the standby routes. */
+    public List<Route> all() {
+        return standby.isEmpty()
+                ? routes
+                : Stream.concat(routes.stream(), standby.stream()).toList();
     }
 }

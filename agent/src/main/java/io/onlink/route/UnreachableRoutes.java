@@ -22,8 +22,7 @@ public interface UnreachableRoutes {
     Set<Prefix> desired(Dump dump, PeerView view);
 
     /** The changes that lead to them, additions first. */
-    default List<Change> changes(Dump dump, PeerView view) {
-        Set<Prefix> desired = desired(dump, view);
+    static List<Change> changes(Dump dump, Set<Prefix> desired) {
         Set<Prefix> installed = dump.table().unreachable();
         return Stream.concat(
                         desired.stream().filter(dst -> !installed.contains(dst)).sorted(),
@@ -34,7 +33,7 @@ public interface UnreachableRoutes {
 
     /** The changes that delete all of them. */
     static List<Change> deleteAll(Dump dump) {
-        return NONE.changes(dump, PeerView.EMPTY);
+        return changes(dump, Set.of());
     }
 
     /**

@@ -15,21 +15,17 @@ import io.onlink.ipsec.PairStatus.Kind;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.linux.xfrm.XfrmSwitches;
 import io.onlink.mesh.Feature;
-import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
-import io.onlink.mesh.PeerView;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Metric;
-import io.onlink.probe.Path;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
+import io.onlink.route.Protection;
 import io.onlink.route.ReconcileResult;
-import io.onlink.route.Route;
-import io.onlink.route.TunnelFilter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,7 +51,7 @@ public final class Encryption implements AutoCloseable {
 
     private final Config config;
     private final History history;
-    private final RoutedPeers peers;
+
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
     private volatile @Nullable EncryptionThread thread;
     private volatile EspReconciler.Result last = new EspReconciler.Result(Map.of(), 0, 0);
@@ -71,16 +66,12 @@ public final class Encryption implements AutoCloseable {
 
     private Ipv4 nodeIp = Ipv4.ANY;
 
-    /** Node IPs that nothing unencrypted can be sent to. Belongs to the loop's thread. */
-    private Set<Ipv4> secured = Set.of();
-
     /** What was last logged about each peer. Belongs to the pass. */
     private final Map<Ipv4, Kind> logged = new HashMap<>();
 
-    public Encryption(Config config, History history, Supplier<List<Path>> paths) {
+    public Encryption(Config config, History history) {
         this.config = config;
         this.history = history;
-        this.peers = new RoutedPeers(config.tunnel(), paths);
     }
 
     /**
@@ -131,49 +122,41 @@ public final class Encryption implements AutoCloseable {
      *
      * @param ipv6 whether this node has an IPv6 subnet
      */
-    public TunnelFilter open(boolean ipv6, TunnelFilter guard) throws KernelException, IOException {
+    public List<Protection> open(boolean ipv6) throws KernelException, IOException {
         if (!features.contains(Feature.KEY_EXCHANGE)) {
-            return guard;
+            return List.of();
         }
         List<Outer> ipip = List.of(Outer.IPIP, Outer.FOU);
         List<Outer> shared = ipv6 ? List.of(Outer.IPIP, Outer.FOU, Outer.GRE) : ipip;
         // The guard can close the link for IPv6 to strangers without harm to other GRE tunnels.
         List<Outer> closed = !required() ? List.of() : config.guard() == Config.PacketGuard.OFF ? shared : ipip;
         EncryptionThread opened = new EncryptionThread(
-                port -> new EspSettings(nodeIp, features(), port, shared, closed), peers, this::publish);
+                port -> new EspSettings(nodeIp, features(), port, shared, closed),
+                config.tunnel(),
+                new EncryptionThread.Listener() {
+                    @Override
+                    public void passed(EspReconciler.Result result) {
+                        publish(result);
+                    }
+
+                    @Override
+                    public void running(String now) {
+                        if (!now.isEmpty() && !now.equals(trouble)) {
+                            LOG.warn("encrypt: {}", now);
+                        }
+                        trouble = now;
+                    }
+                });
         thread = opened;
-        opened.pass();
-        return new EncryptionGate(guard, this);
+        return List.of(opened.protection);
     }
+
+    private volatile String trouble = "";
 
     /** Starts the key exchange. The callback runs when {@link #sendsEsp} changes. */
     public void start(GossipSockets sockets, Runnable changed) {
         mtusChanged = changed;
         ifRunning(running -> running.start(sockets));
-    }
-
-    /**
-     * Sets the peers, on the loop's thread. If encryption is required, their policies exist when this returns.
-     *
-     * @throws KernelException if they do not; no route must be added then
-     */
-    public void admit(PeerView routed, Collection<Route> routes) throws KernelException {
-        Set<Ipv4> nodeIps = peers.routes(routed, routes);
-        EncryptionThread running = thread;
-        if (running != null && required() && !secured.containsAll(nodeIps)) {
-            for (Map.Entry<Ipv4, PairStatus> pair : running.pass().pairs().entrySet()) {
-                if (pair.getValue().kind() == Kind.FAILED
-                        && nodeIps.contains(pair.getKey())
-                        && !secured.contains(pair.getKey())) {
-                    throw new KernelException(pair.getValue().detail(), "");
-                }
-            }
-        }
-        secured = nodeIps;
-    }
-
-    public void gossip(MembershipSnapshot snapshot) {
-        peers.gossip(snapshot);
     }
 
     /**
@@ -186,11 +169,12 @@ public final class Encryption implements AutoCloseable {
         ReconcileResult result = report.result();
         EncryptionThread running = thread;
         if (running != null && result != null) {
-            peers.carriers(result);
+            running.links(result.tunnelLinks(config.tunnel()));
             if (features.contains(Feature.ENCRYPT)) {
                 bypassed = XfrmSwitches.problem(result.dump(), nodeIp).orElse("");
             }
-            running.linger(!expelling || !result.tunnelUp());
+            running.protection.observe(
+                    result.hops(), report.news().alive(), report.paths(), !expelling || !result.tunnelUp());
             running.wake();
         }
     }
@@ -210,7 +194,7 @@ public final class Encryption implements AutoCloseable {
             mtusChanged.run();
         }
         logged.keySet().retainAll(result.pairs().keySet());
-        for (Peer peer : peers.named()) {
+        for (Peer peer : view) {
             PairStatus status = status(peer);
             Kind kind = status.kind();
             if (kind != Kind.NEGOTIATING && logged.put(peer.nodeIp(), kind) != kind) {
@@ -264,7 +248,7 @@ public final class Encryption implements AutoCloseable {
         lines.add((required() ? "require: " : "prefer: ") + encrypted + " of " + pairs.size() + " peers encrypted, "
                 + Xfrm.droppedUnencrypted() + " unencrypted packets dropped");
         lines.add(unsupported);
-        ifRunning(running -> lines.add(running.trouble()));
+        lines.add(trouble);
         if (tcGuard) {
             lines.add(
                     "tc cannot see into ESP, so encrypted peers are not limited to their own subnets; set guard to nftables");
@@ -301,7 +285,10 @@ public final class Encryption implements AutoCloseable {
                             ? "there are no keys to replace, because encrypt is off"
                             : "there are no keys to replace; 'onlink status' shows why");
         }
-        ifRunning(EncryptionThread::rekey);
+        ifRunning(running -> {
+            running.protection.rekey();
+            running.wake();
+        });
         return Response.text(200, "replacing the keys for " + pairs + (pairs == 1 ? " peer" : " peers"));
     }
 

@@ -1,8 +1,9 @@
 package io.onlink.subsystem;
 
+import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.inet.Ipv4;
-import io.onlink.ipsec.EspPeer;
+import io.onlink.ipsec.EspProtection;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.KeyMessage;
@@ -23,18 +24,17 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.security.SecureRandom;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the passes of an {@link EspReconciler} on the real kernel and network. Any thread. */
+/** Runs the passes of an {@link EspProtection} on the real kernel and network. Any thread. */
 final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     /** How often to look for changed paths, and to repeat a failed pass. */
     private static final long POLL = TimeUnit.SECONDS.toNanos(2);
@@ -47,47 +47,54 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EncryptionThread.class);
 
+    final EspProtection protection;
+
     private final Resources resources = new Resources();
-    private final RoutedPeers peers;
-    private final Consumer<EspReconciler.Result> listener;
+    private final Listener listener;
     private final XfrmEvents events;
     private final SegmentLimit segments;
     private final DatagramChannel testSocket;
-    private final EspReconciler reconciler;
-    private final Map<Ipv4, EspReconciler.Received> inbox = new ConcurrentHashMap<>();
     private final Thread thread = Worker.thread("onlink-encrypt", this::run);
-    private final AtomicBoolean rekey = new AtomicBoolean();
+
     private volatile @Nullable GossipSockets gossip;
     private volatile boolean closed;
-    private volatile boolean linger = true;
-    private volatile String trouble = "";
-    private volatile Map<Ipv4, EspPeer> lastPeers = Map.of();
     private volatile long nextPass = System.nanoTime();
+    private volatile Collection<String> links;
 
     /** Whether the links have the segment limit. */
     private boolean limited;
 
+    /** Told what the thread does. */
+    interface Listener {
+        /** After each pass, by one thread at a time. */
+        void passed(EspReconciler.Result result);
+
+        /** At least every two seconds, with the reason why the last pass failed; that is empty if it did not. */
+        void running(String trouble);
+    }
+
     /**
-     * Opens the sockets.
+     * Opens the sockets, and takes over what a previous run has left.
      *
      * @param settings given the port of the test socket
-     * @param listener called after each pass, by one thread at a time
      */
-    EncryptionThread(IntFunction<EspSettings> settings, RoutedPeers peers, Consumer<EspReconciler.Result> listener)
+    EncryptionThread(IntFunction<EspSettings> settings, String tunnel, Listener listener)
             throws KernelException, IOException {
-        this.peers = peers;
         this.listener = listener;
+        this.links = List.of(tunnel);
         try {
             events = resources.add(XfrmEvents.open());
             segments = resources.add(SegmentLimit.open());
             // Not bound to the node IP: the kernel chooses the source of a test as it does for the tunnel.
             testSocket = resources.add(DatagramChannel.open(StandardProtocolFamily.INET));
             testSocket.setOption(StandardSocketOptions.SO_RCVBUF, 1).bind(null).configureBlocking(false);
-            reconciler = new EspReconciler(
+            EspReconciler reconciler = new EspReconciler(
                     settings.apply(testSocket.socket().getLocalPort()),
                     resources.add(Xfrm.open()),
                     this,
                     new SecureRandom());
+            protection = new EspProtection(reconciler, System::nanoTime, this::passed);
+            pass();
         } catch (KernelException | IOException e) {
             resources.close();
             throw e;
@@ -96,57 +103,41 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
 
     void start(GossipSockets sockets) {
         gossip = sockets;
-        sockets.keyMessages(this::receive);
+        sockets.handle(FrameType.KEYS, this::receive);
         thread.start();
     }
 
-    private void receive(Ipv4 from, EspReconciler.Received received) {
-        if (lastPeers.containsKey(from)) {
-            inbox.merge(
-                    from,
-                    received,
-                    (old, now) -> old.boot() == now.boot()
-                                    && old.message().sequence() > now.message().sequence()
-                            ? old
-                            : now);
+    private boolean receive(Ipv4 from, long boot, byte[] payload) {
+        Optional<KeyMessage> message = KeyMessage.decode(payload);
+        if (message.isPresent() && protection.receive(from, new EspReconciler.Received(boot, message.get()))) {
             wake();
         }
+        return message.isPresent();
     }
 
+    /** Sets the names of the links that encapsulate. */
+    void links(Collection<String> names) {
+        links = names;
+    }
+
+    /** Asks for a pass, and does not wait for it. */
     void wake() {
         events.wake();
     }
 
-    /** Does not wait for a running pass. */
-    void rekey() {
-        rekey.set(true);
-        wake();
-    }
-
-    /** Sets whether keys outlast the routes of their peer, from the next pass on. */
-    void linger(boolean on) {
-        linger = on;
-    }
-
-    /** Why the last pass failed, or empty. */
-    String trouble() {
-        return trouble;
-    }
-
     private void run() {
+        String trouble = "";
         while (!closed) {
+            listener.running(trouble);
             boolean woken = events.await(Math.min(POLL, nextPass - System.nanoTime()));
             long start = System.nanoTime();
-            if (closed || (!woken && nextPass - start > 0 && peers.current().equals(lastPeers))) {
+            if (closed || (!woken && nextPass - start > 0 && !protection.hasNews())) {
                 continue;
             }
             try {
                 pass();
                 trouble = "";
             } catch (KernelException e) {
-                if (!e.text().equals(trouble)) {
-                    LOG.warn("encrypt: {}", e.text());
-                }
                 trouble = e.text();
                 nextPass = start + POLL;
             }
@@ -154,35 +145,25 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         }
     }
 
-    /** Runs a pass on the calling thread. */
-    synchronized EspReconciler.Result pass() throws KernelException {
-        Map<Ipv4, EspReconciler.Received> messages = Map.copyOf(inbox);
-        messages.forEach(inbox::remove);
-        if (rekey.getAndSet(false)) {
-            reconciler.rekey();
-        }
-        reconciler.linger(linger);
-        lastPeers = peers.current();
-        EspReconciler.Result result = reconciler.reconcile(lastPeers, messages, System.nanoTime());
-        nextPass = result.nextPass();
-        listener.accept(result);
+    private void pass() throws KernelException {
         // A key carries traffic one pass after it is installed, at the earliest.
-        limitSegments(result.pairs().values().stream().anyMatch(PairStatus::hasKeys));
-        return result;
-    }
-
-    private void limitSegments(boolean needed) throws KernelException {
+        boolean needed = protection.pass().pairs().values().stream().anyMatch(PairStatus::hasKeys);
         if (needed || limited) {
-            segments.set(peers.links(), needed);
+            segments.set(links, needed);
             limited = needed;
         }
+    }
+
+    private void passed(EspReconciler.Result result) {
+        nextPass = result.nextPass();
+        listener.passed(result);
     }
 
     @Override
     public void send(Advertisement to, KeyMessage message) {
         GossipSockets sockets = gossip;
         if (sockets != null) {
-            sockets.sendKeyMessage(to, message);
+            sockets.send(to, FrameType.KEYS, message.encode());
         }
     }
 

@@ -13,7 +13,7 @@ import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.GuardState;
 import io.onlink.observe.metrics.PeerSeries;
 import io.onlink.route.KernelException;
-import io.onlink.route.TunnelFilter;
+import io.onlink.route.Protection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -133,8 +133,8 @@ public final class PacketGuard implements AutoCloseable {
     }
 
     /** Updates the filter in step with the routes. */
-    public TunnelFilter gate() {
-        return reconciler == null ? TunnelFilter.OPEN : reconciler;
+    public List<Protection> protections() {
+        return reconciler == null ? List.of() : List.of(reconciler);
     }
 
     /** Calls back when another program changes the filter, until closed. */

@@ -3,6 +3,7 @@ package io.onlink.subsystem;
 import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
 import io.onlink.crypto.Keyring;
+import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.inet.Family;
@@ -11,7 +12,6 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.observe.metrics.AgentMetrics;
@@ -19,6 +19,7 @@ import io.onlink.probe.Path;
 import io.onlink.probe.PathVerdict;
 import io.onlink.probe.ProbeThread;
 import io.onlink.probe.Prober;
+import io.onlink.probe.Target;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.route.PathFacts;
@@ -40,7 +41,7 @@ public final class PathProbing implements AutoCloseable {
     private final Map<Family, ProbeThread> probers = new EnumMap<>(Family.class);
     private final String tunnel;
     private final boolean setsMtu;
-    private volatile MembershipSnapshot gossip = MembershipSnapshot.NONE;
+    private volatile List<Advertisement> alive = List.of();
 
     private PathProbing(String tunnel, boolean setsMtu) {
         this.tunnel = tunnel;
@@ -80,6 +81,12 @@ public final class PathProbing implements AutoCloseable {
             }
 
             @Override
+            public Trial inUse(NodeName peer, Family family) {
+                ProbeThread prober = probers.get(family);
+                return prober == null ? Trial.UNKNOWN : prober.inUse(peer);
+            }
+
+            @Override
             public boolean blocked(NodeName peer, Family family) {
                 ProbeThread prober = probers.get(family);
                 return prober != null && prober.blocked(peer);
@@ -102,18 +109,14 @@ public final class PathProbing implements AutoCloseable {
         };
     }
 
-    public void gossip(MembershipSnapshot snapshot) {
-        gossip = snapshot;
-    }
-
     /** The advertisement of a node that gossip considers alive. */
     public Optional<Advertisement> alive(NodeName name) {
-        return gossip.alive().stream().filter(peer -> peer.name().equals(name)).findFirst();
+        return alive.stream().filter(peer -> peer.name().equals(name)).findFirst();
     }
 
     /** The agent with this boot id has reported that it receives our probes. */
     public void heardThere(long boot) {
-        gossip.alive().stream()
+        alive.stream()
                 .filter(peer -> peer.boot() == boot)
                 .findFirst()
                 .ifPresent(peer -> probers.values().forEach(prober -> prober.heardThere(peer.name())));
@@ -130,6 +133,12 @@ public final class PathProbing implements AutoCloseable {
     /** Lets gossip ask hosts through the tunnel, and slow the probes down under overload. */
     public void connect(GossipSockets sockets, Membership membership) {
         sockets.tunnel(this::ask);
+        sockets.handle(FrameType.HEARD, (from, boot, payload) -> {
+            if (payload.length == 0) {
+                heardThere(boot);
+            }
+            return payload.length == 0;
+        });
         probers.values().forEach(prober -> prober.overloadDelay(membership::overloadDelay));
     }
 
@@ -139,16 +148,18 @@ public final class PathProbing implements AutoCloseable {
 
     /** Tells the probers which peers have routes after a pass. */
     public void update(PassReport report) {
+        alive = report.news().alive();
         ReconcileResult result = report.result();
         if (result == null) {
             return;
         }
         int mtu = result.dump().link(tunnel).map(Link::mtu).orElse(0);
         boolean allLinks = !result.dump().devices().isEmpty()
-                || result.desired().besideTunnel().findAny().isPresent();
+                || result.desired().all().stream()
+                        .anyMatch(route -> !route.via().isTunnel());
         probers.forEach((family, prober) -> {
             prober.allLinks(allLinks);
-            prober.peers(ProbeTargets.of(report, gossip, family, tunnel), mtu);
+            prober.peers(Target.after(result, alive, report.paths(), family), mtu);
         });
     }
 

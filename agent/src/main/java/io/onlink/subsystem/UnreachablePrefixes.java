@@ -213,7 +213,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseab
         if (!isOn()) {
             return;
         }
-        for (Failure failure : kernel.apply(changes(kernel.dump(), PeerView.EMPTY))) {
+        Dump dump = kernel.dump();
+        for (Failure failure : kernel.apply(UnreachableRoutes.changes(dump, desired(dump, PeerView.EMPTY)))) {
             if (!UnreachableRoutes.isHarmless(failure)) {
                 throw new KernelException(failure.toString(), failure.errno());
             }

@@ -7,14 +7,12 @@ import io.onlink.inet.Prefix;
 import io.onlink.log.LogLines;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.Change;
-import io.onlink.route.Dump;
 import io.onlink.route.Failure;
+import io.onlink.route.Hops;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Route;
-import io.onlink.route.Table;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +31,7 @@ class ChangeLogTest {
     }
 
     private static ReconcileResult result(List<Change> applied, List<Failure> failures) {
-        Dump dump = new Dump(List.of(), Table.EMPTY, Set.of(), true, true);
-        return new ReconcileResult(PeerView.EMPTY, dump, Table.EMPTY, applied, failures, failures.isEmpty(), true);
+        return Hops.result(PeerView.EMPTY, applied, failures, true);
     }
 
     @Test

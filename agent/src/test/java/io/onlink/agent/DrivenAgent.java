@@ -102,7 +102,10 @@ public final class DrivenAgent {
                 true,
                 Duration.ofSeconds(30));
         AgentContext context = new AgentContext(
-                        new Reconciler(kernel, links, true), new FakeMembership(), events, () -> now)
+                        new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of()),
+                        new FakeMembership(),
+                        events,
+                        () -> now)
                 .reportTo(reports::add)
                 .keyProofs(proofs)
                 .storeClaim(storedClaims::add)

@@ -7,7 +7,6 @@ import io.onlink.mesh.PeerView;
 import io.onlink.route.KernelException;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
-import io.onlink.route.TunnelFilter;
 import io.onlink.route.TunnelSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,8 +49,7 @@ public final class Bench {
             Prefix subnet = Mesh.SELF.subnets().get(0);
             TunnelSettings settings = new TunnelSettings(tunnel, subnet, Mesh.SELF.nodeIp(), 0, "", false);
             Bench bench = new Bench(
-                    new Reconciler(kernel, settings, nexthops ? 0 : PEERS, TunnelFilter.OPEN),
-                    nexthops ? 2 * PEERS : PEERS);
+                    new Reconciler(kernel, settings, nexthops ? 0 : PEERS, List.of()), nexthops ? 2 * PEERS : PEERS);
             bench.run(Integer.parseInt(arguments[2]), Path.of(arguments[3]));
         }
     }

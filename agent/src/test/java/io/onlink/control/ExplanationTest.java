@@ -25,6 +25,7 @@ import io.onlink.route.PathFacts;
 import io.onlink.route.Route;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.Way;
 import io.onlink.route.carrier.Selection;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,7 @@ class ExplanationTest {
 
     private Hop hopToB(Carrier carrier, Family family, int mtu) {
         Peer b = page.status.view().peers().get(0);
-        Carrier.Way way = carrier.to(b, PathFacts.NONE, Set.of()).orElseThrow();
+        Way way = carrier.to(b, PathFacts.NONE, Set.of()).orElseThrow();
         return new Hop(b.withSubnets(family.among(b.subnets())), way, List.of(way), false, mtu);
     }
 

@@ -10,8 +10,8 @@ import io.onlink.mesh.PeerView;
 import io.onlink.route.FakeKernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Reconciler;
-import io.onlink.route.TunnelFilter;
 import io.onlink.route.TunnelSettings;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +21,7 @@ class LeaveTest {
             kernel,
             new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true),
             0,
-            TunnelFilter.OPEN);
+            List.of());
 
     @BeforeEach
     void anAgentWithPeers() throws KernelException {

@@ -19,6 +19,7 @@ import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.ipsec.EspProtection;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.KeyMessage;
@@ -41,19 +42,19 @@ import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.probe.Prober;
+import io.onlink.probe.Target;
 import io.onlink.route.Carriers;
 import io.onlink.route.KernelException;
 import io.onlink.route.LinkCounters;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.Protection;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.carrier.Selection;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.subsystem.PacketGuard;
-import io.onlink.subsystem.ProbeTargets;
-import io.onlink.subsystem.RoutedPeers;
 import io.onlink.thread.Resources;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -66,6 +67,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * One run of an agent on the real kernel, with guard, IPsec policies, host checks, observers and state files. The test is
@@ -101,7 +103,13 @@ final class WiredAgent implements AutoCloseable {
         ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority);
         Advertisement self =
                 new Advertisement(new NodeName("a"), 6, 1, NODE_IP, 5114, config.subnets(), 1, "test", grant, true);
-        Reconciler reconciler = new Reconciler(kernel, links, true, guard.gate()).with(carriers);
+        Reconciler reconciler = new Reconciler(
+                        kernel,
+                        links,
+                        Reconciler.MAX_PLAIN_PEERS,
+                        Stream.concat(encrypt(carriers), guard.protections().stream())
+                                .toList())
+                .with(carriers);
         AgentContext context = new AgentContext(reconciler, new SilentHosts(), events, () -> now)
                 .cachedPeers(PeerCacheFile.read(config.stateDir()), config.viewMaxAge())
                 .storePeers(resources.add(new PeerCacheFile(config.stateDir()))::keep)
@@ -122,44 +130,43 @@ final class WiredAgent implements AutoCloseable {
         observers.add(report -> recorder.record(report, now));
         observers.add(report -> host.problems(report.result(), Set.of()));
         links.firstSubnets().forEach(subnet -> probe(subnet.family()));
-        if (config.encrypt() != Config.Encrypt.OFF) {
-            encrypt(carriers);
-        }
     }
 
     private void probe(Family family) {
         Prober prober = new Prober(random, now);
         observers.add(report -> {
-            prober.peers(ProbeTargets.of(report, heard, family, config.tunnel()), 1480, now);
+            prober.peers(Target.after(report.result(), heard.alive(), report.paths(), family), 1480, now);
             prober.tick(now);
             assertThat(StatusJson.paths(prober.paths(now), Map.of())).startsWith("[");
         });
     }
 
-    private void encrypt(Carriers carriers) throws KernelException {
+    private Stream<Protection> encrypt(Carriers carriers) throws KernelException {
+        if (config.encrypt() == Config.Encrypt.OFF) {
+            return Stream.of();
+        }
         Set<Feature> features = EnumSet.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT);
         features.addAll(carriers.features());
         if (config.encrypt() == Config.Encrypt.REQUIRE) {
             features.add(Feature.ENCRYPT_REQUIRED);
         }
-        RoutedPeers peers = new RoutedPeers(config.tunnel(), List::of);
+
         EspReconciler esp = new EspReconciler(
                 new EspSettings(NODE_IP, features, 40_000, List.of(Outer.IPIP), List.of()),
                 resources.add(Xfrm.open()),
                 new NoNetwork(),
                 random);
+        EspProtection protection = new EspProtection(esp, () -> now, result -> {});
         observers.add(report -> {
-            peers.gossip(heard);
-            peers.routes(report.status().view(), report.result().desired().routes());
-            peers.carriers(report.result());
+            protection.observe(report.result().hops(), heard.alive(), report.paths(), true);
             try {
                 // With require, one failed pair would keep back the routes of all new peers.
-                assertThat(esp.reconcile(peers.current(), Map.of(), now).pairs().values())
-                        .noneMatch(pair -> pair.kind() == PairStatus.Kind.FAILED);
+                assertThat(protection.pass().pairs().values()).noneMatch(pair -> pair.kind() == PairStatus.Kind.FAILED);
             } catch (KernelException e) {
                 throw new AssertionError(e);
             }
         });
+        return Stream.of(protection);
     }
 
     void hear(MembershipSnapshot snapshot) {

@@ -22,8 +22,8 @@ class FaultyInputTest {
         try (Uncaught uncaught = new Uncaught();
                 Node receiver = Node.started(Node.claim(1, 11, 1, port));
                 Node sender = Node.started(Node.claim(2, 12, 1, port))) {
-            receiver.sockets.keyMessages((from, received) -> {
-                if (received.message().sequence() == 1) {
+            receiver.sockets.handle(FrameType.KEYS, (from, boot, payload) -> {
+                if (KeyMessage.decode(payload).orElseThrow().sequence() == 1) {
                     throw new IllegalStateException("thrown by the test");
                 }
                 throw new StackOverflowError("thrown by the test");

@@ -179,9 +179,6 @@ class HostileMembershipTest extends LoopbackMesh {
         assertThatThrownBy(() -> sockets.open(new GossipIo.Receiver() {
                     @Override
                     public void message(Contact from, Message message) {}
-
-                    @Override
-                    public void probesArrive(long boot) {}
                 }))
                 .isInstanceOf(MembershipException.class)
                 .hasMessageContaining("192.0.2.1: this host does not have that address");

@@ -8,6 +8,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.KeyMessage;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
@@ -20,12 +21,16 @@ class KeyMessagesTest {
         int port = Node.freePort();
         try (Node first = Node.started(Node.claim(1, 11, 1, port));
                 Node second = Node.started(Node.claim(2, 12, 1, port), Node.seed(1, port))) {
-            first.sockets.keyMessages(received::put);
+            first.sockets.handle(FrameType.KEYS, (from, boot, payload) -> {
+                Optional<KeyMessage> decoded = KeyMessage.decode(payload);
+                decoded.ifPresent(one -> received.put(from, new EspReconciler.Received(boot, one)));
+                return decoded.isPresent();
+            });
             eventually().until(() -> second.names().contains("n1"));
 
             Endpoint to = new Endpoint(first.self.nodeIp(), port, 11);
             second.sockets.transport.send(to, Frame.oneWay(FrameType.KEYS, new byte[1]), error -> {});
-            second.sockets.sendKeyMessage(first.self, message);
+            second.sockets.send(first.self, FrameType.KEYS, message.encode());
 
             eventually().until(() -> !received.isEmpty());
             assertThat(received).isEqualTo(Map.of(second.self.nodeIp(), new EspReconciler.Received(12, message)));

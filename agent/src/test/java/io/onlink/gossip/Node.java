@@ -123,12 +123,6 @@ final class Node implements AutoCloseable, Membership.Listener {
     }
 
     @Override
-    public void heardThere(long boot) {
-        threads.add(Thread.currentThread().getName());
-        heardBy.add(boot);
-    }
-
-    @Override
     public void answered(NodeName name, long boot, Reachability answer) {
         threads.add(Thread.currentThread().getName());
         probes.add(name + " " + boot + " " + answer.name().toLowerCase(Locale.ROOT));

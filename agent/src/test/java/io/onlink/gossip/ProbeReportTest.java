@@ -14,9 +14,11 @@ class ProbeReportTest {
         int port = Node.freePort();
         try (Node first = Node.started(Node.claim(1, 11, 1, port));
                 Node second = Node.started(Node.claim(2, 12, 1, port), Node.seed(1, port))) {
+            first.sockets.handle(
+                    FrameType.HEARD, (from, boot, payload) -> payload.length == 0 && first.heardBy.add(boot));
             await().atMost(10, TimeUnit.SECONDS).until(() -> second.names().contains("n1"));
 
-            second.sockets.tellProbesArrive(first.self);
+            second.sockets.send(first.self, FrameType.HEARD, new byte[0]);
 
             await().atMost(10, TimeUnit.SECONDS).until(() -> !first.heardBy.isEmpty());
             assertThat(first.heardBy).containsExactly(12L);

@@ -14,12 +14,11 @@ import io.onlink.route.FakeKernel;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.LinkCounters;
+import io.onlink.route.Plan;
+import io.onlink.route.Protection;
 import io.onlink.route.Reconciler;
-import io.onlink.route.Route;
-import io.onlink.route.TunnelFilter;
 import io.onlink.route.TunnelSettings;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +44,7 @@ class GuardReconcilerTest {
     }
 
     private Reconciler reconciler() {
-        return new Reconciler(new LoggingKernel(), AT_A, false, guardReconciler);
+        return new Reconciler(new LoggingKernel(), AT_A, 1000, List.of(guardReconciler));
     }
 
     @BeforeEach
@@ -186,28 +185,17 @@ class GuardReconcilerTest {
     void newTunnelIsGuardedBeforeItIsUp() throws KernelException {
         FakeKernel bare = new FakeKernel("172.16.165.33/24", false);
         log.clear();
-        TunnelFilter recording = new TunnelFilter() {
+        Protection recording = new Protection() {
             @Override
-            public void ensure(Collection<Route> routes) throws KernelException {
+            public void ensure(Plan installed) throws KernelException {
                 log.add("ensure "
                         + bare.dump()
                                 .link("tunl0")
                                 .map(link -> link.up() ? "up" : "down")
                                 .orElse("none"));
             }
-
-            @Override
-            public void widen(PeerView view, Collection<Route> routes) {}
-
-            @Override
-            public void narrow(PeerView view, Collection<Route> remaining) {}
-
-            @Override
-            public boolean repaired() {
-                return false;
-            }
         };
-        new Reconciler(bare, AT_A, false, recording).reconcile(dump -> PeerView.EMPTY, dst -> true);
+        new Reconciler(bare, AT_A, 1000, List.of(recording)).reconcile(dump -> PeerView.EMPTY, dst -> true);
         assertThat(log).containsExactly("ensure none", "ensure down", "ensure up");
     }
 

@@ -56,7 +56,7 @@ class HostWatchTest {
     }
 
     private static ReconcileResult pass(LinuxKernel kernel) throws KernelException {
-        return new Reconciler(kernel, LINKS, false).reconcile(dump -> B_AND_C, dst -> true);
+        return new Reconciler(kernel, LINKS, Integer.MAX_VALUE, List.of()).reconcile(dump -> B_AND_C, dst -> true);
     }
 
     /** Adds a rule that has priority over the route to a peer. */
@@ -85,7 +85,8 @@ class HostWatchTest {
                 new TunnelSettings(Namespace.TUNNEL, Prefix.parse("fd42:1::/64"), LINKS.nodeIp(), 0, "", false);
         onAHost((kernel, other) -> {
             HostWatch watch = new HostWatch(kernel, links, 5114, OriginalState.in(directory), nanos -> {});
-            ReconcileResult result = new Reconciler(kernel, links, false).reconcile(dump -> B_AND_C, dst -> true);
+            ReconcileResult result =
+                    new Reconciler(kernel, links, Integer.MAX_VALUE, List.of()).reconcile(dump -> B_AND_C, dst -> true);
             run("sysctl -w net.ipv4.ip_forward=0 net.ipv6.conf.all.forwarding=0");
             assertThat(watch.problems(result, Set.of()))
                     .singleElement()

@@ -15,7 +15,6 @@ import io.onlink.route.Drift;
 import io.onlink.route.FakeKernel;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
-import io.onlink.route.TunnelFilter;
 import io.onlink.route.TunnelSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,10 +214,10 @@ class FakeKernelTest {
                 if (random.nextInt(4) == 0) {
                     String claims = drift.claims();
                     PeerView view = PeerView.of(Claims.atA(), Claims.of(claims));
-                    String written = written(new Reconciler(fake, LINKS, maxPlainPeers, TunnelFilter.OPEN)
-                            .reconcile(dump -> view, dst -> true));
+                    String written = written(
+                            new Reconciler(fake, LINKS, maxPlainPeers, List.of()).reconcile(dump -> view, dst -> true));
                     history.add("claims\n" + claims + written);
-                    ReconcileResult real = new Reconciler(kernel, LINKS, maxPlainPeers, TunnelFilter.OPEN)
+                    ReconcileResult real = new Reconciler(kernel, LINKS, maxPlainPeers, List.of())
                             .reconcile(dump -> view, dst -> true);
                     assertThat(written).as(said()).isEqualTo(written(real));
                 } else {
@@ -246,7 +245,7 @@ class FakeKernelTest {
             run("ip nexthop add id 6 group 8 proto 114");
             run("ip route add 10.42.2.0/24 nhid 6 proto 114");
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
-                Reconciler reconciler = new Reconciler(kernel, LINKS, 0, TunnelFilter.OPEN);
+                Reconciler reconciler = new Reconciler(kernel, LINKS, 0, List.of());
                 assertThat(reconciler.reconcile(dump -> view, dst -> true).failures())
                         .isEmpty();
                 assertThat(run("ip route show proto 114"))

@@ -47,18 +47,21 @@ class ConvergenceTimerTest {
                 report.nanos(),
                 new ReconcileResult(
                         result.view(),
+                        result.plan(),
                         result.dump(),
                         result.desired(),
                         result.applied(),
                         List.of(refused),
-                        false,
-                        result.tunnelUp()),
+                        result.tunnelUp(),
+                        result.hops(),
+                        result.workloadMtu()),
                 report.status(),
                 report.members(),
                 report.overrun(),
                 report.repairs(),
                 report.newMtu(),
-                report.news());
+                report.news(),
+                report.paths());
     }
 
     private void peersAreThere() throws InterruptedException {

@@ -3,6 +3,7 @@ package io.onlink.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.PassReport;
+import io.onlink.agent.Reports;
 import io.onlink.agent.Status;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
@@ -11,26 +12,21 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.LocalConstraints;
-import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.PeerView;
 import io.onlink.mesh.ViewHash;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.probe.Target;
-import io.onlink.route.Carrier;
 import io.onlink.route.Change;
-import io.onlink.route.DesiredTable;
 import io.onlink.route.Failure;
 import io.onlink.route.FakeKernel;
-import io.onlink.route.Hop;
+import io.onlink.route.Hops;
 import io.onlink.route.KernelException;
 import io.onlink.route.LinkCounters;
+import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
-import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
-import io.onlink.route.Via;
-import io.onlink.subsystem.ProbeTargets;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +55,8 @@ class PassMetricsTest {
         TunnelSettings links =
                 new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
         PeerView view = PeerView.of(Claims.atA(), Claims.of(claims));
-        ReconcileResult result = new Reconciler(kernel, links, true).reconcile(dump -> view, dst -> true);
+        ReconcileResult result = new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of())
+                .reconcile(dump -> view, dst -> true);
         passMetrics.count(report(trigger, view, result, view.equals(before)));
         before = view;
     }
@@ -70,7 +67,7 @@ class PassMetricsTest {
         int installed = result == null ? 0 : result.installed();
         Status status = new Status(result != null, true, desired, installed, 0, view, 0, "", "", 0, true, Map.of());
         List<Change> repairs = result != null && unexplained ? result.applied() : List.of();
-        return new PassReport(trigger, 1000, result, status, new PassReport.Members(2, 0, 0, 0), false, repairs);
+        return Reports.of(trigger, 1000, result, status, new PassReport.Members(2, 0, 0, 0), false, repairs);
     }
 
     private List<String> shown(String series) {
@@ -157,23 +154,15 @@ class PassMetricsTest {
         pass("event", "b 172.16.165.244 10.42.2.0/24");
         PeerView view = PeerView.of(Claims.atA(), Claims.of("b 172.16.165.7 10.42.2.0/24"));
         Prefix dst = Prefix.parse("10.42.2.0/24");
-        Carrier.Way way = new Carrier.Way(new SharedIpip(), Via.TUNNEL, Optional.empty());
+
         Change replace = new Change.ReplaceRoute(
                 Route.plain(dst, Ipv4.parse("172.16.165.244")), Route.plain(dst, Ipv4.parse("172.16.165.7")));
-        ReconcileResult refused = new ReconcileResult(
-                view,
-                kernel.dump(),
-                DesiredTable.plain(view),
-                List.of(),
-                List.of(new Failure(replace, "EINVAL", "refused")),
-                false,
-                true,
-                List.of(new Hop(view.peers().get(0), way, List.of(way), false, 1480)),
-                1480);
+        ReconcileResult refused =
+                Hops.result(view, List.of(), List.of(new Failure(replace, "EINVAL", "refused")), true);
         PassReport report = report("event", view, refused, false);
         passMetrics.count(report);
         assertThat(shown("onlink_peer_route_installed")).isEmpty();
-        assertThat(ProbeTargets.of(report, MembershipSnapshot.NONE, Family.IPV4, "tunl0"))
+        assertThat(Target.after(refused, List.of(), PathFacts.NONE, Family.IPV4))
                 .extracting(Target::routed)
                 .containsExactly(false);
     }

@@ -70,7 +70,7 @@ final class FakeNetwork {
     }
 
     static Target target(int node) {
-        return new Target(new NodeName("h" + node), List.of(address(node)), true, true, nodeIp(node), 0);
+        return Targets.of(new NodeName("h" + node), List.of(address(node)), true, true, nodeIp(node), 0);
     }
 
     static Ipv4 nodeIp(int node) {

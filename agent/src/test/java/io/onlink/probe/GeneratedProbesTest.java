@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** A fault in a timer ends the agent, so no packet may leave the prober in a state that causes one. */
 class GeneratedProbesTest {
     private static final List<Ip> ADDRESSES = List.of(Ipv4.parse("10.42.2.0"), Ipv4.parse("10.42.3.0"));
-    private static final Target PEER = new Target(new NodeName("b"), ADDRESSES, true, true, Ipv4.parse("192.0.2.2"), 0);
+    private static final Target PEER = Targets.of(new NodeName("b"), ADDRESSES, true, true, Ipv4.parse("192.0.2.2"), 0);
 
     @Test
     void noPacketMakesALaterTimerFail() {

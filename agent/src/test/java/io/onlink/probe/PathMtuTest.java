@@ -21,7 +21,7 @@ class PathMtuTest {
     private static FakeNetwork restarted(int seed) {
         FakeNetwork network = new FakeNetwork(3, seed);
         network.prober(1).peers(List.of(), FakeNetwork.MTU, network.now);
-        network.peers(1, t -> new Target(t.name(), t.addresses(), true, true, t.nodeIp(), 1280));
+        network.peers(1, t -> Targets.of(t.name(), t.addresses(), true, true, t.endpoint(), 1280));
         return network;
     }
 
@@ -187,7 +187,7 @@ class PathMtuTest {
         network.run(LONG);
         assertThat(network.routeMtu(1, 2)).isEqualTo(1280);
         network.repair();
-        network.peers(1, t -> new Target(t.name(), t.addresses(), true, true, FakeNetwork.nodeIp(3), 1280));
+        network.peers(1, t -> Targets.of(t.name(), t.addresses(), true, true, FakeNetwork.nodeIp(3), 1280));
         network.run(Duration.ofMinutes(1));
         assertThat(network.routeMtu(1, 2)).isZero();
     }

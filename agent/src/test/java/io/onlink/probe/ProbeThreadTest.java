@@ -17,9 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +29,7 @@ class ProbeThreadTest {
     private static final TunnelSocket.Place PLACE =
             new TunnelSocket.Place(Namespace.TUNNEL, Ipv4.parse("10.42.1.0"), ProbeThread.PORT);
     private static final Target H2 =
-            new Target(new NodeName("h2"), List.of(Ipv4.parse("10.42.2.0")), true, true, Ipv4.parse("172.31.7.2"), 0);
+            Targets.of(new NodeName("h2"), List.of(Ipv4.parse("10.42.2.0")), true, true, Ipv4.parse("172.31.7.2"), 0);
     private static final String SILENT =
             "^h2 10\\.42\\.2\\.0 .*: the agents can talk, but no tunnel packet arrives.*\n$";
     private static final String CANNOT_PROBE =
@@ -110,33 +108,21 @@ class ProbeThreadTest {
     void faultDropsOnlyThatPacket() throws Exception {
         Namespace.inside(() -> {
             Namespace.run("ip address add 10.42.2.0/32 dev lo");
-            // Only a received trial looks up the link of its carrier.
-            Map<Integer, String> links = new TreeMap<>((one, other) -> {
-                if (!one.equals(other)) {
-                    throw new IllegalStateException("thrown by the test");
-                }
-                return 0;
+            // Only a received probe is reported as authenticated.
+            ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(() -> {}, Set::of, peer -> {}, nodeIp -> {
+                throw new IllegalStateException("thrown by the test");
             });
-            links.put(1, Namespace.TUNNEL);
-            Target peer = new Target(
-                    H2.name(),
-                    H2.addresses(),
-                    true,
-                    true,
-                    H2.nodeIp(),
-                    0,
-                    new Target.Carrier("ipip", "", "", 0, links));
-            byte[] trial = new Packet(false, Packet.SMALL, 2, 0, 1)
+            byte[] probe = new Packet(false, Packet.SMALL, 2, 0, 1)
                     .encode(
-                            new ProbeMac(Keyring.INSECURE, "trial"),
+                            new ProbeMac(Keyring.INSECURE, "probe"),
                             new Packet.Addresses(H2.addresses().get(0), PLACE.address()));
             long before = InputFaults.PROBE.count();
-            try (ProbeThread probing = start(Set::of);
+            try (ProbeThread probing = ProbeThread.start(PLACE, Keyring.INSECURE, callbacks);
                     DatagramChannel sender = DatagramChannel.open().bind(new InetSocketAddress("10.42.2.0", 0))) {
-                probing.peers(List.of(peer), 1480);
+                probing.peers(List.of(H2), 1480);
                 await().atMost(SOON).until(probing::isUp);
                 for (int i = 0; i < 2; i++) {
-                    sender.send(ByteBuffer.wrap(trial), new InetSocketAddress("10.42.1.0", ProbeThread.PORT));
+                    sender.send(ByteBuffer.wrap(probe), new InetSocketAddress("10.42.1.0", ProbeThread.PORT));
                 }
                 await().atMost(SOON).until(() -> InputFaults.PROBE.count() == before + 2);
                 assertThat(probing.isUp()).isTrue();

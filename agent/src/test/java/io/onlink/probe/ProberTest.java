@@ -47,7 +47,7 @@ class ProberTest {
         List<Target> targets = new ArrayList<>();
         for (int i = 1; i < nodes; i++) {
             Ipv4 address = new Ipv4(0x0a2a0000 + (i << 8));
-            targets.add(new Target(new NodeName("h" + i), List.of(address), true, true, FakeNetwork.nodeIp(2), 0));
+            targets.add(Targets.of(new NodeName("h" + i), List.of(address), true, true, FakeNetwork.nodeIp(2), 0));
         }
         prober.peers(targets, FakeNetwork.MTU, 0);
         long settled = Duration.ofMinutes(5).toNanos();
@@ -74,7 +74,7 @@ class ProberTest {
         List<Target> targets = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             Ipv4 address = new Ipv4(0x0a000000 + (i << 8));
-            targets.add(new Target(new NodeName("h" + i), List.of(address), true, true, FakeNetwork.nodeIp(2), 0));
+            targets.add(Targets.of(new NodeName("h" + i), List.of(address), true, true, FakeNetwork.nodeIp(2), 0));
         }
         prober.peers(targets, FakeNetwork.MTU, 0);
         long now = 0;
@@ -200,7 +200,7 @@ class ProberTest {
     void deadPeerIsCalledSilent() {
         FakeNetwork network = FakeNetwork.settled(3, 1);
         network.cut(2, 1);
-        network.peers(1, t -> new Target(t.name(), t.addresses(), false, true, t.nodeIp(), 0));
+        network.peers(1, t -> Targets.of(t.name(), t.addresses(), false, true, t.endpoint(), 0));
         network.run(WITHIN);
 
         assertThat(network.verdict(1, 2)).isEqualTo("agent silent: it answers neither gossip nor probes");
@@ -212,7 +212,7 @@ class ProberTest {
         network.peers(
                 1,
                 t -> t.name().text().equals("h2")
-                        ? new Target(t.name(), t.addresses(), true, false, t.nodeIp(), 0)
+                        ? Targets.of(t.name(), t.addresses(), true, false, t.endpoint(), 0)
                         : t);
         assertThat(network.verdict(1, 2)).isEqualTo("route missing");
         long before = network.prober(1).counts().sent();
@@ -242,7 +242,7 @@ class ProberTest {
         FakeNetwork network = new FakeNetwork(2, 1);
         network.peers(
                 1,
-                t -> new Target(
+                t -> Targets.of(
                         t.name(),
                         List.of(FakeNetwork.address(9), FakeNetwork.address(2)),
                         true,
@@ -297,7 +297,7 @@ class ProberTest {
         prober.minInterval(Duration.ofSeconds(4).toNanos());
         prober.peers(
                 IntStream.range(2, 100)
-                        .mapToObj(i -> new Target(
+                        .mapToObj(i -> Targets.of(
                                 new NodeName("h" + i),
                                 List.of(new Ipv4(0x0a2a0000 + (i << 8))),
                                 true,

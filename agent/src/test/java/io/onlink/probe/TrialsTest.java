@@ -24,14 +24,15 @@ class TrialsTest {
     private long now;
 
     private static Target target(int n, Map<Integer, String> links) {
-        return new Target(
-                new NodeName("n" + n),
-                List.of(Ip.parse("10.42." + n + ".0")),
-                true,
-                true,
-                Ipv4.parse("172.16.0." + n),
-                0,
-                new Target.Carrier("ipip", "", "tunl0", 0, links));
+        return Targets.through(
+                Targets.of(
+                        new NodeName("n" + n),
+                        List.of(Ip.parse("10.42." + n + ".0")),
+                        true,
+                        true,
+                        Ipv4.parse("172.16.0." + n),
+                        0),
+                links);
     }
 
     @BeforeEach

@@ -21,17 +21,17 @@ class DesiredTableTest {
     }
 
     private static String withNexthops(String claims, Dump dump) {
-        return Tables.text(DesiredTable.throughNexthops(view(claims), dump));
+        return Tables.text(Hops.throughNexthops(view(claims), dump));
     }
 
     @Test
     void eachSubnetGetsPlainRoute() {
-        assertThat(Tables.text(DesiredTable.plain(view(B_AND_C)))).isEqualTo("""
+        assertThat(Tables.text(Hops.plain(view(B_AND_C)))).isEqualTo("""
                 10.42.2.0/24 via 172.16.165.2
                 10.42.3.0/24 via 172.16.165.3
                 10.42.22.0/24 via 172.16.165.2
                 """);
-        assertThat(DesiredTable.plain(PeerView.EMPTY)).isEqualTo(Table.EMPTY);
+        assertThat(Hops.plain(PeerView.EMPTY)).isEqualTo(Table.EMPTY);
     }
 
     @Test
@@ -114,15 +114,15 @@ class DesiredTableTest {
     void installedDesiredTableNeedsNoChange() {
         Seeded.cases(300, random -> {
             Drift drift = new Drift(random, "tunl0");
-            Table before = DesiredTable.throughNexthops(view(drift.claims()), Tables.dump(""));
+            Table before = Hops.throughNexthops(view(drift.claims()), Tables.dump(""));
             PeerView view = view(drift.claims());
-            Table desired = DesiredTable.throughNexthops(view, Tables.dump(Tables.text(before), 114000002L));
+            Table desired = Hops.throughNexthops(view, Tables.dump(Tables.text(before), 114000002L));
             Set<Long> ids = new HashSet<>(List.of(114000002L));
             assertThat(desired.nexthops())
                     .hasSameSizeAs(view.peers())
                     .allMatch(nexthop -> before.nexthops().contains(nexthop) || ids.add(nexthop.id()));
             Dump after = Tables.dump(Tables.text(desired), 114000002L);
-            assertThat(DesiredTable.throughNexthops(view, after)).isEqualTo(desired);
+            assertThat(Hops.throughNexthops(view, after)).isEqualTo(desired);
         });
     }
 }

@@ -34,7 +34,7 @@ class NexthopSwitchOnKernelTest {
             10.42.3.0/24 nhid 114000002 via 172.16.168.113 dev tunl1 onlink""";
 
     private static String routesAfterPass(LinuxKernel kernel, int maxPlainPeers) throws Exception {
-        Reconciler agent = new Reconciler(kernel, AT_A, maxPlainPeers, TunnelFilter.OPEN);
+        Reconciler agent = new Reconciler(kernel, AT_A, maxPlainPeers, List.of());
         assertThat(agent.reconcile(dump -> B_AND_C, dst -> true).failures()).isEmpty();
         return run("ip route show proto 114");
     }

@@ -33,7 +33,7 @@ class NexthopSwitchTest {
 
     /** An agent that uses nexthop objects above this number of peers. 0 is how version 0.1.0 always did it. */
     private Reconciler agent(int limit) {
-        return new Reconciler(kernel, AT_A, limit, TunnelFilter.OPEN);
+        return new Reconciler(kernel, AT_A, limit, List.of());
     }
 
     private static void pass(Reconciler agent, String claims) throws KernelException {
@@ -95,14 +95,14 @@ class NexthopSwitchTest {
 
     @Test
     void largeMeshKeepsObjectsUntilRestart() throws KernelException {
-        Reconciler agent = new Reconciler(kernel, AT_A, true);
+        Reconciler agent = new Reconciler(kernel, AT_A, Reconciler.MAX_PLAIN_PEERS, List.of());
         pass(agent, largeMesh(1000));
         assertThat(withObjects()).isZero();
         pass(agent, largeMesh(1001));
         assertThat(withObjects()).isEqualTo(1001);
         pass(agent, largeMesh(999));
         assertThat(withObjects()).isEqualTo(999);
-        pass(new Reconciler(kernel, AT_A, true), largeMesh(999));
+        pass(new Reconciler(kernel, AT_A, Reconciler.MAX_PLAIN_PEERS, List.of()), largeMesh(999));
         assertThat(withObjects()).isZero();
         assertThat(kernel.nexthops()).isEmpty();
     }
@@ -128,7 +128,7 @@ class NexthopSwitchTest {
                 int limit = random.nextInt(5);
                 List<Map<String, String>> states = new ArrayList<>();
                 Reconciler agent = new Reconciler(
-                        new StepKernel(host.kernel, () -> states.add(host.gateways())), AT_A, limit, TunnelFilter.OPEN);
+                        new StepKernel(host.kernel, () -> states.add(host.gateways())), AT_A, limit, List.of());
                 for (int pass = 0; pass < 3; pass++) {
                     String claims = mesh.claims();
                     history.add("limit " + limit + "\n" + claims);

@@ -7,7 +7,6 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
-import java.util.Collection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +28,7 @@ class ReconcilerTest {
     /** With nexthop objects if the kernel has them, as in a large mesh. */
     private static ReconcileResult pass(FakeKernel kernel, String claims) throws KernelException {
         PeerView view = PeerView.of(Claims.atA(), Claims.of(claims));
-        return new Reconciler(kernel, AT_A, 0, TunnelFilter.OPEN).reconcile(dump -> view, dst -> true);
+        return new Reconciler(kernel, AT_A, 0, List.of()).reconcile(dump -> view, dst -> true);
     }
 
     @Test
@@ -57,26 +56,15 @@ class ReconcilerTest {
     void failedPassStillReadsTunnelState() throws KernelException {
         FakeKernel kernel = kernel(false);
         boolean[] refuses = {false};
-        TunnelFilter filter = new TunnelFilter() {
+        Protection filter = new Protection() {
             @Override
-            public void ensure(Collection<Route> routes) throws KernelException {
+            public void ensure(Plan installed) throws KernelException {
                 if (refuses[0]) {
                     throw new KernelException("the guard is refused", "EINVAL");
                 }
             }
-
-            @Override
-            public void widen(PeerView view, Collection<Route> routes) {}
-
-            @Override
-            public void narrow(PeerView view, Collection<Route> remaining) {}
-
-            @Override
-            public boolean repaired() {
-                return false;
-            }
         };
-        Reconciler reconciler = new Reconciler(kernel, AT_A, true, filter);
+        Reconciler reconciler = new Reconciler(kernel, AT_A, 1000, List.of(filter));
         reconciler.reconcile(dump -> PeerView.EMPTY, dst -> true);
         refuses[0] = true;
         assertThatThrownBy(() -> reconciler.reconcile(dump -> PeerView.EMPTY, dst -> true))
@@ -213,7 +201,7 @@ class ReconcilerTest {
         FakeKernel kernel = kernel(true);
         pass(kernel, "b 172.16.165.244 10.42.2.0/24 10.42.22.0/24");
         PeerView partial = PeerView.of(Claims.atA(), Claims.of("x 172.16.165.9 10.42.2.0/24"));
-        new Reconciler(kernel, AT_A, 0, TunnelFilter.OPEN).reconcile(dump -> partial, dst -> false);
+        new Reconciler(kernel, AT_A, 0, List.of()).reconcile(dump -> partial, dst -> false);
         assertThat(kernel).hasToString("""
                         10.42.2.0/24 nhid 114000002 via 172.16.165.9 dev tunl0 proto onlink onlink
                         10.42.22.0/24 nhid 114000001 via 172.16.165.244 dev tunl0 proto onlink onlink
@@ -256,7 +244,8 @@ class ReconcilerTest {
         kernel.hand("ip address add 192.0.2.9/32 dev tunl0");
         TunnelSettings moved =
                 new TunnelSettings("tunl0", Prefix.parse("10.42.9.0/24"), AT_A.nodeIp(), 0, "mybr0", true);
-        new Reconciler(kernel, moved, true).reconcile(dump -> PeerView.EMPTY, dst -> false);
+        new Reconciler(kernel, moved, Reconciler.MAX_PLAIN_PEERS, List.of())
+                .reconcile(dump -> PeerView.EMPTY, dst -> false);
         assertThat(kernel.link("tunl0")).isEqualTo("tunl0 UP mtu 1480 [192.0.2.9/32, 10.42.9.0/32]");
         assertThat(kernel.link("mybr0")).isEqualTo("mybr0 UP mtu 1480 [10.42.9.1/24]");
         assertThat(kernel).hasToString(PLAIN);
@@ -269,7 +258,7 @@ class ReconcilerTest {
         kernel.hand("ip address add 10.42.1.7/24 dev mybr0");
         TunnelSettings moved =
                 new TunnelSettings("tunl0", Prefix.parse("10.42.9.0/24"), AT_A.nodeIp(), 0, "mybr0", true);
-        Reconciler agent = new Reconciler(kernel, moved, true);
+        Reconciler agent = new Reconciler(kernel, moved, Reconciler.MAX_PLAIN_PEERS, List.of());
         assertThat(agent.reconcile(dump -> PeerView.EMPTY, dst -> false).failures())
                 .extracting(Failure::toString)
                 .containsExactly("ip address del 10.42.1.1/24 dev mybr0: EBUSY, refused");
@@ -284,7 +273,8 @@ class ReconcilerTest {
         FakeKernel kernel = kernel(false);
         TunnelSettings wide = new TunnelSettings("tunl0", AT_A.subnet(), AT_A.nodeIp(), 65_535, "mybr0", true);
         PeerView view = PeerView.of(Claims.atA(), Claims.of(B_AND_C));
-        ReconcileResult result = new Reconciler(kernel, wide, true).reconcile(dump -> view, dst -> true);
+        ReconcileResult result = new Reconciler(kernel, wide, Reconciler.MAX_PLAIN_PEERS, List.of())
+                .reconcile(dump -> view, dst -> true);
         assertThat(result.failures())
                 .extracting(Failure::toString)
                 .containsExactly("ip link set tunl0 mtu 65535: EINVAL, refused");
@@ -297,7 +287,8 @@ class ReconcilerTest {
         FakeKernel kernel = kernel(true);
         pass(kernel, B_AND_C);
         kernel.hand("ip route add 10.99.0.0/24 dev eth0 proto static");
-        assertThat(new Reconciler(kernel, AT_A, true).withdraw()).isEmpty();
+        assertThat(new Reconciler(kernel, AT_A, Reconciler.MAX_PLAIN_PEERS, List.of()).withdraw())
+                .isEmpty();
         assertThat(kernel).hasToString("10.99.0.0/24 dev eth0 proto static scope link\n");
         assertThat(kernel.link("tunl0")).isEqualTo("tunl0 UP mtu 1480 []");
     }
@@ -307,13 +298,14 @@ class ReconcilerTest {
         FakeKernel kernel = kernel(true);
         pass(kernel, B_AND_C);
         kernel.hand("ip route add 10.99.0.0/24 via 172.16.165.250 dev tunl0 proto static onlink");
-        assertThat(new Reconciler(kernel, AT_A, true).withdraw())
+        assertThat(new Reconciler(kernel, AT_A, Reconciler.MAX_PLAIN_PEERS, List.of()).withdraw())
                 .extracting(Failure::toString)
                 .containsExactly("ip address del 10.42.1.0/32 dev tunl0: EBUSY, refused");
         assertThat(kernel).hasToString("10.99.0.0/24 via 172.16.165.250 dev tunl0 proto static onlink\n");
         assertThat(kernel.link("tunl0")).isEqualTo("tunl0 UP mtu 1480 [10.42.1.0/32]");
         kernel.hand("ip route del 10.99.0.0/24");
-        assertThat(new Reconciler(kernel, AT_A, true).withdraw()).isEmpty();
+        assertThat(new Reconciler(kernel, AT_A, Reconciler.MAX_PLAIN_PEERS, List.of()).withdraw())
+                .isEmpty();
         assertThat(kernel.link("tunl0")).isEqualTo("tunl0 UP mtu 1480 []");
     }
 
@@ -324,7 +316,8 @@ class ReconcilerTest {
                 new Change.CreateLink("tunl0", "ipip", Ipv4.ANY),
                 new Change.AddAddress("tunl0", FakeKernel.address("10.42.1.0/32"))));
         pass(kernel, B_AND_C);
-        assertThat(new Reconciler(kernel, AT_A, true).withdraw()).isEmpty();
+        assertThat(new Reconciler(kernel, AT_A, Reconciler.MAX_PLAIN_PEERS, List.of()).withdraw())
+                .isEmpty();
         assertThat(kernel).hasToString("");
         assertThat(kernel.link("tunl0")).isEqualTo("tunl0 UP mtu 1480 [10.42.1.0/32]");
     }

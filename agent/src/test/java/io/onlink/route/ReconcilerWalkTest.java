@@ -27,7 +27,7 @@ class ReconcilerWalkTest {
     void anyHistoryEndsInDesiredTable(boolean nexthops) {
         Seeded.cases(400, random -> {
             FakeKernel kernel = new FakeKernel("172.16.165.33/24", nexthops);
-            Reconciler reconciler = new Reconciler(kernel, LINKS, random.nextInt(4), TunnelFilter.OPEN);
+            Reconciler reconciler = new Reconciler(kernel, LINKS, random.nextInt(4), List.of());
             Drift drift = new Drift(random, "tunl0");
             PeerView view = PeerView.EMPTY;
             List<String> history = new ArrayList<>();

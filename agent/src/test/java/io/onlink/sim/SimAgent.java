@@ -17,6 +17,7 @@ import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
 import io.onlink.mesh.SubnetChoice;
+import io.onlink.route.Carriers;
 import io.onlink.state.BareFiles;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
@@ -100,7 +101,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         this.node = new Node(
                 host.settings(),
                 host.kernel.open(this, () -> !ended),
-                new GuardReconciler(host.guard.open(() -> !ended), host.subnets, was -> {}),
+                Carriers.PLAIN,
+                List.of(new GuardReconciler(host.guard.open(() -> !ended), host.subnets, was -> {})),
                 new NodeStateFile(host.disk(), host.name),
                 cachedPeers,
                 random);

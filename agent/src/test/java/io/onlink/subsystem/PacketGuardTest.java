@@ -45,7 +45,7 @@ class PacketGuardTest {
 
     private void pass(PacketGuard guard) throws KernelException {
         FakeKernel kernel = new FakeKernel("172.16.165.33/24", false);
-        new Reconciler(kernel, LINKS, false, guard.gate()).reconcile(dump -> PeerView.EMPTY, dst -> false);
+        new Reconciler(kernel, LINKS, 1000, guard.protections()).reconcile(dump -> PeerView.EMPTY, dst -> false);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.onlink.subsystem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.PassReport;
+import io.onlink.agent.Reports;
 import io.onlink.agent.Status;
 import io.onlink.config.Seed;
 import io.onlink.inet.Ipv4;
@@ -23,7 +24,7 @@ class SeedReportTest {
 
     private static PassReport pass(boolean viewComplete, int alive) {
         Status status = new Status(true, viewComplete, 0, 0, 0, PeerView.EMPTY, 0, "", "", 0, true, Map.of());
-        return new PassReport("event", 1, null, status, new PassReport.Members(alive, 0, 0, 0), false, List.of());
+        return Reports.of("event", 1, null, status, new PassReport.Members(alive, 0, 0, 0), false, List.of());
     }
 
     @Test

@@ -49,7 +49,10 @@ class UnreachablePrefixesTest {
 
     private static Reconciler reconciler(LinuxKernel kernel) {
         return new Reconciler(
-                kernel, new TunnelSettings("tunl1", Prefix.parse("10.42.1.0/24"), NODE_IP, 0, "", false), false);
+                kernel,
+                new TunnelSettings("tunl1", Prefix.parse("10.42.1.0/24"), NODE_IP, 0, "", false),
+                Integer.MAX_VALUE,
+                List.of());
     }
 
     /** One run of an agent that has these peers, one set after the other. Returns its lines of the status. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.agent.PassReport;
+import io.onlink.agent.Reports;
 import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
@@ -13,6 +14,7 @@ import io.onlink.linux.Namespace;
 import io.onlink.mesh.PeerView;
 import io.onlink.mesh.Rejection;
 import io.onlink.route.Dump;
+import io.onlink.route.Plan;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Table;
 import java.nio.file.Files;
@@ -58,10 +60,9 @@ class WorkloadsTest {
         PeerView view = new PeerView(List.of(), List.of(rejections));
         Dump dump = new Dump(List.of(), Table.EMPTY, Set.of(), false, true);
         ReconcileResult result =
-                new ReconcileResult(view, dump, Table.EMPTY, List.of(), List.of(), true, true, List.of(), mtu);
+                new ReconcileResult(view, Plan.EMPTY, dump, Table.EMPTY, List.of(), List.of(), true, List.of(), mtu);
         Status status = new Status(true, complete, 0, 0, 0, view, 0, "", "", 0, true, Map.of());
-        workloads.update(
-                new PassReport("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+        workloads.update(Reports.of("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
         return await().until(
                         workloads::page,
                         page -> page.isPresent() && page.get().network().mtu() == mtu)

@@ -140,7 +140,7 @@ public final class HostSetup {
         for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
             throw new StartupException(StartupException.statusOf(failure.errno()), failure.toString());
         }
-        return new Carriers(carriers.list(), carriers.header(), carriers.encrypts(), Carriers.PLAIN.guardRules());
+        return carriers;
     }
 
     /** Rejects an alternative name: the kernel would change the link that has it, such as the underlay. */

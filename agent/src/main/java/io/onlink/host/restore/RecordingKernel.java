@@ -51,14 +51,18 @@ public final class RecordingKernel implements Kernel {
                 dump.gateways(),
                 dump.forwarding(),
                 dump.ipv6Forwarding(),
+                dump.notForwarding(),
                 dump.udpPorts());
     }
 
     @Override
     public List<Failure> apply(List<Change> changes) throws KernelException {
         for (Change change : changes) {
-            if (change instanceof Change.EnableForwarding) {
-                noteForwarding();
+            if (change instanceof Change.EnableForwarding enable) {
+                if (enable.link().isEmpty()) {
+                    noteForwarding();
+                }
+                original.noteSysctl(enable.path(), 0);
             } else if (change instanceof Change.SetLooseFilter set
                     && !set.link().startsWith(Device.PREFIX)) {
                 String name = "conf/" + set.link() + "/rp_filter";
@@ -96,7 +100,6 @@ public final class RecordingKernel implements Kernel {
         }
         String redirects = "conf/all/accept_redirects";
         ProcFiles.read(redirects).ifPresent(value -> original.noteSysctl(redirects, value));
-        original.noteSysctl("ip_forward", 0);
     }
 
     private void noteIpv6Forwarding(String bridge) {

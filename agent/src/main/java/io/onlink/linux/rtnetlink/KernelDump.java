@@ -110,6 +110,10 @@ record KernelDump(
                         gateways(connection, oif),
                         ProcFiles.forwarding(),
                         Ipv6Forwarding.isOn(),
+                        byIndex.values().stream()
+                                .filter(link -> !link.forwards())
+                                .map(LinkMessage::name)
+                                .collect(Collectors.toSet()),
                         udpPorts),
                 altered,
                 groups,

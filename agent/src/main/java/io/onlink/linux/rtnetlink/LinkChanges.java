@@ -39,8 +39,8 @@ final class LinkChanges {
 
     /** Makes the change. Returns the error if the kernel rejects it or another program's objects would be lost. */
     Optional<Failure> apply(Change change) throws KernelException {
-        if (change instanceof Change.EnableForwarding) {
-            return ProcFiles.enableForwarding(change);
+        if (change instanceof Change.EnableForwarding enable) {
+            return ProcFiles.enableForwarding(enable);
         }
         if (change instanceof Change.EnableIpv6Forwarding enable) {
             return Ipv6Forwarding.enable(enable);

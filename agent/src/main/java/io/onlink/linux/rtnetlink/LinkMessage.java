@@ -22,13 +22,24 @@ import org.jspecify.annotations.Nullable;
  * @param up IFF_UP
  * @param local local address of a tunnel link, otherwise 0.0.0.0
  * @param remote remote address of a tunnel link, otherwise 0.0.0.0
+ * @param forwards its IPv4 sysctl {@code forwarding}; true for a link without IPv4
  * @param tunnel from IFLA_INFO_DATA, IFLA_GROUP and IFLA_AF_SPEC
  */
 public record LinkMessage(
-        int index, String name, String kind, int mtu, boolean up, Ipv4 local, Ipv4 remote, Link.Tunnel tunnel) {
+        int index,
+        String name,
+        String kind,
+        int mtu,
+        boolean up,
+        Ipv4 local,
+        Ipv4 remote,
+        boolean forwards,
+        Link.Tunnel tunnel) {
     private static final int IFLA_INET_CONF = 1;
 
     /** {@code include/uapi/linux/ip.h}. */
+    private static final int IPV4_DEVCONF_FORWARDING = 1;
+
     private static final int IPV4_DEVCONF_RP_FILTER = 8;
 
     private static final int RP_FILTER_LOOSE = 2;
@@ -43,28 +54,32 @@ public record LinkMessage(
         Kind kind = Kind.NONE;
         int mtu = 0;
         boolean marked = false;
-        AttributeReader families = null;
+        AttributeReader conf = null;
         while (attributes.next()) {
             switch (attributes.type()) {
                 case Uapi.IFLA_IFNAME -> name = attributes.text(Uapi.IFNAMSIZ - 1);
                 case Uapi.IFLA_MTU -> mtu = attributes.u32();
                 case Uapi.IFLA_LINKINFO -> kind = kind(name, attributes.nest());
                 case Uapi.IFLA_GROUP -> marked = attributes.u32() == Route.PROTOCOL;
-                case Uapi.IFLA_AF_SPEC -> families = attributes.nest();
+                case Uapi.IFLA_AF_SPEC -> conf = ipv4Settings(attributes.nest());
                 default -> {
                     // A link has about sixty more attributes.
                 }
             }
         }
         boolean up = (message.u32(8) & Uapi.IFF_UP) != 0;
+        boolean forwards = conf == null || setting(conf, IPV4_DEVCONF_FORWARDING) != 0;
         Device data = kind.data;
         if (data == null) {
-            return new LinkMessage(message.u32(4), name, kind.name, mtu, up, Ipv4.ANY, Ipv4.ANY, Link.Tunnel.NONE);
+            return new LinkMessage(
+                    message.u32(4), name, kind.name, mtu, up, Ipv4.ANY, Ipv4.ANY, forwards, Link.Tunnel.NONE);
         }
         boolean ours = marked && name.startsWith(Device.PREFIX);
         Link.Tunnel tunnel = new Link.Tunnel(
-                data.header(), ours ? Optional.of(data) : Optional.empty(), families != null && isLoose(families));
-        return new LinkMessage(message.u32(4), name, kind.name, mtu, up, data.local(), data.remote(), tunnel);
+                data.header(),
+                ours ? Optional.of(data) : Optional.empty(),
+                conf != null && setting(conf, IPV4_DEVCONF_RP_FILTER) == RP_FILTER_LOOSE);
+        return new LinkMessage(message.u32(4), name, kind.name, mtu, up, data.local(), data.remote(), forwards, tunnel);
     }
 
     /** The contents of IFLA_LINKINFO; data only for a tunnel. */
@@ -85,17 +100,22 @@ public record LinkMessage(
         return kind;
     }
 
-    /** The kernel sends IFLA_INET_CONF as an array that starts with setting 1. */
-    private static boolean isLoose(AttributeReader families) throws NetlinkException {
+    /** A reader at IFLA_INET_CONF; null if there is none. */
+    private static @Nullable AttributeReader ipv4Settings(AttributeReader families) throws NetlinkException {
         while (families.next()) {
             AttributeReader inet = families.nest();
             while (families.type() == Uapi.AF_INET && inet.next()) {
                 if (inet.type() == IFLA_INET_CONF) {
-                    return inet.u32At((IPV4_DEVCONF_RP_FILTER - 1) * Integer.BYTES) == RP_FILTER_LOOSE;
+                    return inet;
                 }
             }
         }
-        return false;
+        return null;
+    }
+
+    /** The kernel sends IFLA_INET_CONF as an array that starts with setting 1. */
+    private static int setting(AttributeReader conf, int number) throws NetlinkException {
+        return conf.u32At((number - 1) * Integer.BYTES);
     }
 
     /** Sets {@code rp_filter} to 2. This also works in a container, where /proc/sys is read-only. */

@@ -151,16 +151,15 @@ public final class ProcFiles {
     }
 
     /** Turns IPv4 forwarding on. Returns the error if that fails. */
-    static Optional<Failure> enableForwarding(Change change) {
+    static Optional<Failure> enableForwarding(Change.EnableForwarding change) {
         try {
-            Files.writeString(FORWARD, "1\n", StandardOpenOption.WRITE);
+            write(change.path(), 1);
             return Optional.empty();
-        } catch (AccessDeniedException e) {
-            return Optional.of(new NetlinkError(Errno.EACCES, "cannot write " + FORWARD).toFailure(change));
         } catch (IOException e) {
             boolean readOnly = String.valueOf(e.getMessage()).contains("Read-only");
+            int errno = e instanceof AccessDeniedException ? Errno.EACCES : readOnly ? Errno.EROFS : Errno.EIO;
             return Optional.of(
-                    new NetlinkError(readOnly ? Errno.EROFS : Errno.EIO, "cannot write " + FORWARD).toFailure(change));
+                    new NetlinkError(errno, "cannot write " + IPV4.resolve(change.path())).toFailure(change));
         }
     }
 }

@@ -4,12 +4,12 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
-import io.onlink.mesh.PeerView;
 import io.onlink.route.Carrier;
 import io.onlink.route.GuardRule;
 import io.onlink.route.PathFacts;
-import io.onlink.route.Table;
+import io.onlink.route.Plan;
 import io.onlink.route.Via;
+import io.onlink.route.Way;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +21,7 @@ import java.util.Set;
  * @param encrypts whether this node encrypts with peers that do
  */
 record Direct(Ipv4 source, boolean encrypts) implements Carrier {
-    private static final Format FORMAT = new Format(2, "direct", 0, Set.of(Family.IPV4), "packets between the subnets");
+    private static final Format FORMAT = new Format(2, "direct", 0, Set.of(Family.IPV4), Optional.empty());
 
     @Override
     public Format format() {
@@ -43,7 +43,7 @@ record Direct(Ipv4 source, boolean encrypts) implements Carrier {
         if (!isOffered(peer)) {
             return Optional.empty();
         }
-        return facts.neighbourOn(peer.nodeIp()).map(link -> new Way(this, Via.gateway(link, source), Optional.empty()));
+        return facts.neighbourOn(peer.nodeIp()).map(link -> Way.of(this, peer.nodeIp(), Via.gateway(link, source)));
     }
 
     private boolean isOffered(Peer peer) {
@@ -53,11 +53,10 @@ record Direct(Ipv4 source, boolean encrypts) implements Carrier {
 
     /** Allows all peers with this carrier, wherever they are: a peer may see a change of the topology first. */
     @Override
-    public Optional<GuardRule> guardRule(PeerView view, Table installed) {
+    public Optional<GuardRule> guardRule(Plan plan) {
         Set<Ipv4> senders = new HashSet<>();
-        view.peers().stream().filter(this::isOffered).forEach(peer -> senders.add(peer.nodeIp()));
-        installed
-                .besideTunnel()
+        plan.peers().stream().filter(one -> isOffered(one.peer())).forEach(one -> senders.addAll(one.endpoints()));
+        plan.kept().routes().stream()
                 .filter(route -> route.via().form() == Via.Form.GATEWAY)
                 .forEach(route -> senders.add(route.gateway()));
         return Optional.of(new GuardRule.WithoutTunnel(senders));

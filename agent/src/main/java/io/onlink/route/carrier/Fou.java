@@ -10,8 +10,10 @@ import io.onlink.route.Device;
 import io.onlink.route.GuardRule;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.Plan;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.Trial;
+import io.onlink.route.Way;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,7 +24,7 @@ import java.util.Set;
  * @param fallback whether it serves blocked paths. If not, it serves pairs in which a node asks for it always
  */
 record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback) implements Carrier {
-    private static final Format FORMAT = new Format(3, "udp", 28, Set.of(Family.IPV4), Outer.FOU.toString());
+    private static final Format FORMAT = new Format(3, "udp", 28, Set.of(Family.IPV4), Optional.of(Outer.FOU));
 
     @Override
     public Format format() {
@@ -56,8 +58,9 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback) im
     }
 
     /** An open port receives from any host. */
-    static Optional<GuardRule> guard(Set<Integer> udpPorts) {
-        return udpPorts.isEmpty()
+    @Override
+    public Optional<GuardRule> guardRule(Plan plan) {
+        return !plan.hasUdpPort()
                 ? Optional.empty()
                 : Optional.of(new GuardRule.Shared(Outer.FOU, FORMAT.overhead(), Family.IPV4, ""));
     }

@@ -7,7 +7,9 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
 import io.onlink.route.Device;
+import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.Way;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,7 +22,7 @@ record PeerGre(Ipv4 nodeIp, long key, OuterHeader header) implements Carrier {
     @Override
     public Format format() {
         return new Format(
-                key == 0 ? 5 : 8, "gre", key == 0 ? 24 : 28, Set.of(Family.IPV4, Family.IPV6), "IP protocol 47 (GRE)");
+                key == 0 ? 5 : 8, "gre", key == 0 ? 24 : 28, Set.of(Family.IPV4, Family.IPV6), Optional.of(Outer.GRE));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.onlink.route.Carrier;
 import io.onlink.route.Device;
 import io.onlink.route.PathFacts;
 import io.onlink.route.SharedIpip;
+import io.onlink.route.Way;
 import java.util.Optional;
 import java.util.Set;
 

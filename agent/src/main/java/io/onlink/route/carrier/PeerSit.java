@@ -7,13 +7,15 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
 import io.onlink.route.Device;
+import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.Way;
 import java.util.Optional;
 import java.util.Set;
 
 /** IPv6 in IPv4 (RFC 4213 section 3) through a link for each peer. */
 record PeerSit(Ipv4 nodeIp, OuterHeader header) implements Carrier {
-    private static final Format FORMAT = new Format(6, "sit", 20, Set.of(Family.IPV6), "IP protocol 41");
+    private static final Format FORMAT = new Format(6, "sit", 20, Set.of(Family.IPV6), Optional.of(Outer.SIT));
 
     @Override
     public Format format() {

@@ -7,13 +7,15 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
 import io.onlink.route.Device;
+import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.Way;
 import java.util.Optional;
 import java.util.Set;
 
 /** ESP in tunnel mode through a link for each peer. Its key, the peer's node IP, selects the pair's IPsec states. */
 record PeerVti(Ipv4 nodeIp) implements Carrier {
-    private static final Format FORMAT = new Format(7, "vti", 20, Set.of(Family.IPV4), "IP protocol 50 (ESP)");
+    private static final Format FORMAT = new Format(7, "vti", 20, Set.of(Family.IPV4), Optional.of(Outer.ESP));
 
     @Override
     public Format format() {

@@ -7,15 +7,10 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
 import io.onlink.route.Carrier;
 import io.onlink.route.Carriers;
-import io.onlink.route.Device;
-import io.onlink.route.GuardRule;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /** Turns the settings into carriers. This is the only class that knows all of them. */
 public final class Selection {
@@ -62,23 +57,9 @@ public final class Selection {
         list.add(new SharedGre(nodeIp, header));
         list.removeIf(carrier -> carrier.format().families().stream()
                 .allMatch(family -> links.subnet(family).isEmpty()));
-        return new Carriers(
-                List.copyOf(list),
-                settings.header(),
-                encrypts,
-                (devices, ports) -> guardRules(devices, ports, required));
-    }
-
-    private static Set<GuardRule> guardRules(Collection<Device> devices, Set<Integer> udpPorts, boolean encryptedOnly) {
-        Set<GuardRule> rules = new HashSet<>();
-        devices.stream()
-                .filter(device -> !device.isShared())
-                .forEach(device -> rules.add(new GuardRule.PeerLink(device.name(), device.remote())));
-        SharedGre.guard(devices).ifPresent(rules::add);
-        Fou.guard(udpPorts).ifPresent(rules::add);
-        if (encryptedOnly) {
-            rules.add(new GuardRule.WithoutTunnel(Set.of()));
-        }
-        return rules;
+        List<Carrier> idle =
+                new ArrayList<>(List.of(new Fou(nodeIp, header, always, true), new SharedGre(nodeIp, header)));
+        idle.removeAll(list);
+        return new Carriers(List.copyOf(list), settings.header(), encrypts, required, List.copyOf(idle));
     }
 }

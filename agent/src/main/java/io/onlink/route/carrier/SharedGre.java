@@ -9,8 +9,9 @@ import io.onlink.route.Device;
 import io.onlink.route.GuardRule;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.Plan;
 import io.onlink.route.Via;
-import java.util.Collection;
+import io.onlink.route.Way;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,7 +19,7 @@ import java.util.Set;
 record SharedGre(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     private static final Device DEVICE =
             new Device(Device.PREFIX + "gre6", "gre", Ipv4.ANY, Ipv4.ANY, 0, 0, OuterHeader.DEFAULT);
-    private static final Format FORMAT = new Format(4, "gre6", 24, Set.of(Family.IPV6), "IP protocol 47 (GRE)");
+    private static final Format FORMAT = new Format(4, "gre6", 24, Set.of(Family.IPV6), Optional.of(Outer.GRE));
 
     @Override
     public Format format() {
@@ -27,7 +28,7 @@ record SharedGre(Ipv4 nodeIp, OuterHeader header) implements Carrier {
 
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
-        return Optional.of(new Way(this, new Via(DEVICE.name(), Via.Form.ENCAP, nodeIp, header), Optional.empty()));
+        return Optional.of(Way.of(this, peer.nodeIp(), new Via(DEVICE.name(), Via.Form.ENCAP, nodeIp, header)));
     }
 
     @Override
@@ -41,9 +42,10 @@ record SharedGre(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     }
 
     /** The link receives GRE from any host. */
-    static Optional<GuardRule> guard(Collection<Device> devices) {
-        return devices.stream()
-                .filter(Device::isShared)
+    @Override
+    public Optional<GuardRule> guardRule(Plan plan) {
+        return plan.allDevices().stream()
+                .filter(device -> device.name().equals(DEVICE.name()))
                 .findFirst()
                 .map(device -> new GuardRule.Shared(Outer.GRE, FORMAT.overhead(), Family.IPV6, device.name()));
     }

@@ -197,7 +197,7 @@ class HostSetupTest {
         kernel.written();
         HostSetup.deleteStale(kernel, NOW, tunnel(STALE, true, ""));
         TunnelSettings links = new TunnelSettings("onl0", Prefix.parse("10.42.1.0/24"), NOW, 0, "", false);
-        assertThat(new Reconciler(kernel, links, true)
+        assertThat(new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of())
                         .reconcile(dump -> PeerView.EMPTY, dst -> false)
                         .tunnelUp())
                 .isTrue();
@@ -237,7 +237,7 @@ class HostSetupTest {
                 }
                 HostSetup host = new HostSetup(new ConfigReader().read(flags, Map.of()), kernel, linux, before);
                 TunnelSettings links = host.links(NOW, List.of(Prefix.parse("10.42.1.0/24")));
-                host.setUp(new Reconciler(kernel, links, true), links);
+                host.setUp(new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of()), links);
             }
         });
         return kernel.written();

@@ -16,6 +16,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +46,7 @@ class CleanupTest {
     /** Runs one pass of an agent that is then killed. */
     private Reconciler agent(String tunnel) throws KernelException {
         RecordingKernel recording = new RecordingKernel(host, host, OriginalState.in(directory));
-        Reconciler agent = new Reconciler(recording, settings(tunnel), true);
+        Reconciler agent = new Reconciler(recording, settings(tunnel), Reconciler.MAX_PLAIN_PEERS, List.of());
         PeerView view = PeerView.of(Claims.atA(), Claims.of("b 172.31.7.2 10.42.2.0/24"));
         assertThat(agent.reconcile(dump -> view, dst -> true).tunnelUp()).isTrue();
         guard = true;

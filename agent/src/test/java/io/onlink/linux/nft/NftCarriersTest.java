@@ -12,10 +12,10 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.GuardBackend;
 import io.onlink.linux.Namespace;
-import io.onlink.mesh.PeerView;
 import io.onlink.route.GuardRule;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
+import io.onlink.route.Plan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -63,10 +64,10 @@ class NftCarriersTest {
     }
 
     private static void pass(GuardReconciler reconciler, Set<GuardRule> rules) throws KernelException {
-        reconciler.ensure(List.of());
-        reconciler.carriers(rules, PeerView.EMPTY, List.of());
-        reconciler.widen(PeerView.EMPTY, List.of());
-        reconciler.narrow(PeerView.EMPTY, List.of());
+        Plan plan = new Plan(List.of(), Map.of(), Plan.EMPTY.kept(), Set.of(), rules);
+        reconciler.ensure(plan);
+        reconciler.widen(plan);
+        reconciler.narrow(plan);
     }
 
     private static GuardReconciler ipv6Only(NftGuard guard) {

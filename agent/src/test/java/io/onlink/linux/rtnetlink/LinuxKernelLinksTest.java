@@ -87,7 +87,8 @@ class LinuxKernelLinksTest {
                 assertThat(kernel.dump().link("tunl1").orElseThrow().addresses())
                         .extracting(Link.Address::maker)
                         .containsExactly(Link.Maker.OTHER);
-                assertThat(new Reconciler(kernel, links, true).withdraw()).isEmpty();
+                assertThat(new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of()).withdraw())
+                        .isEmpty();
                 assertThat(run("ip -brief address show tunl1")).contains("10.42.1.0/32");
             }
         });
@@ -329,7 +330,8 @@ class LinuxKernelLinksTest {
             run("sysctl -qw net.ipv4.ip_forward=0");
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 assertThat(kernel.dump().forwarding()).isFalse();
-                assertThat(kernel.apply(List.of(new Change.EnableForwarding()))).isEmpty();
+                assertThat(kernel.apply(List.of(new Change.EnableForwarding(""))))
+                        .isEmpty();
                 assertThat(kernel.dump().forwarding()).isTrue();
             }
         });

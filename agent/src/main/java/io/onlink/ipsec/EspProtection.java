@@ -1,0 +1,157 @@
+package io.onlink.ipsec;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.NodeName;
+import io.onlink.route.Hop;
+import io.onlink.route.KernelException;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Plan;
+import io.onlink.route.Protection;
+import io.onlink.route.Trial;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Gives every endpoint of the plan its IPsec policies and keys. The loop tells it the plan, gossip brings the messages,
+ * and a thread of its own calls {@link #pass}. Any thread, except where a method names one.
+ */
+public final class EspProtection implements Protection {
+    private final EspReconciler reconciler;
+    private final boolean required;
+    private final LongSupplier clock;
+    private final Consumer<EspReconciler.Result> listener;
+    private final Map<Ipv4, EspReconciler.Received> inbox = new ConcurrentHashMap<>();
+    private final AtomicBoolean rekey = new AtomicBoolean();
+
+    private volatile Plan plan = Plan.EMPTY;
+    private volatile Observed observed = new Observed(List.of(), Set.of(), PathFacts.NONE, true);
+    private volatile Map<Ipv4, EspPeer> lastPeers = Map.of();
+
+    /** Endpoints that nothing unencrypted can be sent to. Belongs to the loop's thread. */
+    private Set<Ipv4> secured = Set.of();
+
+    private record Observed(List<Advertisement> alive, Set<Ipv4> onVti, PathFacts paths, boolean linger) {}
+
+    /**
+     * Changes nothing yet.
+     *
+     * @param clock monotonic, in nanoseconds
+     * @param listener called after each pass, by one thread at a time
+     */
+    public EspProtection(EspReconciler reconciler, LongSupplier clock, Consumer<EspReconciler.Result> listener) {
+        this.reconciler = reconciler;
+        this.required = reconciler.settings().required();
+        this.clock = clock;
+        this.listener = listener;
+    }
+
+    /** If encryption is required, the policies of all endpoints exist when this returns. On the loop's thread. */
+    @Override
+    public void widen(Plan next) throws KernelException {
+        plan = next;
+        if (!required) {
+            return;
+        }
+        Set<Ipv4> endpoints = next.endpoints();
+        if (!secured.containsAll(endpoints)) {
+            for (Map.Entry<Ipv4, PairStatus> pair : pass().pairs().entrySet()) {
+                if (pair.getValue().kind() == PairStatus.Kind.FAILED
+                        && endpoints.contains(pair.getKey())
+                        && !secured.contains(pair.getKey())) {
+                    throw new KernelException(pair.getValue().detail(), "");
+                }
+            }
+        }
+        secured = endpoints;
+    }
+
+    @Override
+    public void narrow(Plan next) throws KernelException {
+        widen(next);
+    }
+
+    /**
+     * Takes the state after a pass of the loop.
+     *
+     * @param alive the agents that gossip hears
+     * @param linger whether keys outlast the routes of their peer
+     */
+    public void observe(List<Hop> hops, List<Advertisement> alive, PathFacts paths, boolean linger) {
+        Set<Ipv4> onVti = hops.stream()
+                .filter(hop -> hop.way().carrier().features().contains(Feature.VTI))
+                .map(hop -> hop.way().endpoint())
+                .collect(Collectors.toUnmodifiableSet());
+        observed = new Observed(alive, onVti, paths, linger);
+    }
+
+    /** Keeps the newest message of a peer for the next pass. Returns false if the sender is no peer. */
+    public boolean receive(Ipv4 from, EspReconciler.Received received) {
+        if (!lastPeers.containsKey(from)) {
+            return false;
+        }
+        inbox.merge(
+                from,
+                received,
+                (old, now) -> old.boot() == now.boot()
+                                && old.message().sequence() > now.message().sequence()
+                        ? old
+                        : now);
+        return true;
+    }
+
+    /** Makes the next pass start to replace all keys. */
+    public void rekey() {
+        rekey.set(true);
+    }
+
+    /** Whether something about the peers has changed since the last pass. */
+    public boolean hasNews() {
+        return !peers().equals(lastPeers);
+    }
+
+    /** Runs a pass on the calling thread. */
+    public synchronized EspReconciler.Result pass() throws KernelException {
+        Map<Ipv4, EspReconciler.Received> messages = Map.copyOf(inbox);
+        messages.forEach(inbox::remove);
+        if (rekey.getAndSet(false)) {
+            reconciler.rekey();
+        }
+        reconciler.linger(observed.linger);
+        lastPeers = peers();
+        EspReconciler.Result result = reconciler.reconcile(lastPeers, messages, clock.getAsLong());
+        listener.accept(result);
+        return result;
+    }
+
+    Map<Ipv4, EspPeer> peers() {
+        Plan planned = plan;
+        Observed now = observed;
+        Map<NodeName, List<Advertisement>> runs =
+                now.alive.stream().collect(Collectors.groupingBy(Advertisement::name));
+        Map<Ipv4, EspPeer> all = new HashMap<>();
+        planned.endpoints().forEach(endpoint -> all.put(endpoint, EspPeer.SILENT));
+        for (Plan.Candidates to : planned.peers()) {
+            NodeName name = to.peer().name();
+            boolean down = Stream.of(Family.values()).anyMatch(family -> now.paths.inUse(name, family) == Trial.FAILS);
+            for (Ipv4 endpoint : to.endpoints()) {
+                Advertisement newest = runs.getOrDefault(name, List.of()).stream()
+                        .filter(run -> run.nodeIp().equals(endpoint))
+                        .reduce((one, other) -> other.supersedes(one) ? other : one)
+                        .orElse(null);
+                all.put(endpoint, new EspPeer(newest, down, now.onVti.contains(endpoint)));
+            }
+        }
+        return all;
+    }
+}

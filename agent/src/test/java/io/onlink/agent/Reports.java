@@ -1,0 +1,36 @@
+package io.onlink.agent;
+
+import io.onlink.route.Change;
+import io.onlink.route.PathFacts;
+import io.onlink.route.ReconcileResult;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Reports of passes, for tests that need no loop. */
+public final class Reports {
+    private Reports() {}
+
+    /** A pass without news from gossip. */
+    public static PassReport of(
+            String trigger,
+            long nanos,
+            ReconcileResult result,
+            Status status,
+            PassReport.Members members,
+            boolean overrun,
+            List<Change> repairs) {
+        return new PassReport(
+                trigger,
+                nanos,
+                result,
+                status,
+                members,
+                overrun,
+                repairs,
+                Optional.empty(),
+                new PassReport.News(List.of(), OptionalLong.empty(), Map.of(), List.of()),
+                PathFacts.NONE);
+    }
+}

@@ -1,0 +1,74 @@
+package io.onlink.ipsec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.PeerView;
+import io.onlink.route.Hops;
+import io.onlink.route.KernelException;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Route;
+import io.onlink.route.Trial;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EspProtectionTest {
+    private static final Peer B =
+            new Peer(new NodeName("b"), Ipv4.parse("192.0.2.2"), List.of(Prefix.parse("10.42.2.0/24")));
+    private static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.3");
+    private static final PeerView VIEW = new PeerView(List.of(B), List.of());
+
+    private final EspProtection protection = new EspProtection(
+            new EspReconciler(
+                    new EspSettings(Ipv4.parse("192.0.2.1"), Set.of(), 1, List.of(), List.of()),
+                    null,
+                    null,
+                    new Random(1)),
+            () -> 0,
+            result -> {});
+
+    private static Advertisement run(long generation, Ipv4 nodeIp) {
+        return new Advertisement(B.name(), generation, generation, nodeIp, 5114, B.subnets(), 1, "test");
+    }
+
+    @Test
+    void gatewaysOfAdoptedRoutesArePeersToo() throws KernelException {
+        protection.widen(Hops.plan(VIEW).keeping(List.of(Route.plain(Prefix.parse("10.42.3.0/24"), ELSEWHERE))));
+        assertThat(protection.peers()).isEqualTo(Map.of(B.nodeIp(), EspPeer.SILENT, ELSEWHERE, EspPeer.SILENT));
+    }
+
+    @Test
+    void newestRunAtTheRoutedAddressGetsKeys() throws KernelException {
+        protection.widen(Hops.plan(VIEW));
+        protection.observe(
+                List.of(), List.of(run(1, B.nodeIp()), run(2, B.nodeIp()), run(3, ELSEWHERE)), PathFacts.NONE, true);
+        assertThat(protection.peers().get(B.nodeIp()).agent()).isEqualTo(run(2, B.nodeIp()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNKNOWN, false", "PASSES, false", "FAILS, true"})
+    void pathIsDownOnlyAfterProbesFail(Trial probes, boolean down) throws KernelException {
+        protection.widen(Hops.plan(VIEW));
+        protection.observe(
+                List.of(),
+                List.of(),
+                new PathFacts() {
+                    @Override
+                    public Trial inUse(NodeName peer, Family family) {
+                        return probes;
+                    }
+                },
+                true);
+        assertThat(protection.peers().get(B.nodeIp()).pathDown()).isEqualTo(down);
+    }
+}

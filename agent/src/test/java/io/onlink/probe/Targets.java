@@ -1,0 +1,54 @@
+package io.onlink.probe;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import io.onlink.route.Carrier;
+import io.onlink.route.Hop;
+import io.onlink.route.Hops;
+import io.onlink.route.Outer;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Via;
+import io.onlink.route.Way;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Peers to probe. */
+final class Targets {
+    private Targets() {}
+
+    /** A peer behind the tunnel. */
+    static Target of(NodeName name, List<Ip> addresses, boolean alive, boolean routed, Ipv4 nodeIp, int mtu) {
+        List<Prefix> subnets =
+                List.of(Prefix.of(addresses.get(0), addresses.get(0).family().bits()));
+        return new Target(Hops.ipip(new Peer(name, nodeIp, subnets, mtu, Set.of())), addresses, alive, routed, false);
+    }
+
+    /** The same peer with a way for each of these formats and links. The first one is in use. */
+    static Target through(Target peer, Map<Integer, String> links) {
+        List<Way> ways = new TreeMap<>(links)
+                .entrySet().stream()
+                        .map(link ->
+                                Way.of(new Numbered(link.getKey()), peer.endpoint(), Via.peerLink(link.getValue())))
+                        .toList();
+        return new Target(new Hop(peer.hop().peer(), ways.get(0), ways, false, 0), peer.addresses(), true, true, false);
+    }
+
+    private record Numbered(int id) implements Carrier {
+        @Override
+        public Format format() {
+            return new Format(id, "ipip", 20, Set.of(Family.IPV4), Optional.of(Outer.IPIP));
+        }
+
+        @Override
+        public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+            return Optional.empty();
+        }
+    }
+}
