@@ -1,24 +1,13 @@
 package io.onlink;
 
-import io.onlink.cli.Commands;
-import io.onlink.cli.Doctor;
 import io.onlink.cli.OnlinkCommand;
-import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
 import io.onlink.daemon.warmup.CdsWarmup;
-import io.onlink.host.preflight.ConfigFileCheck;
-import io.onlink.host.restore.Cleanup;
-import io.onlink.host.restore.OriginalState;
-import io.onlink.host.restore.WorkloadCleanup;
-import io.onlink.linux.NamespaceLock;
-import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.log.Logging;
-import io.onlink.route.KernelException;
 import java.security.Security;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -27,9 +16,6 @@ import org.slf4j.LoggerFactory;
 /** The {@code onlink} command. */
 public final class Main {
     private static final String BUG = "this is a bug in Onlink, please report it; this host's routes stay as they are";
-
-    /** How long {@code onlink cleanup} waits for an agent that was just stopped. */
-    private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
     private Main() {}
 
@@ -44,13 +30,7 @@ public final class Main {
             System.exit(new CdsWarmup(Version.read()).run());
         }
 
-        Commands commands = new Commands(
-                () -> Version.read().toString(),
-                config -> agent(config, Version.read()),
-                Main::cleanup,
-                Doctor::run,
-                ConfigFileCheck::problems);
-        System.exit(run(new OnlinkCommand(commands), args));
+        System.exit(run(new OnlinkCommand(Main::agent), args));
     }
 
     /** An unexpected exception is logged with its stack trace and ends the command with status 70. */
@@ -63,10 +43,10 @@ public final class Main {
         }
     }
 
-    private static int agent(Config config, Version version) {
+    private static int agent(Config config) {
         exitOnError();
         preferCipherProvider();
-        return Daemon.run(config, version);
+        return Daemon.run(config, Version.read());
     }
 
     /**
@@ -101,23 +81,6 @@ public final class Main {
         order.add(1, order.remove(order.size() - 1));
         for (int i = 0; i < order.size(); i++) {
             Security.setProperty("security.provider." + (i + 1), order.get(i));
-        }
-    }
-
-    private static int cleanup(AgentLocation agent) {
-        try (LinuxKernel kernel = LinuxKernel.open(agent.tunnel());
-                NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
-            log().debug("took {}", lock);
-            int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
-            int workloads = WorkloadCleanup.run(agent);
-            return status == 0 ? workloads : status;
-        } catch (KernelException e) {
-            int status = StartupException.statusOf(e.errno());
-            System.err.println("onlink: "
-                    + (status == StartupException.NO_PERMISSION
-                            ? "permission denied; run this command as root (it needs CAP_NET_ADMIN)"
-                            : e.text()));
-            return status;
         }
     }
 }

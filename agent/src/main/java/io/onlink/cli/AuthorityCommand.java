@@ -3,6 +3,7 @@ package io.onlink.cli;
 import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
 import io.onlink.config.StartupException;
+import io.onlink.config.Suggestions;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Authority;
@@ -21,130 +22,84 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code onlink authority}: creates the authority's key and signs grants. Not run on nodes: the key stays off them. */
 final class AuthorityCommand {
-    private static final String INIT = "init";
-    private static final String SIGN = "sign";
-    private static final String SHOW = "show";
     private static final String PRIVATE_KEY = "authority.key";
     private static final String PUBLIC_KEY = "authority.pub";
 
     /** The largest private key file that is read, in bytes. */
     private static final int MAX_KEY_FILE = 8192;
 
-    private final PrintStream out;
-    private final PrintStream err;
+    private AuthorityCommand() {}
 
-    AuthorityCommand(PrintStream out, PrintStream err) {
-        this.out = out;
-        this.err = err;
+    static int init(Invocation call) throws StartupException {
+        return run(call, CommandTable.DIR, directory -> createKeys(directory, call.out()));
     }
 
-    static CommandSpec spec() {
-        CommandSpec authority = CommandSpec.create().addOption(Help.help());
-        authority
-                .usageMessage()
-                .width(100)
-                .description(
-                        "Create and check grants: signed files that say which subnets and addresses a node may claim.");
-        CommandSpec init = command(
-                "Create DIR with a new key pair: authority.key, which is secret, and authority.pub for every node.");
-        init.addPositional(argument("DIR", "The directory for the two files."));
-        CommandSpec sign = command("Print a grant for one node, signed with the key in DIR.");
-        sign.addPositional(argument("DIR", "The directory with authority.key."));
-        sign.addOption(option("--name", "NAME", "The node's name.", false));
-        sign.addOption(option("--node-ip", "ADDRESS", "A node IP that the node may use.", true));
-        sign.addOption(option("--subnet", "PREFIX", "A prefix in which the node's subnets must lie.", true));
-        CommandSpec show = command("Verify a grant and print its contents.");
-        show.addPositional(argument("FILE", "The grant file."));
-        show.addOption(option("--authority", "FILE", "The authority.pub to verify it with.", false));
-        return authority.addSubcommand(INIT, init).addSubcommand(SIGN, sign).addSubcommand(SHOW, show);
+    static int sign(Invocation call) throws StartupException {
+        return run(call, CommandTable.DIR, directory -> printGrant(directory, call));
     }
 
-    private static CommandSpec command(String description) {
-        CommandSpec command = CommandSpec.create().addOption(Help.help());
-        command.usageMessage().description(description).sortOptions(false).width(100);
-        command.parser().collectErrors(true); // see throwFirst
-        return command;
+    static int show(Invocation call) throws StartupException {
+        Path authority = Path.of(call.value(CommandTable.VERIFIER, ""));
+        return run(call, CommandTable.GRANT, file -> verify(file, authority, call.out()));
     }
 
-    private static PositionalParamSpec argument(String label, String description) {
-        return PositionalParamSpec.builder()
-                .paramLabel(label)
-                .type(String.class)
-                .required(true)
-                .description(description)
-                .build();
+    private interface Work {
+        void on(Path file) throws IOException;
     }
 
-    private static OptionSpec option(String name, String label, String description, boolean many) {
-        OptionSpec.Builder option = OptionSpec.builder(name)
-                .paramLabel(label)
-                .required(true)
-                .description(description + (many ? " May be repeated; commas separate values." : ""));
-        return (many ? option.type(List.class).auxiliaryTypes(String.class) : option.type(String.class)).build();
-    }
-
-    int run(CommandLine command, ParseResult parsed) {
-        List<CommandLine> commands = parsed.asCommandLineList();
-        CommandLine last = commands.get(commands.size() - 1);
-        ParseResult parsedCommand = last.getParseResult();
-        if (parsedCommand.isUsageHelpRequested()) {
-            last.usage(out);
-            return 0;
-        }
-        throwFirst(parsedCommand.errors());
-        if (commands.size() == 1) {
-            command.usage(err);
-            return StartupException.USAGE;
-        }
-        Path file = Path.of(parsedCommand.matchedPositionalValue(0, ""));
+    private static int run(Invocation call, Option argument, Work work) throws StartupException {
+        checkUsage(call);
+        Path file = Path.of(call.value(argument, ""));
+        String problem;
         try {
-            switch (last.getCommandName()) {
-                case INIT -> init(file);
-                case SIGN -> sign(file, parsedCommand);
-                default -> show(file, Path.of(parsedCommand.matchedOptionValue("--authority", "")));
-            }
-            return 0;
+            work.on(file);
+            return call.written(0);
         } catch (FileAlreadyExistsException e) {
-            err.println("onlink: " + e.getFile()
-                    + " already exists and was not changed: a new key would invalidate every grant");
+            problem = e.getFile() + " already exists and was not changed: a new key would invalidate every grant";
         } catch (FileSystemException e) {
-            err.println("onlink: " + e.getFile() + ": " + IoErrors.text(e));
+            problem = e.getFile() + ": " + IoErrors.text(e);
         } catch (IOException e) {
-            err.println("onlink: " + file + ": " + IoErrors.text(e));
+            problem = file + ": " + IoErrors.text(e);
         } catch (IllegalArgumentException e) {
-            err.println("onlink: " + e.getMessage());
+            problem = String.valueOf(e.getMessage());
         }
-        return StartupException.CONFIG;
+        throw new StartupException(StartupException.CONFIG, problem);
     }
 
-    /** An unknown option comes first: a misspelt one is also reported as missing. */
-    private static void throwFirst(List<Exception> errors) {
-        errors.stream()
-                .filter(ParameterException.class::isInstance)
-                .map(ParameterException.class::cast)
-                .min(Comparator.comparing(error -> !(error instanceof UnmatchedArgumentException)))
-                .ifPresent(error -> {
-                    throw error;
-                });
+    /** All options are required. An unknown one is reported first: a misspelt one is also missing. */
+    private static void checkUsage(Invocation call) throws StartupException {
+        List<Option> options = call.command().options();
+        if (!call.flags().isEmpty()) {
+            String word = call.flags().get(0).replaceFirst("=.*", "");
+            List<String> names = options.stream().map(Option::name).toList();
+            throw misuse(call, "'" + word + "' is not expected here" + Suggestions.suggest(word, names));
+        }
+        for (Option option : options) {
+            List<String> values = call.values(option);
+            if (values.isEmpty() || values.contains("")) {
+                throw misuse(call, (option.name() + " " + option.label()).strip() + " is missing");
+            }
+            if (values.size() > 1
+                    && !List.of(CommandTable.IPS, CommandTable.SUBNETS).contains(option)) {
+                throw misuse(call, option.name() + " is given " + values.size() + " times");
+            }
+        }
     }
 
-    private void init(Path directory) throws IOException {
+    private static StartupException misuse(Invocation call, String text) {
+        String help = "onlink authority " + call.command().name() + " --help";
+        return new StartupException(StartupException.USAGE, text + "\n'" + help + "' lists what is possible");
+    }
+
+    private static void createKeys(Path directory, PrintStream out) throws IOException {
         Files.createDirectories(directory, mode("rwx------"));
         for (String file : List.of(PRIVATE_KEY, PUBLIC_KEY)) {
             // A new file next to an old one would not match it.
@@ -173,16 +128,14 @@ final class AuthorityCommand {
         return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 
-    private void sign(Path directory, ParseResult parsedCommand) throws IOException {
-        List<String> nodeIps = parsedCommand.matchedOptionValue("--node-ip", List.of());
-        List<String> subnets = parsedCommand.matchedOptionValue("--subnet", List.of());
+    private static void printGrant(Path directory, Invocation call) throws IOException {
         Grant grant = new Grant(
-                parsedCommand.matchedOptionValue("--name", ""),
-                values(nodeIps).map(Ipv4::parse).toList(),
-                values(subnets).map(Prefix::parse).toList());
+                call.value(CommandTable.NAME, ""),
+                values(call.values(CommandTable.IPS)).map(Ipv4::parse).toList(),
+                values(call.values(CommandTable.SUBNETS)).map(Prefix::parse).toList());
         GrantToken token = sign(directory, grant);
-        out.println("# " + grant);
-        out.println(token.base64());
+        call.out().println("# " + grant);
+        call.out().println(token.base64());
     }
 
     /**
@@ -206,7 +159,7 @@ final class AuthorityCommand {
         return texts.stream().flatMap(text -> InputText.values(text).stream());
     }
 
-    private void show(Path file, Path authority) throws IOException {
+    private static void verify(Path file, Path authority, PrintStream out) throws IOException {
         GrantToken token = parse(file, () -> GrantToken.parse(InputText.read(file, GrantToken.MAX_FILE)));
         Authority signer = parse(authority, () -> Authority.parse(InputText.read(authority, Authority.MAX_FILE)));
         Authority.Verdict verdict = signer.verify(token);

@@ -32,7 +32,7 @@ public final class ControlClient {
     public record Reply(int status, String body) {}
 
     /** The largest body, in bytes: enough for the status of 10,000 peers that all have problems. */
-    static final int MAX_BODY = 4 * 1024 * 1024;
+    static final int MAX_BODY = 16 * 1024 * 1024;
 
     /** The largest status line and headers together, in bytes. */
     static final int MAX_HEAD = 8 * 1024;
@@ -117,7 +117,7 @@ public final class ControlClient {
                         "the answer has transfer encoding " + printable(value) + ", which is not supported");
             }
             if (name.equalsIgnoreCase("content-length")) {
-                if (!value.matches("[0-9]{1,7}") || Integer.parseInt(value) > MAX_BODY) {
+                if (!value.matches("[0-9]{1,8}") || Integer.parseInt(value) > MAX_BODY) {
                     throw new IOException("the answer is longer than " + MAX_BODY + " bytes");
                 }
                 return head + Integer.parseInt(value);

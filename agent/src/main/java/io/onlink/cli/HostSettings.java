@@ -20,13 +20,20 @@ final class HostSettings {
             "# Settings of this host's Onlink agent. All others have defaults: onlink agent --help\n";
 
     private final Path file;
-    private final List<String> flags;
+    private final List<String> flags = new ArrayList<>();
 
     /** Takes the flags that the user gave. They take precedence over {@link #add} and are written to the file, too. */
-    HostSettings(List<String> given, Map<String, String> environment) {
-        flags = new ArrayList<>(given);
-        String path = environment.getOrDefault(Setting.CONFIG.variable(), ConfigReader.DEFAULT_FILE.toString());
-        file = Path.of(OnlinkCommand.take(flags, Setting.CONFIG.flag(), path)).toAbsolutePath();
+    HostSettings(Invocation call) {
+        String config = Setting.CONFIG.flag() + "=";
+        String path = call.environment().getOrDefault(Setting.CONFIG.variable(), ConfigReader.DEFAULT_FILE.toString());
+        for (String flag : call.flags()) {
+            if (flag.startsWith(config)) {
+                path = flag.substring(config.length());
+            } else {
+                flags.add(flag);
+            }
+        }
+        file = Path.of(path).toAbsolutePath();
     }
 
     /** The settings file. */
@@ -40,7 +47,11 @@ final class HostSettings {
     }
 
     boolean has(Setting setting) {
-        return flags.stream().anyMatch(flag -> flag.equals(setting.flag()) || flag.startsWith(setting.flag() + "="));
+        return has(setting.flag());
+    }
+
+    private boolean has(String name) {
+        return flags.stream().anyMatch(flag -> flag.startsWith(name + "="));
     }
 
     /** Adds a setting, unless it is there already. */
@@ -54,10 +65,7 @@ final class HostSettings {
     void addAll(List<String> settings) {
         flags.addAll(settings.stream()
                 .map(setting -> "--" + setting)
-                .filter(flag -> {
-                    String name = flag.replaceFirst("=.*", "");
-                    return flags.stream().noneMatch(given -> given.equals(name) || given.startsWith(name + "="));
-                })
+                .filter(flag -> !has(flag.replaceFirst("=.*", "")))
                 .toList());
     }
 
@@ -75,7 +83,7 @@ final class HostSettings {
 
     /** Whether the file has settings. The Debian package installs one that has only comments. */
     boolean exist() throws StartupException {
-        return Files.exists(file)
+        return !Files.notExists(file)
                 && !HostFiles.read(file)
                         .lines()
                         .map(String::strip)

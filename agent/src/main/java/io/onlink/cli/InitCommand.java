@@ -14,7 +14,6 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -28,23 +27,23 @@ final class InitCommand {
     /** An address for documentation (RFC 5737). Only the kernel is asked for the route to it. */
     private static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.1");
 
-    private final PrintStream out;
-    private final AgentStarter starter;
+    private final Invocation call;
     private final UnaryOperator<String> ask;
 
-    InitCommand(PrintStream out, AgentStarter starter) {
-        this(out, starter, InitCommand::askAtTerminal);
+    InitCommand(Invocation call) {
+        this(call, InitCommand::askAtTerminal);
     }
 
     /** {@code ask} returns the user's answer to a question, or an empty text. */
-    InitCommand(PrintStream out, AgentStarter starter, UnaryOperator<String> ask) {
+    InitCommand(Invocation call, UnaryOperator<String> ask) {
+        this.call = call;
         this.ask = ask;
-        this.out = out;
-        this.starter = starter;
     }
 
-    void run(List<String> flags, Map<String, String> environment) throws ConfigException, StartupException {
-        HostSettings settings = new HostSettings(flags, environment);
+    int run() throws ConfigException, StartupException {
+        PrintStream out = call.out();
+        AgentStarter starter = new AgentStarter(out);
+        HostSettings settings = new HostSettings(call);
         settings.checkPermission();
         if (settings.exist()) {
             throw new StartupException(
@@ -85,6 +84,7 @@ final class InitCommand {
         starter.start(settings);
         out.println("To add a host, run this where you can log in to both:");
         out.println("    ssh root@" + config.nodeIp().orElseThrow() + " onlink invite | ssh root@NEW-HOST onlink join");
+        return call.written(0);
     }
 
     private boolean wantsEncryption() {
@@ -100,9 +100,7 @@ final class InitCommand {
     @SuppressWarnings("SystemConsoleNull") // Console.isTerminal needs Java 22
     private static String askAtTerminal(String question) {
         Console console = System.console();
-        return console == null || !JoinCommand.isTerminal()
-                ? ""
-                : Objects.toString(console.readLine("%s", question), "");
+        return console == null || !Streams.isTerminal(0) ? "" : Objects.toString(console.readLine("%s", question), "");
     }
 
     private static Prefix freePrefix(UsedNetworks used) throws StartupException {

@@ -1,8 +1,6 @@
 package io.onlink.cli;
 
-import io.onlink.config.AgentLocation;
 import io.onlink.config.ConfigException;
-import io.onlink.config.ConfigReader;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
@@ -12,46 +10,30 @@ import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
 
 /** {@code onlink invite}: prints an {@link Invitation} to the mesh of this host. */
 final class InviteCommand {
-    /** The directory with the authority's private key. */
-    static final String AUTHORITY = "--authority";
+    private InviteCommand() {}
 
-    /** Settings of the new host that can be given. With a grant, name and node IP are required. */
-    static final List<Setting> OF_NEW_HOST = List.of(Setting.NODE_NAME, Setting.NODE_IP, Setting.SUBNET);
-
-    private final PrintStream out;
-
-    InviteCommand(PrintStream out) {
-        this.out = out;
-    }
-
-    void run(List<String> words, Map<String, String> environment) throws ConfigException, StartupException {
-        List<String> flags = new ArrayList<>(words);
-        String authority = OnlinkCommand.take(flags, AUTHORITY, "");
+    static int run(Invocation call) throws ConfigException, StartupException {
+        String authority = call.value(CommandTable.SIGNER, "");
         Map<Setting, String> host = new EnumMap<>(Setting.class);
-        for (Setting setting : OF_NEW_HOST) {
-            String value = setting == Setting.SUBNET
-                    ? takeList(flags, setting.flag())
-                    : OnlinkCommand.take(flags, setting.flag(), "");
-            if (!value.isEmpty()) {
-                host.put(setting, value);
-            }
-        }
-        AgentLocation agent = new ConfigReader().location(OnlinkCommand.flagsOf(Help.INVITE), flags, environment);
+        host.put(Setting.NODE_NAME, call.value(CommandTable.NEW_NAME, ""));
+        host.put(Setting.NODE_IP, call.value(CommandTable.NEW_IP, ""));
+        host.put(
+                Setting.SUBNET,
+                String.join(" ", call.values(CommandTable.NEW_SUBNET)).strip().replaceAll("[\\s,]+", ","));
+        host.values().removeIf(String::isEmpty);
 
         List<String> settings = new ArrayList<>();
         Map<Setting, String> files = new EnumMap<>(Setting.class);
-        for (String line : askForMesh(agent).lines().toList()) {
+        for (String line : askForMesh(call).lines().toList()) {
             Optional<Setting> file = Invitation.file(line);
             if (file.isPresent()) {
                 files.put(file.get(), HostFiles.read(Path.of(line.substring(line.indexOf('=') + 1))));
@@ -76,39 +58,19 @@ final class InviteCommand {
                 settings.add(setting.key() + "=" + one);
             }
         });
-        out.println("# This is as secret as the mesh key: whoever has it can join the mesh.");
-        out.println("# On the new host, run 'onlink join' and paste it.");
-        out.println(new Invitation(settings, files).text());
-    }
-
-    /** Removes a flag that may be repeated. Returns its values, separated by commas. */
-    private static String takeList(List<String> words, String flag) {
-        StringJoiner values = new StringJoiner(" ");
-        for (int i = 0; i < words.size(); ) {
-            String word = words.get(i);
-            if (word.equals(flag) || word.startsWith(flag + "=")) {
-                int end = Math.min(words.size(), i + (word.equals(flag) ? 2 : 1));
-                values.add(OnlinkCommand.take(words.subList(i, end), flag, ""));
-            } else {
-                i++;
-            }
-        }
-        return values.toString().strip().replaceAll("[\\s,]+", ",");
+        call.out().println("# This is as secret as the mesh key: whoever has it can join the mesh.");
+        call.out().println("# On the new host, run 'onlink join' and paste it.");
+        call.out().println(new Invitation(settings, files).text());
+        return call.written(0);
     }
 
     /** Asks the agent for {@code KEY=VALUE} lines with the settings that all hosts share, and the paths of its files. */
-    private static String askForMesh(AgentLocation agent) throws StartupException {
-        try {
-            ControlClient.Reply reply = new ControlClient(agent.socket()).request("GET", "/v1/mesh");
-            if (reply.status() == 200) {
-                return reply.body();
-            }
-            throw new StartupException(
-                    StartupException.UNAVAILABLE,
-                    "the agent answers with status " + reply.status() + "; restart it if it is of an older version");
-        } catch (IOException e) {
-            throw new StartupException(StartupException.UNAVAILABLE, OnlinkCommand.noAnswer(agent, "GET", e));
+    private static String askForMesh(Invocation call) throws ConfigException, StartupException {
+        ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/mesh");
+        if (reply.status() != AgentCommands.OK) {
+            throw new StartupException(StartupException.UNAVAILABLE, AgentCommands.refusal(reply));
         }
+        return reply.body();
     }
 
     /** A grant for the new host. Without a subnet of its own it may have any in the overlay. */

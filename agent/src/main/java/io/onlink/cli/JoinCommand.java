@@ -6,37 +6,32 @@ import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Key;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code onlink join}: reads an {@link Invitation} and makes this host a member of its mesh. */
 final class JoinCommand {
-    private static final Path STANDARD_INPUT = Path.of("/proc/self/fd/0");
-
-    private final InputStream in;
+    private final Invocation call;
     private final PrintStream out;
-    private final AgentStarter starter;
 
-    JoinCommand(InputStream in, PrintStream out, AgentStarter starter) {
-        this.in = in;
-        this.out = out;
-        this.starter = starter;
+    JoinCommand(Invocation call) {
+        this.call = call;
+        this.out = call.out();
     }
 
-    void run(List<String> flags, Map<String, String> environment) throws ConfigException, StartupException {
-        if (flags.stream().anyMatch(flag -> flag.contains(Invitation.START))) {
+    int run() throws ConfigException, StartupException {
+        if (call.flags().stream().anyMatch(flag -> flag.contains(Invitation.START))) {
             throw new StartupException(
                     StartupException.USAGE,
                     "an invitation is secret, but other users can see arguments, and the shell keeps them in its history;"
                             + " run 'onlink join' and paste the invitation");
         }
-        HostSettings settings = new HostSettings(flags, environment);
+        AgentStarter starter = new AgentStarter(out);
+        HostSettings settings = new HostSettings(call);
         settings.checkPermission();
         Invitation invitation = readInvitation();
         settings.addAll(invitation.settings());
@@ -60,27 +55,19 @@ final class JoinCommand {
             throw occupied("this host already has settings", settings, config.keyFile());
         }
         starter.start(settings);
+        return call.written(0);
     }
 
     private Invitation readInvitation() throws StartupException {
         try {
-            if (isTerminal()) {
+            if (Streams.isTerminal(0)) {
                 out.println("Paste the invitation, which 'onlink invite' prints on a host of the mesh:");
             }
-            return Invitation.read(in);
+            return Invitation.read(call.streams().in());
         } catch (IOException e) {
             throw new StartupException(StartupException.CONFIG, "cannot read the invitation: " + e.getMessage());
         } catch (IllegalArgumentException e) {
             throw new StartupException(StartupException.CONFIG, String.valueOf(e.getMessage()));
-        }
-    }
-
-    /** Whether standard input is a terminal. */
-    static boolean isTerminal() {
-        try {
-            return Files.readSymbolicLink(STANDARD_INPUT).toString().matches("/dev/(pts/|tty|console).*");
-        } catch (IOException e) {
-            return false;
         }
     }
 

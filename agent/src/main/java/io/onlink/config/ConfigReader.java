@@ -56,10 +56,24 @@ public final class ConfigReader {
      * @throws ConfigException with all problems
      */
     public Config read(List<String> flags, Map<String, String> environment) throws ConfigException {
+        return read(flags, environment, false);
+    }
+
+    /** Like {@link #read}, to check a host before its subnet is chosen: an example takes the place of a missing one. */
+    public Config readWithAnySubnet(List<String> flags, Map<String, String> environment) throws ConfigException {
+        return read(flags, environment, true);
+    }
+
+    private Config read(List<String> flags, Map<String, String> environment, boolean anySubnet) throws ConfigException {
         Problems problems = new Problems();
         RawSettings settings = Flags.read(flags, EnumSet.allOf(Setting.class), problems);
         settings.addMissing(Environment.read(environment, problems));
         boolean fileRead = addFile(settings, problems);
+        if (anySubnet
+                && settings.of(Setting.SUBNET).stream()
+                        .allMatch(all -> all.get(0).text().isEmpty())) {
+            settings.add(Setting.SUBNET, "10.42.1.0/24", "example");
+        }
         addHostName(settings, problems);
         settings.addMissing(RawSettings.defaults());
         Config config = config(new Values(settings, problems), fileRead);

@@ -1,5 +1,6 @@
 package io.onlink.config;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -7,8 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads {@code --key value} and {@code --key=value}. */
-final class Flags {
+/** Reads {@code --key value} and {@code --key=value}. A boolean flag without a value means true. */
+public final class Flags {
+    /** A flag with its value. An argument is a value with an empty name. */
+    public record Word(String name, Optional<String> value) {
+        /** The word as one argument: {@code --key=value}. */
+        public String text() {
+            return name + value.map(text -> name.isEmpty() ? text : "=" + text).orElse("");
+        }
+    }
+
     private final Set<Setting> allowed;
     private final Problems problems;
     private final RawSettings settings = new RawSettings();
@@ -21,35 +30,45 @@ final class Flags {
 
     static RawSettings read(List<String> arguments, Set<Setting> allowed, Problems problems) {
         Flags flags = new Flags(allowed, problems);
-        for (int i = 0; i < arguments.size(); ) {
-            String next = i + 1 < arguments.size() ? arguments.get(i + 1) : "--";
-            i += flags.add(arguments.get(i), next);
-        }
+        split(arguments, List.of()).forEach(flags::add);
         flags.checkRepetitions();
         return flags.settings;
     }
 
-    /** Adds one flag; returns how many arguments it used, 1 or 2. */
-    private int add(String argument, String next) {
-        if (!argument.startsWith("-")) {
-            problems.add(
-                    argument.isEmpty() ? "''" : argument,
-                    "argument",
-                    "is not expected here; settings are given as --key value, lists as --key a,b");
-            return 1;
+    /** Finds the value of each flag. {@code switches} are flags that never take the next argument as their value. */
+    public static List<Word> split(List<String> arguments, List<String> switches) {
+        List<Word> words = new ArrayList<>();
+        for (int i = 0; i < arguments.size(); ) {
+            String argument = arguments.get(i++);
+            // Unit files and templates often have "--key value" as one argument.
+            String[] parts = argument.startsWith("-") ? argument.split("[= ]", 2) : new String[] {"", argument};
+            String name = parts[0];
+            boolean bool = Setting.ofKey(withoutDashes(name))
+                    .filter(Setting::isBoolean)
+                    .isPresent();
+            String next = i < arguments.size() ? arguments.get(i) : "--";
+            if (parts.length == 2) {
+                words.add(new Word(name, Optional.of(parts[1])));
+            } else if (switches.contains(name) || next.startsWith(bool ? "-" : "--")) {
+                words.add(new Word(name, bool ? Optional.of("true") : Optional.empty()));
+            } else {
+                words.add(new Word(name, Optional.of(arguments.get(i++))));
+            }
         }
-        // Unit files and templates often have "--key value" as one argument.
-        String[] parts = argument.split("[= ]", 2);
-        String name = parts[0];
-        Optional<String> value =
-                parts.length == 2 ? Optional.of(parts[1]) : Optional.of(next).filter(text -> !text.startsWith("--"));
-        int used = parts.length == 1 && value.isPresent() ? 2 : 1;
-        if (value.isEmpty() && name.equals(Setting.INSECURE.flag())) {
-            value = Optional.of("true");
-        }
+        return words;
+    }
+
+    private void add(Word word) {
+        String name = word.name();
+        Optional<String> value = word.value();
         Optional<Setting> setting =
                 allowed.stream().filter(s -> s.flag().equals(name)).findFirst();
-        if (setting.isEmpty()) {
+        if (name.isEmpty()) {
+            problems.add(
+                    word.text().isEmpty() ? "''" : word.text(),
+                    "argument",
+                    "is not expected here; settings are given as --key value, lists as --key a,b");
+        } else if (setting.isEmpty()) {
             List<String> known = allowed.stream().map(Setting::flag).toList();
             String longName = name.startsWith("--") ? name : "-" + name;
             problems.add(withoutDashes(name), "flag " + name, "no such setting" + Suggestions.suggest(longName, known));
@@ -59,7 +78,6 @@ final class Flags {
             settings.add(setting.get(), value.get(), origin(setting.get()));
             counts.merge(setting.get(), 1, Integer::sum);
         }
-        return used;
     }
 
     private void checkRepetitions() {

@@ -277,6 +277,11 @@ public enum Setting {
         return repeatable;
     }
 
+    /** Whether it takes true or false. Its flag alone means true. */
+    public boolean isBoolean() {
+        return placeholder.equals("BOOLEAN");
+    }
+
     /** The name of the value in help texts, such as {@code PORT}. */
     public String placeholder() {
         return placeholder;

@@ -30,10 +30,13 @@ class AuthorityCommandTest {
         String[] arguments = Arrays.stream(("authority " + words).split(" ", -1))
                 .map(word -> word.replace("DIR", directory.toString()))
                 .toArray(String[]::new);
-        Commands commands = new Commands(
-                () -> "onlink 0.1.0", config -> 1, agent -> 1, (config, fix, json, out) -> 1, config -> List.of());
-        return new OnlinkCommand(commands, InputStream.nullInputStream(), stream(out), stream(err))
-                .run(arguments, Map.of());
+        return command().run(arguments, Map.of());
+    }
+
+    private OnlinkCommand command() {
+        return new OnlinkCommand(
+                CommandTable.root(config -> 1),
+                new Streams(InputStream.nullInputStream(), stream(out), stream(err), false));
     }
 
     private static PrintStream stream(ByteArrayOutputStream bytes) {
@@ -124,10 +127,16 @@ class AuthorityCommandTest {
                 .isEqualTo(78);
         assertThat(err()).isEqualTo("onlink: 10.42.2.1/24 has host bits set; did you mean 10.42.2.0/24?\n");
         assertThat(run("sign DIR --name b --subnet 10.42.2.0/24")).isEqualTo(64);
-        assertThat(err()).contains("Missing required option: '--node-ip=ADDRESS'");
+        assertThat(err()).startsWith("onlink: --node-ip ADDRESS is missing\n");
         assertThat(run("sign DIR --nam b --node-ip 172.16.165.244 --subnet 10.42.2.0/24"))
                 .isEqualTo(64);
-        assertThat(err()).startsWith("onlink: Unknown options: '--nam'").contains("--name");
+        assertThat(err()).startsWith("onlink: '--nam' is not expected here; did you mean --name?\n");
+        assertThat(run("sign DIR --name a --name b --node-ip 172.16.165.244 --subnet 10.42.2.0/24"))
+                .isEqualTo(64);
+        assertThat(err()).startsWith("onlink: --name is given 2 times\n");
+        for (String words : List.of("init", "init DIR/a DIR/b", "show DIR/a --authority", "sing", "--name b")) {
+            assertThat(run(words)).as(words).isEqualTo(64);
+        }
         assertThat(run("sign DIR/nox --name b --node-ip 172.16.165.244 --subnet 10.42.2.0/24"))
                 .isEqualTo(78);
         assertThat(err()).isEqualTo("onlink: DIR/nox/authority.key: no such file\n");
@@ -139,10 +148,7 @@ class AuthorityCommandTest {
 
     @Test
     void usageIsPrintedWithoutACommand() {
-        Commands commands = new Commands(
-                () -> "onlink 0.1.0", config -> 1, agent -> 1, (config, fix, json, out) -> 1, config -> List.of());
-        int status = new OnlinkCommand(commands, InputStream.nullInputStream(), stream(out), stream(err))
-                .run(new String[] {"authority"}, Map.of());
+        int status = command().run(new String[] {"authority"}, Map.of());
         assertThat(status).isEqualTo(64);
         assertThat(err()).contains("Usage: onlink authority", "init", "sign", "show");
     }

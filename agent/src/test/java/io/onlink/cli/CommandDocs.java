@@ -14,7 +14,7 @@ public final class CommandDocs {
     public static void main(String[] args) throws IOException {
         Path directory = Path.of(args[0]);
         Files.createDirectories(directory);
-        CommandLine onlink = new CommandLine(Help.root());
+        CommandLine onlink = new CommandLine(Help.spec(CommandTable.root(config -> 0)));
         Files.writeString(directory.resolve("onlink.bash"), AutoComplete.bash("onlink", onlink));
         int status = ManPageGenerator.generateManPage(
                 directory.toFile(), null, new boolean[0], false, onlink.getCommandSpec());

@@ -41,11 +41,11 @@ class ControlClientTest {
 
     @Test
     void longerAnswerIsRefused() {
-        assertThatThrownBy(() -> ask("HTTP/1.1 200 OK\r\nContent-Length: 4194305\r\n\r\n"))
-                .hasMessage("the answer is longer than 4194304 bytes");
+        assertThatThrownBy(() -> ask("HTTP/1.1 200 OK\r\nContent-Length: 16777217\r\n\r\n"))
+                .hasMessage("the answer is longer than 16777216 bytes");
         assertRefused(
                 "HTTP/1.1 200 OK\r\n\r\n" + "x".repeat(2 * ControlClient.MAX_BODY),
-                "the answer is longer than 4194304 bytes");
+                "the answer is longer than 16777216 bytes");
     }
 
     @Test

@@ -95,11 +95,12 @@ class NewHostTest {
     @CsvSource({"y, true", "sure/ YES, true", "n, false", "'', false"})
     void initOffersEncryption(String typed, boolean encrypts) throws Exception {
         Iterator<String> answers = List.of(typed.split("/", -1)).iterator();
-        PrintStream output = new PrintStream(out, true, StandardCharsets.UTF_8);
-        new InitCommand(output, new AgentStarter(output), question -> answers.next())
-                .run(
-                        List.of("--node-ip=172.16.0.1", "--key-file=" + file("key"), "--run-dir=" + work),
-                        Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()));
+        Invocation call = Invocation.parse(
+                CommandTable.root(config -> 0).subcommand("init").orElseThrow(),
+                List.of("--node-ip=172.16.0.1", "--key-file=" + file("key"), "--run-dir=" + work),
+                Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()),
+                streams(""));
+        assertThat(new InitCommand(call, question -> answers.next()).run()).isZero();
         assertThat(Files.readString(file("onlink.yaml")).contains("\nencrypt: require\n"))
                 .isEqualTo(encrypts);
         assertThat(printed(out).contains("is not encrypted")).isNotEqualTo(encrypts);
@@ -118,6 +119,29 @@ class NewHostTest {
                         "tos: 0xb8",
                         "subnet: [10.50.2.0/24, 10.50.3.0/24, 10.50.4.0/24]");
         assertThat(run("", "config", "b")).as(printed(err)).isZero();
+    }
+
+    @Test
+    void flagWithoutValueIsWrittenAsTrue() throws Exception {
+        assertThat(join("b", invite(MESH + "masquerade=false\n"), "--masquerade", "--probe", "no"))
+                .as(printed(err))
+                .isZero();
+        assertThat(init("--masquerade", "--probe", "no")).as(printed(err)).isZero();
+        for (String host : List.of("a", "b")) {
+            assertThat(Files.readAllLines(file(host + "/onlink.yaml"))).contains("masquerade: true", "probe: false");
+        }
+    }
+
+    @Test
+    void configFlagNamesTheFileToWrite() {
+        assertThat(init("--config", file("other.yaml").toString()))
+                .as(printed(err))
+                .isZero();
+        assertThat(file("other.yaml"))
+                .content()
+                .contains("\nsubnet: 10.50.1.0/24\n")
+                .doesNotContain("config:");
+        assertThat(file("a/onlink.yaml")).doesNotExist();
     }
 
     @Test
@@ -220,7 +244,8 @@ class NewHostTest {
     @Test
     void inviteNeedsAnAgent() {
         assertThat(run("", "invite", "a")).isEqualTo(69);
-        assertThat(printed(err)).startsWith("onlink: no agent is running at " + file("a") + "; start it with ");
+        assertThat(printed(err))
+                .startsWith("onlink: no agent is running at " + file("a") + "; this host has no settings yet");
     }
 
     /** The new host may have any subnet of the overlay, unless one is given. */
@@ -301,16 +326,18 @@ class NewHostTest {
                             ? List.of()
                             : List.of("--key-file", file(host + "/key").toString()));
         }
-        Commands commands =
-                new Commands(() -> "", config -> 0, agent -> 0, (config, fix, json, to) -> 0, config -> List.of());
-        return new OnlinkCommand(
-                        commands,
-                        new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-                        new PrintStream(out, true, StandardCharsets.UTF_8),
-                        new PrintStream(err, true, StandardCharsets.UTF_8))
+        return new OnlinkCommand(CommandTable.root(config -> 0), streams(input))
                 .run(
                         words.toArray(String[]::new),
                         Map.of("ONLINK_CONFIG", file(host + "/onlink.yaml").toString()));
+    }
+
+    private Streams streams(String input) {
+        return new Streams(
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                false);
     }
 
     private Path file(String name) {

@@ -10,22 +10,33 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
-/** A fake agent that answers one request on {@code onlink.sock} with the given text. */
+/** A fake agent that answers one request on {@code onlink.sock} with each of the given texts. */
 final class OneAnswer implements AutoCloseable {
     private final ServerSocketChannel server;
-    private final CompletableFuture<String> request = new CompletableFuture<>();
+    private final List<CompletableFuture<String>> requests;
 
-    OneAnswer(Path directory, String answer) throws IOException {
+    OneAnswer(Path directory, String... answers) throws IOException {
+        requests = Stream.of(answers)
+                .map(answer -> new CompletableFuture<String>())
+                .toList();
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         server.bind(UnixDomainSocketAddress.of(directory.resolve("onlink.sock")));
-        Thread thread = new Thread(() -> serve(answer), "one-answer");
+        Thread thread = new Thread(() -> serveAll(answers), "one-answer");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void serve(String answer) {
+    private void serveAll(String[] answers) {
+        for (int i = 0; i < answers.length; i++) {
+            serve(answers[i], requests.get(i));
+        }
+    }
+
+    private void serve(String answer, CompletableFuture<String> request) {
         try (SocketChannel client = server.accept()) {
             InputStream in = Channels.newInputStream(client);
             StringBuilder received = new StringBuilder();
@@ -45,7 +56,15 @@ final class OneAnswer implements AutoCloseable {
 
     /** The request line and headers. */
     String request() {
-        return request.join();
+        return requests.get(0).join();
+    }
+
+    /** The pages that were requested so far. */
+    List<String> pages() {
+        return requests.stream()
+                .filter(CompletableFuture::isDone)
+                .map(request -> request.join().split(" ", 3)[1])
+                .toList();
     }
 
     @Override

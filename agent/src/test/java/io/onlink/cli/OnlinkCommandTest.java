@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
+import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
+import io.onlink.config.Version;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -15,12 +17,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OnlinkCommandTest {
@@ -28,7 +33,7 @@ class OnlinkCommandTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final List<Config> agents = new ArrayList<>();
     private final List<AgentLocation> cleanups = new ArrayList<>();
-    private List<String> problems = List.of();
+    private boolean terminal;
 
     @TempDir
     Path directory;
@@ -39,7 +44,7 @@ class OnlinkCommandTest {
     @BeforeEach
     void createSettingsFile() throws Exception {
         Path file = Files.createFile(directory.resolve("onlink.yaml"));
-        environment = Map.of("ONLINK_CONFIG", file.toString(), "ONLINK_NODE_NAME", "a");
+        environment = new HashMap<>(Map.of("ONLINK_CONFIG", file.toString(), "ONLINK_NODE_NAME", "a"));
     }
 
     @Test
@@ -66,7 +71,7 @@ class OnlinkCommandTest {
 
     @Test
     void configPrintsSettingsWithTheirSource() {
-        assertThat(run("config", "--subnet", "10.42.1.0/24")).isZero();
+        assertThat(run("config", "--subnet", "10.42.1.0/24", "--insecure")).isZero();
         assertThat(printed(out).lines())
                 .hasSize(Setting.values().length)
                 .startsWith("node-name: a  # environment ONLINK_NODE_NAME", "node-ip: auto  # default")
@@ -82,10 +87,15 @@ class OnlinkCommandTest {
 
     @Test
     void configChecksKeyAndGrantFiles() {
-        problems = List.of("key file /k: does not exist", "grant: /g is no grant file");
-        assertThat(run("config", "--subnet", "10.42.1.0/24")).isEqualTo(78);
+        Path key = directory.resolve("key");
+        Path grant = directory.resolve("grant");
+        assertThat(run("config", "--subnet", "10.42.1.0/24", "--key-file=" + key, "--grant=" + grant))
+                .isEqualTo(78);
         assertThat(printed(out)).contains("subnet: 10.42.1.0/24  # flag --subnet");
-        assertThat(printed(err)).isEqualTo("onlink: key file /k: does not exist\nonlink: grant: /g is no grant file\n");
+        assertThat(printed(err).lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("onlink: ").contains(key.toString()),
+                        line -> assertThat(line).startsWith("onlink: ").contains(grant.toString()));
     }
 
     @Test
@@ -94,7 +104,8 @@ class OnlinkCommandTest {
             assertThat(run(full, "keygen")).isEqualTo(74);
         }
         try (PrintStream full = new PrintStream("/dev/full", StandardCharsets.UTF_8)) {
-            assertThat(run(full, "config", "--subnet", "10.42.1.0/24")).isEqualTo(74);
+            assertThat(run(full, "config", "--subnet", "10.42.1.0/24", "--insecure"))
+                    .isEqualTo(74);
         }
         try (PrintStream full = new PrintStream("/dev/full", StandardCharsets.UTF_8);
                 OneAnswer agent = new OneAnswer(directory, "HTTP/1.1 200 OK\r\n\r\nnode    a\n")) {
@@ -163,7 +174,10 @@ class OnlinkCommandTest {
     @Test
     void historyFormatCanBeAnywhere() throws Exception {
         for (String flags : List.of(
-                "history -o json --run-dir=DIR", "history --run-dir DIR -o json", "history -o=json --run-dir=DIR")) {
+                "history -o json --run-dir=DIR",
+                "history --run-dir DIR -o json",
+                "history -o=json --run-dir=DIR",
+                "history --json --run-dir DIR")) {
             try (OneAnswer agent = new OneAnswer(directory, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n[]")) {
                 assertThat(run(flags.replace("DIR", directory.toString()).split(" ", -1)))
                         .isZero();
@@ -178,6 +192,7 @@ class OnlinkCommandTest {
         for (String flags : List.of(
                 "explain 10.42.2.7 -o json --run-dir=DIR",
                 "explain --run-dir DIR -o json 10.42.2.7",
+                "explain --run-dir DIR --json 10.42.2.7",
                 "explain -o=json --run-dir=DIR 10.42.2.7")) {
             try (OneAnswer agent = new OneAnswer(directory, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")) {
                 assertThat(run(flags.replace("DIR", directory.toString()).split(" ", -1)))
@@ -255,7 +270,7 @@ class OnlinkCommandTest {
             assertThat(run("leave", "--run-dir", directory.toString())).isEqualTo(1);
             assertThat(agent.request()).startsWith("POST /v1/leave HTTP/1.1\r\n");
         }
-        assertThat(printed(err)).isEqualTo("onlink: the agent answers with status 409: leaving already\n");
+        assertThat(printed(err)).isEqualTo("onlink: leaving already\n");
         assertThat(printed(out)).isEmpty();
     }
 
@@ -271,6 +286,7 @@ class OnlinkCommandTest {
 
     @Test
     void statusWithoutAnAgentEndsWith69() throws Exception {
+        Files.writeString(directory.resolve("onlink.yaml"), "subnet: 10.42.1.0/24\n");
         assertThat(run("status", "--run-dir", directory.toString())).isEqualTo(69);
         // Leaves a stale socket.
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)
@@ -281,6 +297,112 @@ class OnlinkCommandTest {
                 .hasSize(2)
                 .containsOnly("onlink: no agent is running at " + directory
                         + "; start it with 'systemctl start onlink', or give its --run-dir");
+    }
+
+    @Test
+    void hostWithoutSettingsIsToldToInitOrJoin() throws Exception {
+        Files.writeString(directory.resolve("onlink.yaml"), "# as the package installs it\n");
+        assertThat(run("status", "--run-dir", directory.toString())).isEqualTo(69);
+        Files.delete(directory.resolve("onlink.yaml"));
+        assertThat(run("status", "--check", "--run-dir", directory.toString())).isEqualTo(69);
+        assertThat(printed(err).lines())
+                .hasSize(2)
+                .containsOnly("onlink: no agent is running at " + directory + "; this host has no settings yet: start a"
+                        + " mesh with 'onlink init', join one with 'onlink join', or give its --run-dir");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, status,                200,         /v1/status,                     0",
+        "true,  status,                200,         /v1/status.tty,                 0",
+        "true,  status,                404 200,     /v1/status.tty /v1/status,      0",
+        "true,  status --json,         200,         /v1/status.json,                0",
+        "false, status --check,        200 200,     /v1/status /v1/check,           0",
+        "true,  status --check,        200 409,     /v1/status.tty /v1/check,       1",
+        "false, status --check --json, 200 409,     /v1/status.json /v1/check,      1",
+        "false, status --check,        200 404 200, /v1/status /v1/check /readyz,   0",
+        "false, status --check,        200 404 503, /v1/status /v1/check /readyz,   1",
+    })
+    void statusAsksForTheRightPages(boolean atTerminal, String words, String statuses, String pages, int exit)
+            throws Exception {
+        terminal = atTerminal;
+        environment.put("ONLINK_RUN_DIR", directory.toString());
+        try (OneAnswer agent = new OneAnswer(directory, answers(statuses, "page"))) {
+            assertThat(run(words.split(" ", -1))).isEqualTo(exit);
+            assertThat(String.join(" ", agent.pages())).isEqualTo(pages);
+        }
+        assertThat(printed(out)).isEqualTo("page\n");
+        assertThat(printed(err)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TERM, xterm, true", "NO_COLOR, '', true", "NO_COLOR, 1, false", "TERM, dumb, false"})
+    void colourCanBeTurnedOff(String variable, String value, boolean colour) throws Exception {
+        terminal = true;
+        environment.put(variable, value);
+        String page = "\u001b[1;32mworks\u001b[m [0m\n";
+        try (OneAnswer agent = new OneAnswer(directory, answers("200", page))) {
+            assertThat(run("status", "--run-dir", directory.toString())).isZero();
+            assertThat(agent.pages()).containsExactly("/v1/status.tty");
+        }
+        assertThat(printed(out)).isEqualTo(colour ? page : "works [0m\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"paths, 1", "rekey, 1", "invite, 69"})
+    void olderAgentNeedsARestart(String command, int exit) throws Exception {
+        try (OneAnswer agent = new OneAnswer(directory, answers("404", "There is no such page."))) {
+            assertThat(run(command, "--run-dir", directory.toString())).isEqualTo(exit);
+            assertThat(agent.pages()).hasSize(1);
+        }
+        assertThat(printed(err))
+                .isEqualTo(
+                        "onlink: the running agent is older than this command; restart it: systemctl restart onlink\n");
+    }
+
+    @Test
+    void booleanFlagsNeedNoValue() {
+        environment.putAll(Map.of(
+                "ONLINK_SUBNET", "10.42.1.0/24", "ONLINK_OVERLAY_CIDR", "10.42.0.0/16", "ONLINK_LINKS", "per-peer"));
+        for (Setting setting :
+                Stream.of(Setting.values()).filter(Setting::isBoolean).toList()) {
+            String flag = setting.flag();
+            Map.of("F", true, "F --mtu 1400", true, "F true", true, "F=false", false, "F no --mtu 1400", false)
+                    .forEach((words, value) -> {
+                        assertThat(run(("agent " + words.replace("F", flag)).split(" ", -1)))
+                                .as(printed(err))
+                                .isEqualTo(7);
+                        assertThat(agents.remove(0).effective())
+                                .map(Object::toString)
+                                .contains(setting.key() + ": " + value + "  # flag " + flag);
+                    });
+        }
+        assertThat(run("doctor", "--masquerade", "-o", "json")).isEqualTo(1);
+        assertThat(run("doctor", "--probe", "--json", "--insecure", "--fix")).isEqualTo(1);
+        assertThat(printed(out)).isEqualTo("[10.42.1.0/24] false true\n[10.42.1.0/24] true true\n");
+    }
+
+    @Test
+    void switchWithAValueIsRefused() {
+        assertThat(run("doctor", "--fix=false")).isEqualTo(78);
+        assertThat(printed(err)).isEqualTo("onlink: --fix: takes no value\n");
+        assertThat(run("doctor", "--fix", "false")).isEqualTo(78);
+        assertThat(printed(out)).isEmpty();
+    }
+
+    @Test
+    void everyHelpHasExamples() {
+        checkHelp(CommandTable.root(config -> 0), "");
+    }
+
+    private void checkHelp(Command command, String words) {
+        out.reset();
+        assertThat(run((words + "--help").split(" ", -1))).isZero();
+        assertThat(printed(out))
+                .startsWith("Usage: onlink " + words)
+                .containsPattern("\nExamples:\n  .*onlink " + words.strip());
+        assertThat(printed(out).lines()).allMatch(line -> line.length() <= 100);
+        command.subcommands().forEach(one -> checkHelp(one, words + one.name() + " "));
     }
 
     @Test
@@ -319,20 +441,21 @@ class OnlinkCommandTest {
     @Test
     void versionIsPrinted() {
         assertThat(run("--version")).isZero();
-        assertThat(printed(out)).isEqualTo("onlink 0.1.0 (unknown)\n");
+        assertThat(printed(out)).isEqualTo(Version.read() + "\n");
     }
 
     @Test
     void helpListsTheCommands() {
         assertThat(run("--help")).isZero();
         assertThat(printed(out)).contains("agent", "leave", "status", "cleanup", "config", "--version");
+        assertThat(printed(out)).contains("\nSet up a mesh:\n  init ", "\nSee what is going on:\n  status ");
     }
 
     @Test
     void agentHelpListsEverySetting() {
         assertThat(run("agent", "--mut", "1400", "--help")).isZero();
         for (Setting setting : Setting.values()) {
-            assertThat(printed(out)).contains(setting.flag() + "=");
+            assertThat(printed(out)).contains(setting.flag() + (setting.isBoolean() ? "[=" : "="));
         }
         assertThat(printed(out)).contains("Unit: bytes.").doesNotContain("%%");
     }
@@ -374,22 +497,43 @@ class OnlinkCommandTest {
     }
 
     private int run(PrintStream to, String... arguments) {
-        Commands commands = new Commands(
-                () -> "onlink 0.1.0 (unknown)",
-                config -> {
-                    agents.add(config);
-                    return 7;
-                },
-                agent -> {
-                    cleanups.add(agent);
+        Command root = CommandTable.root(config -> {
+            agents.add(config);
+            return 7;
+        });
+        List<Command> commands =
+                root.subcommands().stream().map(this::withoutKernel).toList();
+        return new OnlinkCommand(
+                        new Command(root.name(), root.group(), commands, root.help()),
+                        new Streams(InputStream.nullInputStream(), to, stream(err), terminal))
+                .run(arguments, environment);
+    }
+
+    /** Replaces the actions that would change this machine. */
+    private Command withoutKernel(Command command) {
+        Command.Action action = switch (command.name()) {
+            case "cleanup" ->
+                call -> {
+                    cleanups.add(call.location());
                     return 8;
-                },
-                (config, fix, json, printed) -> {
-                    printed.println(config.subnets() + " " + fix + " " + json);
+                };
+            case "doctor" ->
+                call -> {
+                    Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
+                    call.out().println(config.subnets() + " " + call.has(CommandTable.FIX) + " " + call.wantsJson());
                     return 1;
-                },
-                config -> problems);
-        return new OnlinkCommand(commands, InputStream.nullInputStream(), to, stream(err)).run(arguments, environment);
+                };
+            default -> command.action();
+        };
+        return new Command(
+                command.name(), command.group(), command.options(), action, command.subcommands(), command.help());
+    }
+
+    /** Answers for {@link OneAnswer} with these HTTP statuses. */
+    private static String[] answers(String statuses, String body) {
+        return Stream.of(statuses.split(" ", -1))
+                .map(status -> "HTTP/1.1 " + status + " X\r\n\r\n" + body)
+                .toArray(String[]::new);
     }
 
     private static PrintStream stream(ByteArrayOutputStream bytes) {

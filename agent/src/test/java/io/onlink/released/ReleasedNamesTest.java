@@ -3,7 +3,6 @@ package io.onlink.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.cli.Commands;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReleasedNamesTest {
-    private static final Pattern OPTIONS = Pattern.compile("(?m)^ +(?:(-\\w), )?(--[a-z-]+|-\\w)(?=[= ]|$)");
+    private static final Pattern OPTIONS = Pattern.compile("(?m)^ +(?:(-\\w), )?(--[a-z-]+|-\\w)(?=[=\\[ ]|$)");
     private static final Pattern SUBCOMMANDS = Pattern.compile("(?m)^  ([a-z]+) ");
     private static final Pattern METRIC = Pattern.compile("(?m)^\\| `(\\w+)` \\| (\\w+) \\| (.*?) \\| ");
     private static final Pattern ALERT = Pattern.compile("(?m)^ *- alert: (\\w+)$");
@@ -44,7 +43,7 @@ class ReleasedNamesTest {
 
     /**
      * Each command gets a released flag and an unknown one, which keeps it from acting. It must object to the unknown one only.
-     * The remaining flags are read by picocli, from the same definition as the help.
+     * The commands of the authority have no settings, and AuthorityCommandTest uses all their flags.
      */
     @Test
     void commandsAndOptions() {
@@ -87,7 +86,8 @@ class ReleasedNamesTest {
 
     /** Adds a command, its options and its subcommands, as its help lists them. */
     private void addCommand(List<String> names, List<String> words) {
-        String[] help = help(words).split("\nCommands:\n", 2);
+        // The options come first, then the groups of commands, each under a heading, then the examples.
+        String[] help = help(words).split("\nExamples:\n", 2)[0].split("\n\n[A-Z][a-z ]+:\n", 2);
         String command = String.join(" ", words);
         names.add(("onlink " + command).strip());
         OPTIONS.matcher(help[0])
@@ -120,9 +120,7 @@ class ReleasedNamesTest {
         System.setOut(new PrintStream(output, true, UTF_8));
         System.setErr(System.out);
         try {
-            Commands commands =
-                    new Commands(() -> "", config -> 0, place -> 0, (config, fix, json, to) -> 0, config -> List.of());
-            int status = new OnlinkCommand(commands)
+            int status = new OnlinkCommand(config -> 0)
                     .run(
                             arguments.toArray(String[]::new),
                             Map.of(

@@ -1,12 +1,10 @@
 package io.onlink.daemon.warmup;
 
-import io.onlink.cli.Commands;
 import io.onlink.cli.ControlClient;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
-import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.LibC;
@@ -86,9 +84,10 @@ public final class CdsWarmup {
                 for (String page : List.of("/livez", "/readyz", "/metrics")) {
                     client.request("GET", page);
                 }
-                command("status", "--run-dir", directory.resolve(node).toString());
-                command("history", "--run-dir", directory.resolve(node).toString());
-                command("leave", "--run-dir", directory.resolve(node).toString());
+                for (String command : List.of("status", "history", "leave")) {
+                    String[] arguments = {command, "--run-dir=" + directory.resolve(node)};
+                    new OnlinkCommand(config -> 0).run(arguments, Map.of());
+                }
             }
             first.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
             second.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
@@ -153,30 +152,14 @@ public final class CdsWarmup {
             "--run-dir=" + own,
             "--state-dir=" + own
         };
-        Commands commands = new Commands(
-                build::toString,
-                config -> new Daemon(
-                                config,
-                                build,
-                                linux -> new DryRunKernel(
-                                        linux, Ipv4.parse(nodeIp), Prefix.parse(subnet), routed::countDown))
-                        .run(),
-                place -> 0,
-                (config, fix, json, out) -> 0,
-                ConfigFileCheck::problems);
-        Thread thread = Worker.thread("warmup-" + number, () -> new OnlinkCommand(commands).run(arguments, Map.of()));
+        OnlinkCommand command = new OnlinkCommand(config -> new Daemon(
+                        config,
+                        build,
+                        linux -> new DryRunKernel(linux, Ipv4.parse(nodeIp), Prefix.parse(subnet), routed::countDown))
+                .run());
+        Thread thread = Worker.thread("warmup-" + number, () -> command.run(arguments, Map.of()));
         thread.start();
         return thread;
-    }
-
-    private void command(String... arguments) {
-        new OnlinkCommand(new Commands(
-                        build::toString,
-                        config -> 0,
-                        place -> 0,
-                        (config, fix, json, out) -> 0,
-                        ConfigFileCheck::problems))
-                .run(arguments, Map.of());
     }
 
     private static void clear(Path directory) throws IOException {

@@ -1,0 +1,163 @@
+package io.onlink.cli;
+
+import io.onlink.cli.ControlClient.Reply;
+import io.onlink.config.AgentLocation;
+import io.onlink.config.ConfigException;
+import io.onlink.config.ConfigReader;
+import io.onlink.config.StartupException;
+import io.onlink.host.workload.ContainerRuntime;
+import io.onlink.inet.Ip;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.Path;
+
+/** The commands that ask the running agent over its control socket. */
+final class AgentCommands {
+    static final int OK = 200;
+
+    /** The agent did what it could and names what is left to do (RFC 9110 section 15.3.3). */
+    private static final int ACCEPTED = 202;
+
+    /** The agent is of an earlier release, which lacks the page. */
+    private static final int NOT_FOUND = 404;
+
+    private static final String LEAVE = "/v1/leave";
+    private static final String COLOUR = "\u001b\\[[0-9;]*m";
+
+    private final Invocation call;
+    private final AgentLocation agent;
+
+    AgentCommands(Invocation call, AgentLocation agent) {
+        this.call = call;
+        this.agent = agent;
+    }
+
+    /** Finds the agent. A mistake in the YAML file, made after the agent's start, is only a warning here. */
+    private static AgentCommands of(Invocation call) throws ConfigException {
+        try {
+            return new AgentCommands(call, call.location());
+        } catch (ConfigException e) {
+            AgentLocation agent =
+                    new ConfigReader().locationWithoutFile(call.settings(), call.flags(), call.environment());
+            String where = "; asking the agent at " + agent.runDir();
+            e.problems().forEach(problem -> call.streams().err().println("onlink: warning: " + problem + where));
+            return new AgentCommands(call, agent);
+        }
+    }
+
+    static int status(Invocation call) throws ConfigException, StartupException {
+        boolean check = call.has(CommandTable.CHECK);
+        boolean json = call.wantsJson();
+        AgentCommands agent = of(call);
+        agent.print(json ? agent.ask("GET", "/v1/status.json") : agent.statusText());
+        return call.written(check && agent.getEither("/v1/check", "/readyz").status() != OK ? 1 : 0);
+    }
+
+    private Reply statusText() throws StartupException {
+        Reply reply = call.streams().terminal() ? getEither("/v1/status.tty", "/v1/status") : ask("GET", "/v1/status");
+        boolean colour = call.environment().getOrDefault("NO_COLOR", "").isEmpty()
+                && !"dumb".equals(call.environment().get("TERM"));
+        return colour ? reply : new Reply(reply.status(), reply.body().replaceAll(COLOUR, ""));
+    }
+
+    static int explain(Invocation call) throws ConfigException, StartupException {
+        Ip address;
+        try {
+            address = Ip.parse(call.value(CommandTable.ADDRESS, ""));
+        } catch (IllegalArgumentException e) {
+            throw new StartupException(StartupException.CONFIG, "explain: " + e.getMessage());
+        }
+        return show(call, "/" + address);
+    }
+
+    static int network(Invocation call) throws ConfigException, StartupException {
+        String runtime = call.value(CommandTable.RUNTIME, "");
+        if (ContainerRuntime.of(runtime).isEmpty()) {
+            String problem = runtime.isEmpty() ? "the runtime is missing" : "there is no runtime '" + runtime + "'";
+            throw new StartupException(
+                    StartupException.CONFIG, "network: " + problem + "; give one of " + ContainerRuntime.labels());
+        }
+        return show(call, "/" + runtime);
+    }
+
+    /** Prints the page that has the command's name, or one below it. */
+    static int show(Invocation call, String below) throws ConfigException, StartupException {
+        String page = "/v1/" + call.command().name() + (call.wantsJson() ? ".json" : "") + below;
+        AgentCommands agent = of(call);
+        agent.print(agent.ask("GET", page));
+        return call.written(0);
+    }
+
+    /** Asks the agent to do what the command's name says. */
+    static int request(Invocation call) throws ConfigException, StartupException {
+        return of(call).post("/v1/" + call.command().name());
+    }
+
+    /** If the location is uncertain, this fails: the wrong agent might leave. */
+    static int leave(Invocation call) throws ConfigException, StartupException {
+        return new AgentCommands(call, call.location()).post(LEAVE);
+    }
+
+    private int post(String page) throws StartupException {
+        print(ask("POST", page));
+        return 0; // the agent has done it, whether this was printed or not
+    }
+
+    private void print(Reply reply) throws StartupException {
+        if (reply.status() != OK) {
+            throw new StartupException(reply.status() == ACCEPTED ? StartupException.UNAVAILABLE : 1, refusal(reply));
+        }
+        call.out().print(reply.body() + (reply.body().isEmpty() || reply.body().endsWith("\n") ? "" : "\n"));
+        call.out().flush();
+    }
+
+    /** Why the agent did not answer with {@link #OK}. */
+    static String refusal(Reply reply) {
+        return reply.status() == NOT_FOUND
+                ? "the running agent is older than this command; restart it: systemctl restart onlink"
+                : reply.body().stripTrailing();
+    }
+
+    private Reply getEither(String page, String ofOlderAgent) throws StartupException {
+        Reply reply = ask("GET", page);
+        return reply.status() == NOT_FOUND ? ask("GET", ofOlderAgent) : reply;
+    }
+
+    Reply ask(String method, String page) throws StartupException {
+        try {
+            return new ControlClient(agent.socket()).request(method, page);
+        } catch (IOException e) {
+            throw new StartupException(StartupException.UNAVAILABLE, noAnswer(page, e));
+        }
+    }
+
+    private String noAnswer(String page, IOException failure) {
+        Path socket = agent.socket();
+        boolean missing = failure instanceof ConnectException;
+        try {
+            socket.getFileSystem().provider().checkAccess(socket, AccessMode.WRITE);
+        } catch (AccessDeniedException e) {
+            return "permission denied; run this command as root";
+        } catch (IOException e) {
+            missing = true;
+        }
+        if (!missing) {
+            return "the agent at " + agent.runDir() + " does not answer: " + failure.getMessage() + "; see its log";
+        }
+        String next = page.equals(LEAVE) ? "remove its routes with 'onlink cleanup'" : howToStart();
+        return "no agent is running at " + agent.runDir() + "; " + next + ", or give its --run-dir";
+    }
+
+    private String howToStart() {
+        try {
+            if (!new HostSettings(call).exist()) {
+                return "this host has no settings yet: start a mesh with 'onlink init', join one with 'onlink join'";
+            }
+        } catch (StartupException e) {
+            // There is a file, but this user cannot read it.
+        }
+        return "start it with 'systemctl start onlink'";
+    }
+}

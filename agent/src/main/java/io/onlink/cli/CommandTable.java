@@ -1,0 +1,166 @@
+package io.onlink.cli;
+
+import static io.onlink.cli.Option.optional;
+import static io.onlink.cli.Option.required;
+
+import io.onlink.config.Config;
+import io.onlink.config.Setting;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/** Every command with its options and its help. Help lists them in this order. */
+final class CommandTable {
+    private static final String SET_UP = "Set up a mesh";
+    private static final String SEE = "See what is going on";
+    private static final String CHANGE = "Change and remove";
+    private static final String BY_HAND = "Set up by hand";
+
+    static final Option FORMAT = optional("-o", "FORMAT", "The output format: text or json.\nDefault: text.");
+    static final Option JSON = optional("--json", "", "The same as -o json.");
+    static final Option CHECK = optional("--check", "", "End with exit status 1 if there is a problem.");
+    static final Option FIX = optional("--fix", "", "Make the safe repairs. Some of them write files in /etc.");
+    static final Option ADDRESS = required("", "ADDRESS", "An IPv4 or IPv6 address.");
+    static final Option RUNTIME =
+            required("", "RUNTIME", "docker (28 and newer), docker-27 (27 and older), podman or cni.");
+
+    static final Option NEW_NAME = optional("--node-name", "NAME", "The node-name of the new host.");
+    static final Option NEW_IP = optional("--node-ip", "ADDRESS", "The node-ip of the new host.");
+    static final Option NEW_SUBNET = optional("--subnet", "PREFIX", "The subnet of the new host." + Option.REPEATABLE);
+    static final Option SIGNER = optional("--authority", "DIR", "Add a grant, signed with the key in this directory.");
+
+    static final Option DIR = required("", "DIR", "The directory of authority.key and authority.pub.");
+    static final Option NAME = required("--name", "NAME", "The node's name.");
+    static final Option IPS = required("--node-ip", "ADDRESS", "A node IP that it may use." + Option.REPEATABLE);
+    static final Option SUBNETS = required("--subnet", "PREFIX", "A prefix for its subnets." + Option.REPEATABLE);
+    static final Option GRANT = required("", "FILE", "The grant file.");
+    static final Option VERIFIER = required("--authority", "FILE", "The authority.pub to verify it with.");
+
+    private static final List<Option> ALL = settings(Setting.values());
+    private static final List<Option> PLACE = settings(Setting.RUN_DIR, Setting.CONFIG);
+    private static final List<Option> PAGE = with(PLACE, JSON, FORMAT);
+    private static final List<Option> INVITE = with(PLACE, NEW_NAME, NEW_IP, NEW_SUBNET, SIGNER);
+    private static final List<Option> CLEANUP =
+            settings(Setting.STATE_DIR, Setting.TUNNEL, Setting.RUN_DIR, Setting.CONFIG);
+
+    // init and join accept all settings. Help lists those that differ from host to host.
+    private static final List<Option> INIT = with(
+            settings(Setting.NODE_NAME, Setting.MASQUERADE, Setting.CONFIG),
+            Option.of(Setting.OVERLAY_CIDR, "Default: a private /16 that this host does not use."),
+            Option.of(Setting.NODE_IP, "Default: the address from which this host reaches other networks."),
+            Option.of(Setting.SUBNET, "Default: auto."),
+            Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
+            Option.of(Setting.BRIDGE, "Default: " + InitCommand.BRIDGE + "."));
+    private static final List<Option> JOIN = with(
+            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.MASQUERADE, Setting.CONFIG),
+            Option.of(Setting.SUBNET, "Default: auto."),
+            Option.of(Setting.BRIDGE, "Default: the same as on the host that invites."));
+
+    private static final List<Command> AUTHORITY = List.of(
+            new Command("init", "Commands", List.of(DIR), AuthorityCommand::init, """
+                    Create a key pair: authority.key, which is secret, and authority.pub for every node.
+                    $ onlink authority init /srv/mesh"""),
+            new Command("sign", "Commands", List.of(DIR, NAME, IPS, SUBNETS), AuthorityCommand::sign, """
+                    Print a grant for one node, signed with the key in DIR.
+                    $ onlink authority sign /srv/mesh --name b --node-ip 172.16.0.7 --subnet 10.42.2.0/24 > b.grant"""),
+            new Command("show", "Commands", List.of(GRANT, VERIFIER), AuthorityCommand::show, """
+                    Verify a grant and print its contents.
+                    $ onlink authority show b.grant --authority /srv/mesh/authority.pub"""));
+
+    private CommandTable() {}
+
+    /** The command {@code onlink}. {@code agent} runs an agent until it stops, and returns the exit status. */
+    static Command root(ToIntFunction<Config> agent) {
+        List<Command> commands = List.of(
+                new Command("init", SET_UP, INIT, call -> new InitCommand(call).run(), """
+                        Start a new mesh with this host as the first one.
+                        Writes its settings and the mesh key, and starts its agent.
+                        All flags of 'onlink agent' can be given. They are written to the settings file.
+                        $ onlink init
+                        $ onlink init --overlay-cidr 10.42.0.0/16 --encrypt require --masquerade"""),
+                new Command("invite", SET_UP, INVITE, InviteCommand::run, """
+                        Print an invitation for another host. It is as secret as the mesh key.
+                        A grant needs the new host's name and node IP. Without --subnet, it allows any in the overlay.
+                        $ onlink invite | ssh root@NEW-HOST onlink join
+                        $ onlink invite --authority /srv/mesh --node-name b --node-ip 172.16.0.7"""),
+                new Command("join", SET_UP, JOIN, call -> new JoinCommand(call).run(), """
+                        Join a mesh with an invitation.
+                        Reads the invitation from standard input, writes this host's settings, and starts its agent.
+                        All flags of 'onlink agent' can be given. They are written to the settings file.
+                        $ onlink join                # then paste the invitation
+                        $ ssh root@FIRST-HOST onlink invite | onlink join --subnet 10.42.7.0/24"""),
+                new Command("status", SEE, with(PAGE, CHECK), AgentCommands::status, """
+                        Show whether the mesh works: problems, peers and routes.
+                        The output has colour on a terminal, unless NO_COLOR is set.
+                        $ onlink status
+                        $ onlink status --check --json"""),
+                new Command("doctor", SEE, with(ALL, FIX, JSON, FORMAT), HostCommands::doctor, """
+                        Find what on this host blocks the mesh. Needs no running agent.
+                        --fix enables forwarding and loads the tunnel's module if that is needed. It also writes \
+                        files in /etc/systemd/network and /etc/NetworkManager/conf.d, so that systemd-networkd and \
+                        NetworkManager leave the mesh's links alone. 'onlink cleanup' and a purge of the package \
+                        leave these files there.
+                        $ onlink doctor
+                        $ onlink doctor --fix"""),
+                new Command("paths", SEE, PAGE, call -> AgentCommands.show(call, ""), """
+                        Show round trip, loss and MTU of the path to each peer.
+                        $ onlink paths"""),
+                new Command("explain", SEE, with(PAGE, ADDRESS), AgentCommands::explain, """
+                        Show how packets get to an address, or why there is no route.
+                        $ onlink explain 10.42.2.7"""),
+                new Command("history", SEE, PAGE, call -> AgentCommands.show(call, ""), """
+                        Show recent changes and their causes.
+                        $ onlink history --json"""),
+                new Command("network", "Connect containers", with(PLACE, RUNTIME), AgentCommands::network, """
+                        Print the commands or the file that connect Docker, Podman or CNI to the mesh.
+                        $ onlink network docker | sh
+                        $ onlink network podman | sh"""),
+                new Command("renumber", CHANGE, PLACE, AgentCommands::request, """
+                        Choose another subnet, if another host has this one's.
+                        Needs subnet: auto. This host's workloads then need new addresses.
+                        $ onlink renumber"""),
+                new Command("rekey", CHANGE, PLACE, AgentCommands::request, """
+                        Replace this host's IPsec keys now. Does not change the mesh key.
+                        No packet is lost, and no host is expelled. To change the mesh key, see 'onlink keygen --help'.
+                        $ onlink rekey"""),
+                new Command("leave", CHANGE, PLACE, AgentCommands::leave, """
+                        Leave the mesh: notify all peers, remove this host's Onlink routes and stop the agent.
+                        $ onlink leave"""),
+                new Command("cleanup", CHANGE, CLEANUP, HostCommands::cleanup, """
+                        Remove what a stopped agent left on this host.
+                        $ onlink leave; onlink cleanup"""),
+                new Command("agent", BY_HAND, ALL, call -> agent.applyAsInt(call.config()), """
+                        Run the agent until SIGTERM or 'onlink leave'.
+                        Each setting is read from its flag, such as --node-ip, or else from the environment \
+                        (ONLINK_NODE_IP), or else from the YAML file (node-ip). Otherwise it has its default. \
+                        A boolean flag without a value means true.
+                        $ onlink agent --subnet 10.42.2.0/24 --seed 172.16.0.1"""),
+                new Command("config", BY_HAND, ALL, HostCommands::config, """
+                        Check the settings, and print each with its source.
+                        Reads flags, environment and files as 'onlink agent' does. Does not ask a running agent.
+                        $ onlink config --config new.yaml"""),
+                new Command("keygen", BY_HAND, List.of(), HostCommands::keygen, """
+                        Print a new mesh key.
+                        To change the key of a mesh, append the new key to the key file on every host; then move it \
+                        to the first line on every host; then remove the old key.
+                        $ (umask 077; onlink keygen > /etc/onlink/key)    # the first key of a mesh"""),
+                new Command("authority", BY_HAND, AUTHORITY, """
+                        Create and check grants, which say what a node may claim.
+                        $ onlink authority init /srv/mesh"""));
+        return new Command("onlink", "", commands, """
+                Connects this host to an IPIP mesh: keeps routes to the subnets of all other nodes.
+                $ onlink init                                      # on the first host
+                $ onlink invite | ssh root@NEW-HOST onlink join    # add a host
+                $ onlink status                                    # does it work?
+                $ onlink network docker | sh                       # connect Docker
+                $ onlink COMMAND --help                            # flags and examples of a command""");
+    }
+
+    private static List<Option> settings(Setting... settings) {
+        return Stream.of(settings).map(Option::of).toList();
+    }
+
+    private static List<Option> with(List<Option> last, Option... first) {
+        return Stream.concat(Stream.of(first), last.stream()).toList();
+    }
+}

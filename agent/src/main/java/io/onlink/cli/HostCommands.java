@@ -1,0 +1,62 @@
+package io.onlink.cli;
+
+import io.onlink.config.AgentLocation;
+import io.onlink.config.Config;
+import io.onlink.config.ConfigException;
+import io.onlink.config.ConfigReader;
+import io.onlink.config.StartupException;
+import io.onlink.crypto.Key;
+import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.restore.Cleanup;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.host.restore.WorkloadCleanup;
+import io.onlink.linux.NamespaceLock;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.route.KernelException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.LoggerFactory;
+
+/** The short commands that need no running agent. */
+final class HostCommands {
+    /** How long {@code onlink cleanup} waits for an agent that was just stopped. */
+    private static final Duration STOP_TIME = Duration.ofSeconds(5);
+
+    private HostCommands() {}
+
+    static int keygen(Invocation call) throws ConfigException, StartupException {
+        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
+        call.out().println(Key.newText(new SecureRandom()));
+        return call.written(0);
+    }
+
+    static int config(Invocation call) throws ConfigException, StartupException {
+        Config config = call.config();
+        config.effective().forEach(call.out()::println);
+        List<String> problems = ConfigFileCheck.problems(config);
+        problems.forEach(problem -> call.streams().err().println("onlink: " + problem));
+        return call.written(problems.isEmpty() ? 0 : StartupException.CONFIG);
+    }
+
+    static int doctor(Invocation call) throws ConfigException, StartupException {
+        Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
+        return call.written(Doctor.run(config, call.has(CommandTable.FIX), call.wantsJson(), call.out()));
+    }
+
+    static int cleanup(Invocation call) throws ConfigException, StartupException {
+        AgentLocation agent = call.location();
+        try (LinuxKernel kernel = LinuxKernel.open(agent.tunnel());
+                NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
+            LoggerFactory.getLogger(HostCommands.class).debug("took {}", lock);
+            int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
+            int workloads = WorkloadCleanup.run(agent);
+            return status == 0 ? workloads : status;
+        } catch (KernelException e) {
+            int status = StartupException.statusOf(e.errno());
+            String denied = "permission denied; run this command as root (it needs CAP_NET_ADMIN)";
+            throw new StartupException(status, status == StartupException.NO_PERMISSION ? denied : e.text());
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.onlink.cli;
+
+import io.onlink.config.AgentLocation;
+import io.onlink.config.Config;
+import io.onlink.config.ConfigException;
+import io.onlink.config.ConfigReader;
+import io.onlink.config.Flags;
+import io.onlink.config.Flags.Word;
+import io.onlink.config.Setting;
+import io.onlink.config.StartupException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * One run of a command.
+ *
+ * @param own the options that the command reads itself
+ * @param flags all other words, for {@link ConfigReader}; each flag has the form {@code --key=value}
+ */
+record Invocation(
+        Command command, List<Word> own, List<String> flags, Map<String, String> environment, Streams streams) {
+    static Invocation parse(Command command, List<String> words, Map<String, String> environment, Streams streams) {
+        List<Option> options =
+                command.options().stream().filter(one -> one.setting() == null).toList();
+        List<String> switches = options.stream()
+                .filter(one -> one.label().isEmpty())
+                .map(Option::name)
+                .toList();
+        List<String> names = new ArrayList<>(options.stream().map(Option::name).toList());
+        List<Word> own = new ArrayList<>();
+        List<String> flags = new ArrayList<>();
+        for (Word word : Flags.split(words, switches)) {
+            // A command has at most one argument.
+            if (word.name().isEmpty() ? names.remove("") : names.contains(word.name())) {
+                own.add(word);
+            } else {
+                flags.add(word.text());
+            }
+        }
+        return new Invocation(command, own, flags, environment, streams);
+    }
+
+    /** One value for each time that the option is given; a missing value is an empty text. */
+    List<String> values(Option option) {
+        return own.stream()
+                .filter(word -> word.name().equals(option.name()))
+                .map(word -> word.value().orElse(""))
+                .toList();
+    }
+
+    /** The last value of the option. */
+    String value(Option option, String defaultValue) {
+        return values(option).stream().reduce(defaultValue, (earlier, later) -> later);
+    }
+
+    /** Whether the switch is given. */
+    boolean has(Option option) throws StartupException {
+        if (!values(option).stream().allMatch(String::isEmpty)) {
+            throw new StartupException(StartupException.CONFIG, option.name() + ": takes no value");
+        }
+        return !values(option).isEmpty();
+    }
+
+    boolean wantsJson() throws StartupException {
+        String format = value(CommandTable.FORMAT, "text").toLowerCase(Locale.ROOT);
+        if (!format.matches("text|json")) {
+            throw new StartupException(StartupException.CONFIG, "-o: '" + format + "' is not text or json");
+        }
+        return has(CommandTable.JSON) || format.equals("json");
+    }
+
+    /** The settings among the command's options. */
+    Set<Setting> settings() {
+        return command.options().stream()
+                .map(Option::setting)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+    }
+
+    Config config() throws ConfigException {
+        return new ConfigReader().read(flags, environment);
+    }
+
+    AgentLocation location() throws ConfigException {
+        return new ConfigReader().location(settings(), flags, environment);
+    }
+
+    PrintStream out() {
+        return streams.out();
+    }
+
+    /** Returns the status, unless the output was lost: a key file, for example, would be empty. */
+    int written(int status) throws StartupException {
+        if (out().checkError()) {
+            throw new StartupException(
+                    StartupException.NOT_WRITTEN,
+                    "cannot write the output: the disk is full, or the program that reads it has ended");
+        }
+        return status;
+    }
+}
