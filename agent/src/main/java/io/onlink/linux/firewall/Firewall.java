@@ -8,10 +8,14 @@ import io.onlink.linux.firewall.FirewallRules.Name;
 import io.onlink.linux.firewall.FirewallRules.Rule;
 import io.onlink.linux.firewall.FirewallRules.Table;
 import io.onlink.linux.netlink.Datagrams;
+import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageWriter;
+import io.onlink.linux.netlink.NetlinkConnection.Answer;
 import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
+import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.nft.NftUapi;
 import io.onlink.route.KernelException;
 import java.util.LinkedHashSet;
@@ -29,30 +33,67 @@ public final class Firewall {
 
     private static final int READ_ATTEMPTS = 3;
 
-    /** The table of the setting {@code masquerade}. It keeps the sources of the mesh's packets, whatever later rules say. */
-    private static final String OWN_NAT = "onlink-nat";
+    private static final Datagrams.Source KERNEL = () -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER);
+
+    private static final Firewall NONE = new Firewall(new FirewallRules(), List.of());
+
+    private static final Firewall FORBIDDEN = new Firewall(
+            new FirewallRules(), List.of("the firewall cannot be read without CAP_NET_ADMIN, so it was not judged"));
 
     private final FirewallRules rules;
+    private final List<String> unjudged;
 
-    Firewall(FirewallRules rules) {
+    Firewall(FirewallRules rules, List<String> unjudged) {
         this.rules = rules;
+        this.unjudged = unjudged;
     }
 
     /** Reads the firewall. It is empty if the kernel has no nftables or the agent may not read it. */
     public static Firewall read() throws KernelException {
-        return read(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
+        return read(KERNEL);
     }
 
     static Firewall read(Datagrams.Source source) throws KernelException {
+        return NONE.refreshed(source);
+    }
+
+    /** Returns this firewall if it cannot have changed, which costs one request. Otherwise reads it again. */
+    public Firewall refreshed() throws KernelException {
+        return refreshed(KERNEL);
+    }
+
+    Firewall refreshed(Datagrams.Source source) throws KernelException {
         try (NetlinkConnection connection = new NetlinkConnection(source)) {
             for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
-                FirewallRules rules = new FirewallRules();
-                if (read(connection, rules)) {
-                    return new Firewall(rules);
+                // The generation comes first, so that the next call notices a change between two dumps.
+                FirewallRules now = new FirewallRules();
+                connection.request().start(NftUapi.NFT_MSG_GETGEN, 0).bytes(0, 0, 0, 0);
+                for (NetlinkError error : connection.execute(into(now)).values()) {
+                    if (error.errno() == Errno.EINVAL || error.errno() == Errno.EOPNOTSUPP) {
+                        return NONE; // The kernel has nfnetlink, but no nf_tables.
+                    }
+                    throw error.toException("read the firewall");
+                }
+                if (rules.holdAt(now)) {
+                    return this;
+                }
+                if (read(connection, now)) {
+                    return new Firewall(now, now.unjudged());
                 }
             }
+        } catch (KernelException e) {
+            return switch (e.errno()) {
+                case "EPROTONOSUPPORT" -> NONE;
+                case "EPERM", "EACCES" -> FORBIDDEN;
+                default -> throw e;
+            };
         }
         throw new KernelException("the firewall changed during each of " + READ_ATTEMPTS + " readings", "EINTR");
+    }
+
+    /** One sentence for each part of the firewall that {@link #blocking} skips although it could drop packets. */
+    public List<String> unjudged() {
+        return unjudged;
     }
 
     /** Returns false if a dump was interrupted, so that rules may be missing. */
@@ -83,19 +124,29 @@ public final class Firewall {
         if (!set.isEmpty()) {
             message.text(NftUapi.NFTA_SET_ELEM_LIST_SET, set);
         }
-        return !connection
-                .dumpOnce(answer, part -> {
-                    rules.add(part);
-                    return null;
-                })
-                .interrupted();
+        Name name = new Name(table, set);
+        Answer<?> result = connection.dumpUntil(answer, into(rules), () -> !set.isEmpty() && rules.set(name) == null);
+        NetlinkError error = result.error();
+        // ENOENT: the table or set was deleted meanwhile, in a new generation.
+        if (error != null && error.errno() != Errno.ENOENT) {
+            throw error.toException("read the firewall");
+        }
+        return !result.interrupted();
+    }
+
+    private static NetlinkConnection.Decoder<Object> into(FirewallRules rules) {
+        return message -> {
+            rules.add(message);
+            return null;
+        };
     }
 
     /** The rules that drop the mesh's packets. */
     public List<BlockingRule> blocking(MeshTraffic traffic) throws KernelException {
         Set<BlockingRule> blocking = new LinkedHashSet<>();
+        // The table of the setting masquerade keeps the sources of the mesh's packets, whatever later rules say.
         boolean keepsSources = rules.baseChains().stream()
-                .anyMatch(base -> base.name().table().name().equals(OWN_NAT));
+                .anyMatch(base -> base.name().table().name().equals(NatTable.NAME));
         List<MeshPacket> packets = traffic.packets().stream()
                 .filter(packet -> !keepsSources || packet.way() != BlockingRule.Way.SUBNET_SOURCE)
                 .distinct()

@@ -4,6 +4,7 @@ import io.onlink.inet.Family;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkException;
+import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.nft.NftGuard;
 import io.onlink.linux.nft.NftUapi;
 import java.nio.ByteBuffer;
@@ -12,8 +13,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Chains, rules and sets of this host's firewall, as the kernel's messages describe them. */
@@ -23,16 +27,19 @@ final class FirewallRules {
      */
     private static final int MAX_RULES = 10_000;
 
-    /** Most elements of a set that are kept. The content of a larger set counts as unknown. */
-    private static final int MAX_ELEMENTS = 4096;
-
-    private static final int NFPROTO_IPV6 = 10;
-
     private final List<BaseChain> baseChains = new ArrayList<>();
     private final Set<Name> chains = new HashSet<>();
     private final Map<Table, Integer> sizes = new HashMap<>();
     private final Map<Name, List<Rule>> rules = new HashMap<>();
     private final Map<Name, FirewallSet> sets = new HashMap<>();
+
+    /** The sets in which rules look packets up. No others are read. */
+    private final Set<Name> usedSets = new HashSet<>();
+
+    private OptionalInt generation = OptionalInt.empty();
+
+    /** Whether a set has elements that packets add or that expire. Neither starts a new generation. */
+    private boolean hasChangingSet;
 
     /** The name of a table. */
     record Table(int family, String name) {
@@ -79,13 +86,41 @@ final class FirewallRules {
 
     /** The {@code NFPROTO_*} of an IP version. */
     static int protocol(Family version) {
-        return version == Family.IPV4 ? NftUapi.NFPROTO_IPV4 : NFPROTO_IPV6;
+        return version == Family.IPV4 ? NftUapi.NFPROTO_IPV4 : NftUapi.NFPROTO_IPV6;
     }
 
     List<BaseChain> baseChains() {
-        return baseChains.stream()
-                .filter(chain -> sizes.getOrDefault(chain.name().table(), 0) <= MAX_RULES)
-                .toList();
+        return baseChains.stream().filter(chain -> !isTooLarge(chain.name().table())).toList();
+    }
+
+    private boolean isTooLarge(Table table) {
+        return sizes.getOrDefault(table, 0) > MAX_RULES;
+    }
+
+    /** Whether these rules still hold at the generation of a later reading. */
+    boolean holdAt(FirewallRules later) {
+        return !hasChangingSet && generation.isPresent() && generation.equals(later.generation);
+    }
+
+    /** A sentence for each table and set of another program that is too large, sorted. */
+    List<String> unjudged() {
+        Set<String> sentences = new TreeSet<>();
+        for (BaseChain base : baseChains) {
+            Table table = base.name().table();
+            if (isTooLarge(table) && !table.name().equals(NatTable.NAME)) {
+                sentences.add(String.format(
+                        Locale.ROOT, "the firewall table %s has more than %,d rules, so it was not judged", table, MAX_RULES));
+            }
+        }
+        sets.forEach((name, set) -> {
+            if (set.isTooLarge() && !name.table().name().equals(NatTable.NAME)) {
+                sentences.add(String.format(
+                        Locale.ROOT,
+                        "the firewall set %s %s has more than %,d elements, so rules that use it were not judged",
+                        name.table(), name.name(), FirewallSet.MAX_ELEMENTS));
+            }
+        });
+        return List.copyOf(sentences);
     }
 
     List<Rule> rules(Name chain) {
@@ -102,24 +137,33 @@ final class FirewallRules {
     @Nullable
     FirewallSet set(Name name) {
         FirewallSet set = sets.get(name);
-        return set == null || set.size() > MAX_ELEMENTS ? null : set;
+        return set == null || set.isTooLarge() ? null : set;
     }
 
-    /** The sets of a table. */
+    /** The sets of a table that its rules use. */
     List<Name> sets(Table table) {
         return sets.keySet().stream().filter(name -> name.table().equals(table)).toList();
     }
 
-    /** Adds what a message of a dump describes. */
+    /** Adds what a message of the kernel describes. A table's rules must come before its sets. */
     void add(MessageReader message) throws NetlinkException {
         AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
         int family = message.u8(0);
         switch (message.type()) {
+            case NftUapi.NFT_MSG_NEWGEN -> addGeneration(attributes);
             case NftUapi.NFT_MSG_NEWCHAIN -> addChain(family, attributes);
             case NftUapi.NFT_MSG_NEWRULE -> addRule(family, attributes);
             case NftUapi.NFT_MSG_NEWSET -> addSet(family, attributes);
             case NftUapi.NFT_MSG_NEWSETELEM -> addElements(family, attributes);
             default -> throw new NetlinkException("message type " + message.type() + " in a dump of the firewall");
+        }
+    }
+
+    private void addGeneration(AttributeReader attributes) throws NetlinkException {
+        while (attributes.next()) {
+            if (attributes.type() == NftUapi.NFTA_GEN_ID) {
+                generation = OptionalInt.of(attributes.be32());
+            }
         }
     }
 
@@ -176,7 +220,15 @@ final class FirewallRules {
             }
         }
         Name name = new Name(new Table(family, table), chain);
-        rules.computeIfAbsent(name, any -> new ArrayList<>()).add(new Rule(name, handle, expressions));
+        Rule rule = new Rule(name, handle, expressions);
+        rules.computeIfAbsent(name, any -> new ArrayList<>()).add(rule);
+        AttributeReader list = rule.expressions();
+        while (list.next()) {
+            FirewallExpression expression = FirewallExpression.decode(list.nest());
+            if (expression.name.equals("lookup")) {
+                usedSets.add(new Name(name.table(), expression.text(NftUapi.NFTA_LOOKUP_SET)));
+            }
+        }
     }
 
     private void addSet(int family, AttributeReader attributes) throws NetlinkException {
@@ -193,7 +245,11 @@ final class FirewallRules {
                 }
             }
         }
-        sets.put(new Name(new Table(family, table), name), new FirewallSet((flags & NftUapi.NFT_SET_INTERVAL) != 0));
+        Name set = new Name(new Table(family, table), name);
+        if (usedSets.contains(set)) {
+            sets.put(set, new FirewallSet((flags & NftUapi.NFT_SET_INTERVAL) != 0));
+            hasChangingSet |= (flags & (NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL)) != 0;
+        }
     }
 
     private void addElements(int family, AttributeReader attributes) throws NetlinkException {
@@ -206,7 +262,7 @@ final class FirewallRules {
                 case NftUapi.NFTA_SET_ELEM_LIST_ELEMENTS -> {
                     FirewallSet set = sets.get(new Name(new Table(family, table), name));
                     AttributeReader list = attributes.nest();
-                    while (set != null && set.size() <= MAX_ELEMENTS && list.next()) {
+                    while (set != null && !set.isTooLarge() && list.next()) {
                         set.add(list.nest());
                     }
                 }

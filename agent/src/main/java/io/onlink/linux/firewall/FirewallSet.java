@@ -11,12 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The elements of a set or verdict map of the firewall. */
 final class FirewallSet {
+    /** Most elements that are read. The content of a larger set counts as unknown. */
+    static final int MAX_ELEMENTS = 4096;
+
     /** Registers have 4 bytes. Each field of a concatenated key starts a new one. */
     private static final int REGISTER_BYTES = 4;
 
     private final boolean hasIntervals;
     private final List<Element> elements = new ArrayList<>();
     private boolean sorted;
+
+    /** Elements as nft lists them: the end of an interval does not count. */
+    private int size;
 
     FirewallSet(boolean hasIntervals) {
         this.hasIntervals = hasIntervals;
@@ -33,8 +39,8 @@ final class FirewallSet {
     /** A verdict of the map, and whether packets match its key. */
     record Hit(Match match, @Nullable FirewallVerdict verdict) {}
 
-    int size() {
-        return elements.size();
+    boolean isTooLarge() {
+        return size > MAX_ELEMENTS;
     }
 
     void add(AttributeReader attributes) throws NetlinkException {
@@ -52,6 +58,7 @@ final class FirewallSet {
             }
         }
         elements.add(element);
+        size += element.end ? 0 : 1;
         sorted = false;
     }
 

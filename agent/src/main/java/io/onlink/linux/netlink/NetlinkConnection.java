@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -139,6 +140,11 @@ public final class NetlinkConnection implements AutoCloseable {
 
     /** Like {@link #dump}, but returns an interrupted dump instead of repeating it. */
     public <T> Answer<T> dumpOnce(int type, Decoder<T> decoder) throws KernelException {
+        return dumpUntil(type, decoder, () -> false);
+    }
+
+    /** Like {@link #dumpOnce}, but ends after the datagram that makes {@code enough} true. */
+    public <T> Answer<T> dumpUntil(int type, Decoder<T> decoder, BooleanSupplier enough) throws KernelException {
         List<T> values = new ArrayList<>();
         boolean interrupted = false;
         boolean done = false;
@@ -161,6 +167,11 @@ public final class NetlinkConnection implements AutoCloseable {
                             values.add(value);
                         }
                     }
+                }
+                if (!done && enough.getAsBoolean()) {
+                    // The kernel ends a dump early only if its socket is closed.
+                    replaceSocket();
+                    done = true;
                 }
             }
         } catch (NetlinkException e) {
@@ -288,14 +299,18 @@ public final class NetlinkConnection implements AutoCloseable {
             return cause;
         }
         try {
-            Datagrams replacement = source.open();
-            socket.close();
-            socket = replacement;
-            port = replacement.port();
+            replaceSocket();
         } catch (KernelException e) {
             cause.addSuppressed(e);
         }
         return cause;
+    }
+
+    private void replaceSocket() throws KernelException {
+        Datagrams replacement = source.open();
+        socket.close();
+        socket = replacement;
+        port = replacement.port();
     }
 
     @Override

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * and that one takes the default route while a peer is away.
  */
 public final class NatTable implements AutoCloseable {
-    static final String NAME = "onlink-nat";
+    public static final String NAME = "onlink-nat";
 
     /** Before {@code srcnat} (100), which runtimes and firewalls use: only the first translation counts. */
     private static final int PRIORITY = 90;

@@ -25,10 +25,15 @@ final class FirewallRecording {
     /** Records the firewall of the current network namespace. The argument is the file in {@code resources/firewall}. */
     public static void main(String[] args) throws Exception {
         ByteArrayOutputStream recorded = new ByteArrayOutputStream();
-        Firewall.read(() -> new Recorder(NetlinkConnection.connect(Uapi.NETLINK_NETFILTER), recorded));
+        Firewall.read(into(recorded));
         try (var out = new GZIPOutputStream(Files.newOutputStream(Path.of(args[0])))) {
             recorded.writeTo(out);
         }
+    }
+
+    /** The kernel of the current network namespace. Its answers are copied to the stream. */
+    static Datagrams.Source into(ByteArrayOutputStream recorded) {
+        return () -> new Recorder(NetlinkConnection.connect(Uapi.NETLINK_NETFILTER), recorded);
     }
 
     /** Reads a recording from the resources. */
@@ -41,7 +46,7 @@ final class FirewallRecording {
                 rules.add(message);
             }
         }
-        return new Firewall(rules);
+        return new Firewall(rules, rules.unjudged());
     }
 
     private static MessageReader message(String name) throws IOException {

@@ -184,7 +184,10 @@ class FirewallTest {
                     "add table ip fw\nadd chain ip fw out { type filter hook output priority 0; policy drop; }\n";
             Namespace.feed("nft -f -", chain + "add rule ip fw out tcp dport 80 accept\n".repeat(9_999));
             assertThat(blocking(Firewall.read(), false)).isNotEmpty();
+            assertThat(Firewall.read().unjudged()).isEmpty();
             Namespace.feed("nft -f -", "add rule ip fw out tcp dport 80 accept\n".repeat(2));
+            assertThat(Firewall.read().unjudged())
+                    .containsExactly("the firewall table ip fw has more than 10,000 rules, so it was not judged");
             assertThat(blocking(Firewall.read(), false)).isEmpty();
         });
     }
