@@ -1,21 +1,30 @@
 package io.onlink.linux.nft;
 
+import static io.onlink.linux.nft.NftMatch.ANY;
+
+import io.onlink.guard.GuardCounts;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
-import io.onlink.linux.netlink.MessageReader;
-import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
-import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
+import io.onlink.linux.nft.NftExpression.Compare;
+import io.onlink.linux.nft.NftExpression.Comparison;
+import io.onlink.linux.nft.NftExpression.Jump;
+import io.onlink.linux.nft.NftExpression.LoadStatus;
+import io.onlink.linux.nft.NftExpression.Mask;
+import io.onlink.linux.nft.NftExpression.Masquerade;
+import io.onlink.linux.nft.NftExpression.SourceNat;
 import io.onlink.route.KernelException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code inet onlink-nat}: packets from this node's subnets keep their source address inside the overlay, and
@@ -33,7 +42,6 @@ public final class NatTable implements AutoCloseable {
     private static final String BASE = "postrouting";
     private static final String FROM_SUBNET = "from_subnet";
     private static final String TO_OVERLAY = "to_overlay";
-    private static final List<String> CHAINS = List.of(BASE, FROM_SUBNET, TO_OVERLAY);
 
     /** With br_netfilter, packets between two ports of the bridge pass this table too. */
     private static final List<Prefix> NOT_ROUTED = List.of(
@@ -42,17 +50,9 @@ public final class NatTable implements AutoCloseable {
             Prefix.parse("fe80::/10"),
             Prefix.parse("ff00::/8"));
 
-    /** Upper limit for one message, in bytes. */
-    private static final int MESSAGE_BYTES = 1024;
-
-    /** Messages of a transaction that are no rules. */
-    private static final int OTHER_MESSAGES = 10;
-
     private final NetlinkConnection connection;
-    private final List<NatRule> rules = new ArrayList<>();
-
-    /** The table as the kernel showed it after it was written. */
-    private List<String> written = List.of();
+    private final NftReader reader;
+    private final NftTable content;
 
     /**
      * Connects to nf_tables in the calling thread's network namespace. Changes nothing.
@@ -62,94 +62,103 @@ public final class NatTable implements AutoCloseable {
      */
     public NatTable(List<Prefix> subnets, List<Prefix> overlay) throws KernelException {
         connection = new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
+        reader = new NftReader(connection, NftUapi.NFPROTO_INET, NAME, true);
+        content = new NftTable(
+                List.of(new NftLayout.Chain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY)),
+                List.of(FROM_SUBNET, TO_OVERLAY),
+                Map.of(),
+                rules(subnets, overlay),
+                List.of());
+    }
+
+    private static List<NftRule> rules(List<Prefix> subnets, List<Prefix> overlay) {
+        List<NftRule> rules = new ArrayList<>();
+        BiConsumer<String, NftMatch> add = (chain, match) -> rules.add(new NftRule(chain, match.steps()));
         // A pod that reaches itself through IPVS needs the masquerading of kube-proxy, but has no DNAT status.
-        subnets.forEach(
-                subnet -> rules.add(new NatRule(BASE).from(subnet).to(subnet).accept()));
-        subnets.forEach(subnet -> rules.add(new NatRule(BASE).from(subnet).goTo(FROM_SUBNET)));
-        overlay.forEach(prefix -> rules.add(new NatRule(FROM_SUBNET).to(prefix).goTo(TO_OVERLAY)));
-        NOT_ROUTED.forEach(
-                prefix -> rules.add(new NatRule(FROM_SUBNET).to(prefix).accept()));
-        rules.add(new NatRule(FROM_SUBNET).masquerade());
+        subnets.forEach(subnet -> add.accept(BASE, to(from(subnet), subnet).accept()));
+        subnets.forEach(subnet -> add.accept(BASE, from(subnet).then(new Jump(FROM_SUBNET, NftUapi.NFT_GOTO))));
+        overlay.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).then(new Jump(TO_OVERLAY, NftUapi.NFT_GOTO))));
+        NOT_ROUTED.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).accept()));
+        add.accept(FROM_SUBNET, ANY.then(new Masquerade()));
         // Published ports and Kubernetes services need their own masquerading when a container connects to itself.
-        rules.add(new NatRule(TO_OVERLAY).destinationTranslated().accept());
+        NftMatch translated = ANY.then(new LoadStatus(), Mask.u32(NftUapi.IPS_DST_NAT), Compare.u32(Comparison.NEQ, 0));
+        add.accept(TO_OVERLAY, translated.accept());
         for (Family family : Family.values()) {
-            rules.add(new NatRule(TO_OVERLAY).keepSource(family));
+            SourceNat keep = new SourceNat(NftMatch.protocol(family));
+            add.accept(TO_OVERLAY, ANY.of(family).then(NftMatch.source(family, 0), keep));
         }
+        return rules;
+    }
+
+    private static NftMatch from(Prefix prefix) {
+        return within(ANY, NftMatch.source(prefix.family(), 0), prefix);
+    }
+
+    private static NftMatch to(NftMatch match, Prefix prefix) {
+        return within(match, NftMatch.destination(prefix.family()), prefix);
+    }
+
+    /** Compares with a netmask, which nft prints as a prefix. It would print {@link NftMatch#in} as a range. */
+    private static NftMatch within(NftMatch match, NftExpression address, Prefix prefix) {
+        byte[] netmask = prefix.base().highest(0).lowest(prefix.length()).bytes();
+        return match.of(prefix.family())
+                .then(address, new Mask(HexFormat.of().formatHex(netmask)), Compare.address(Comparison.EQ, prefix.base()));
     }
 
     /**
-     * Writes the table at the first call, and again if another program has changed it. Connections are not interrupted.
+     * Writes the table unless the kernel has exactly this one. Connections are not interrupted.
      *
      * @return whether it was written
      */
     public boolean ensure() throws KernelException {
-        boolean complete = written.size() == 1 + CHAINS.size() + rules.size();
-        if (complete && written.equals(read())) {
+        if (exists() && reader.has(content)) {
             return false;
         }
-        transact("write", NAME, writer -> write(writer, NAME));
-        written = read();
+        transact("write", NAME, batch -> batch.rewrite(content, GuardCounts.NONE));
         return true;
     }
 
     /** Fails if the kernel would refuse the table. Changes nothing. */
     public void probe() throws KernelException {
-        String trial = NAME + "-trial";
-        transact("write", trial, writer -> {
-            write(writer, trial);
-            start(writer, NftUapi.NFT_MSG_DELTABLE, 0, trial);
+        transact("write", NAME + "-trial", batch -> {
+            batch.rewrite(content, GuardCounts.NONE);
+            batch.delete();
         });
     }
 
     /** Removes the table; returns whether there was one. A kernel without nf_tables has none. */
     public static boolean remove() throws KernelException {
-        NatTable table;
-        try {
-            table = new NatTable(List.of(), List.of());
+        try (NatTable table = new NatTable(List.of(), List.of())) {
+            boolean exists = table.exists();
+            if (exists) {
+                table.transact("remove", NAME, NftBatch::delete);
+            }
+            return exists;
         } catch (KernelException e) {
             if (e.errno().equals("EPROTONOSUPPORT")) {
                 return false;
             }
             throw e;
         }
-        try (table) {
-            boolean exists = !table.dump(NftUapi.NFT_MSG_GETTABLE, NftUapi.NFT_MSG_NEWTABLE)
-                    .isEmpty();
-            if (exists) {
-                table.transact("remove", NAME, writer -> {});
+    }
+
+    /** False also if the kernel refuses to tell. The write that may follow has the better error. */
+    private boolean exists() throws KernelException {
+        try {
+            return reader.exists();
+        } catch (KernelException e) {
+            if (Set.of("EINVAL", "EOPNOTSUPP", "EPERM").contains(e.errno())) {
+                return false;
             }
-            return exists;
+            throw e;
         }
     }
 
-    private void write(MessageWriter writer, String table) {
-        start(writer, NftUapi.NFT_MSG_NEWTABLE, Uapi.NLM_F_CREATE, table);
-        for (String chain : CHAINS) {
-            start(writer, NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE, table).text(NftUapi.NFTA_CHAIN_NAME, chain);
-            if (chain.equals(BASE)) {
-                writer.text(NftUapi.NFTA_CHAIN_TYPE, "nat")
-                        .nest(
-                                NftUapi.NFTA_CHAIN_HOOK,
-                                hook -> hook.be32(NftUapi.NFTA_HOOK_HOOKNUM, NftUapi.NF_INET_POST_ROUTING)
-                                        .be32(NftUapi.NFTA_HOOK_PRIORITY, PRIORITY));
-            }
-        }
-        for (NatRule rule : rules) {
-            rule.write(start(writer, NftUapi.NFT_MSG_NEWRULE, Uapi.NLM_F_CREATE | Uapi.NLM_F_APPEND, table));
-        }
-    }
-
-    /** One transaction that deletes the table, if it exists, and continues with {@code content}. */
-    private void transact(String verb, String table, Consumer<MessageWriter> content) throws KernelException {
-        MessageWriter writer = connection.request((rules.size() + OTHER_MESSAGES) * MESSAGE_BYTES);
-        writer.start(NftUapi.NFNL_MSG_BATCH_BEGIN, 0).bytes(0, 0, 0, NftUapi.NFNL_SUBSYS_NFTABLES);
-        start(writer, NftUapi.NFT_MSG_NEWTABLE, Uapi.NLM_F_CREATE, table);
-        start(writer, NftUapi.NFT_MSG_DELTABLE, 0, table);
-        content.accept(writer);
-        int fence = writer.sequence();
-        writer.acknowledge();
-        writer.start(NftUapi.NFNL_MSG_BATCH_END, 0).bytes(0, 0, 0, NftUapi.NFNL_SUBSYS_NFTABLES);
-        for (NetlinkError error : connection.execute(fence, message -> null).values()) {
+    private void transact(String verb, String table, Consumer<NftBatch> change) throws KernelException {
+        Optional<NftBatch.Refusal> refusal =
+                NftBatch.transact(connection, NftBatch.estimateBytes(content), NftUapi.NFPROTO_INET, table, change);
+        if (refusal.isPresent()) {
+            NetlinkError error = refusal.get().error();
             if (error.errno() == Errno.ENOENT || error.errno() == Errno.EOPNOTSUPP) {
                 throw new KernelException(
                         "this kernel has no NAT for nftables; run 'modprobe -a nft_chain_nat nft_nat nft_masq nft_ct',"
@@ -158,35 +167,6 @@ public final class NatTable implements AutoCloseable {
             }
             throw error.toException(verb + " the nftables table inet " + NAME);
         }
-    }
-
-    private static MessageWriter start(MessageWriter writer, int type, int flags, String table) {
-        return writer.start(type, flags).bytes(NftUapi.NFPROTO_INET, 0, 0, 0).text(NftUapi.NFTA_TABLE, table);
-    }
-
-    /** The table, its chains and its rules. They have no counters, so they stay equal until a program changes them. */
-    private List<String> read() throws KernelException {
-        List<String> parts = new ArrayList<>(dump(NftUapi.NFT_MSG_GETTABLE, NftUapi.NFT_MSG_NEWTABLE));
-        parts.addAll(dump(NftUapi.NFT_MSG_GETCHAIN, NftUapi.NFT_MSG_NEWCHAIN));
-        parts.addAll(dump(NftUapi.NFT_MSG_GETRULE, NftUapi.NFT_MSG_NEWRULE));
-        return parts;
-    }
-
-    private List<String> dump(int request, int answer) throws KernelException {
-        start(connection.request(), request, Uapi.NLM_F_DUMP, NAME);
-        return connection.dump(answer, NatTable::attributesIfOurs).values();
-    }
-
-    private static @Nullable String attributesIfOurs(MessageReader message) throws NetlinkException {
-        AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
-        if (!attributes.next() || !attributes.text(NftUapi.MAX_NAME_BYTES).equals(NAME)) {
-            return null;
-        }
-        StringBuilder text = new StringBuilder();
-        while (attributes.next()) {
-            HexFormat.of().formatHex(text, attributes.bytes());
-        }
-        return text.toString();
     }
 
     @Override

@@ -8,18 +8,23 @@ import io.onlink.guard.GuardTable;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.MessageWriter;
+import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.Uapi;
+import io.onlink.route.KernelException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Writes one nf_tables transaction. The kernel applies all of it or nothing. */
 final class NftBatch {
@@ -51,6 +56,21 @@ final class NftBatch {
         this.writer = writer;
         this.table = table;
         header(NftUapi.NFNL_MSG_BATCH_BEGIN, 0, 0, NftUapi.NFNL_SUBSYS_NFTABLES);
+    }
+
+    /** Why the kernel rejected a transaction, and the type of the first message that it rejected. */
+    record Refusal(int type, NetlinkError error) {}
+
+    /** Writes and sends a transaction of at most {@code bytes} bytes. Returns empty if the kernel applied it. */
+    static Optional<Refusal> transact(
+            NetlinkConnection connection, long bytes, int family, String table, Consumer<NftBatch> content)
+            throws KernelException {
+        MessageWriter writer = connection.request((int) bytes);
+        NftBatch batch = new NftBatch(writer, family, table);
+        content.accept(batch);
+        return connection.execute(batch.end(), message -> null).entrySet().stream()
+                .findFirst()
+                .map(error -> new Refusal(writer.type(error.getKey()), error.getValue()));
     }
 
     /** Upper limit for the length of {@link #rewrite}, in bytes. */
@@ -128,7 +148,7 @@ final class NftBatch {
 
     /** Writes the complete table. Replaces an existing one. */
     void rewrite(NftLayout layout, GuardTable content) {
-        recreate(NftLayout.SETS, Map.of());
+        recreate(NftLayout.SETS, List.of(DropReason.values()), Map.of());
         layout.chains().forEach(chain -> chain.write(start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE)));
         layout.rules().forEach(this::rule);
         SortedSet<Ipv4> peers = nodeIps(content.pairs());
@@ -143,7 +163,7 @@ final class NftBatch {
 
     /** Writes the complete table, with these initial values of its counters. Replaces an existing one. */
     void rewrite(NftTable content, GuardCounts counts) {
-        recreate(content.sets().keySet(), counts.dropped());
+        recreate(content.sets().keySet(), content.counters(), counts.dropped());
         addChains(content, Set.of());
         content.rules().forEach(this::rule);
         content.sets()
@@ -165,10 +185,10 @@ final class NftBatch {
     }
 
     /** Replaces the table with one that has only counters and empty sets. */
-    private void recreate(Collection<NftSet> sets, Map<DropReason, Long> dropped) {
+    private void recreate(Collection<NftSet> sets, List<DropReason> counters, Map<DropReason, Long> dropped) {
         delete();
         start(NftUapi.NFT_MSG_NEWTABLE, Uapi.NLM_F_CREATE);
-        for (DropReason reason : DropReason.values()) {
+        for (DropReason reason : counters) {
             start(NftUapi.NFT_MSG_NEWOBJ, Uapi.NLM_F_CREATE)
                     .text(NftUapi.NFTA_OBJ_NAME, reason.label())
                     .be32(NftUapi.NFTA_OBJ_TYPE, NftUapi.NFT_OBJECT_COUNTER)

@@ -106,7 +106,7 @@ final class NftCarrierLayout {
             shared.forEach(layout::checkOuter);
         }
         layout.requireTunnel(content.tunnelOnly());
-        return new NftTable(layout.baseChains, layout.chains, layout.sets, layout.rules);
+        return new NftTable(layout.baseChains, layout.chains, layout.sets, layout.rules, List.of(DropReason.values()));
     }
 
     private void checkOuter(Shared rule) {

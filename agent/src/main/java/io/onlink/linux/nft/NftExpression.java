@@ -115,8 +115,13 @@ sealed interface NftExpression {
         }
     }
 
-    /** Applies a mask to the byte in the first register. */
-    record Mask(int bits) implements NftExpression {
+    /** Applies a mask, given in hexadecimal, to the first register. */
+    record Mask(String bytes) implements NftExpression {
+        /** A mask for a number in host byte order. */
+        static Mask u32(int bits) {
+            return new Mask(HexFormat.of().formatHex(inHostOrder(bits)));
+        }
+
         @Override
         public String name() {
             return "bitwise";
@@ -124,18 +129,19 @@ sealed interface NftExpression {
 
         @Override
         public void write(MessageWriter message) {
+            byte[] bits = HexFormat.of().parseHex(bytes);
             message.be32(NftUapi.NFTA_BITWISE_SREG, NftUapi.NFT_REG_1)
                     .be32(NftUapi.NFTA_BITWISE_DREG, NftUapi.NFT_REG_1)
-                    .be32(NftUapi.NFTA_BITWISE_LEN, 1)
+                    .be32(NftUapi.NFTA_BITWISE_LEN, bits.length)
                     .nest(
                             NftUapi.NFTA_BITWISE_MASK,
-                            mask -> mask.bytes(NftUapi.NFTA_DATA_VALUE, new byte[] {(byte) bits}))
-                    .nest(NftUapi.NFTA_BITWISE_XOR, xor -> xor.bytes(NftUapi.NFTA_DATA_VALUE, new byte[1]));
+                            mask -> mask.bytes(NftUapi.NFTA_DATA_VALUE, bits))
+                    .nest(NftUapi.NFTA_BITWISE_XOR, xor -> xor.bytes(NftUapi.NFTA_DATA_VALUE, new byte[bits.length]));
         }
 
         @Override
         public String toString() {
-            return "bitwise reg 1 = ( reg 1 & 0x" + Integer.toHexString(bits) + " ) ^ 0";
+            return "bitwise reg 1 = ( reg 1 & 0x" + bytes + " ) ^ 0";
         }
     }
 
@@ -235,8 +241,12 @@ sealed interface NftExpression {
         }
     }
 
-    /** Jumps to a chain. */
-    record Jump(String chain) implements NftExpression {
+    /** Jumps to a chain. {@code code} is {@code NFT_JUMP}, or {@code NFT_GOTO} for a jump without return. */
+    record Jump(String chain, int code) implements NftExpression {
+        Jump(String chain) {
+            this(chain, NftUapi.NFT_JUMP);
+        }
+
         @Override
         public String name() {
             return "immediate";
@@ -251,7 +261,7 @@ sealed interface NftExpression {
         void writeVerdict(MessageWriter data) {
             data.nest(
                     NftUapi.NFTA_DATA_VERDICT,
-                    v -> v.be32(NftUapi.NFTA_VERDICT_CODE, NftUapi.NFT_JUMP).text(NftUapi.NFTA_VERDICT_CHAIN, chain));
+                    v -> v.be32(NftUapi.NFTA_VERDICT_CODE, code).text(NftUapi.NFTA_VERDICT_CHAIN, chain));
         }
     }
 
@@ -337,6 +347,48 @@ sealed interface NftExpression {
         public String toString() {
             return "objref type 1 name " + counter;
         }
+    }
+
+    /** Loads the status bits of the packet's connection into the first register. */
+    record LoadStatus() implements NftExpression {
+        @Override
+        public String name() {
+            return "ct";
+        }
+
+        @Override
+        public void write(MessageWriter message) {
+            message.be32(NftUapi.NFTA_CT_KEY, NftUapi.NFT_CT_STATUS).be32(NftUapi.NFTA_CT_DREG, NftUapi.NFT_REG_1);
+        }
+    }
+
+    /** Translates the source to the address in the first register. {@code family} is its {@code NFPROTO_*}. */
+    record SourceNat(int family) implements NftExpression {
+        @Override
+        public String name() {
+            return "nat";
+        }
+
+        @Override
+        public void write(MessageWriter message) {
+            // The kernel would add the last two attributes, and its rule would then differ from this one.
+            message.be32(NftUapi.NFTA_NAT_TYPE, NftUapi.NFT_NAT_SNAT)
+                    .be32(NftUapi.NFTA_NAT_FAMILY, family)
+                    .be32(NftUapi.NFTA_NAT_REG_ADDR_MIN, NftUapi.NFT_REG_1)
+                    .be32(NftUapi.NFTA_NAT_REG_ADDR_MAX, NftUapi.NFT_REG_1)
+                    .be32(NftUapi.NFTA_NAT_FLAGS, NftUapi.NF_NAT_RANGE_MAP_IPS);
+        }
+    }
+
+    /** Translates the source to an address of the outgoing link. */
+    record Masquerade() implements NftExpression {
+        @Override
+        public String name() {
+            return "masq";
+        }
+
+        @Override
+        public void write(MessageWriter message) {}
     }
 
     /** Accepts or drops the packet. */

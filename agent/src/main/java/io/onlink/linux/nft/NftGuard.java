@@ -13,7 +13,6 @@ import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Datagrams;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
-import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
@@ -24,6 +23,7 @@ import io.onlink.route.KernelException;
 import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -280,16 +280,12 @@ public final class NftGuard implements Guard {
                             + " MiB of a transaction; reduce the subnets in the mesh, or set guard to off",
                     "EMSGSIZE");
         }
-        MessageWriter writer = connection.request((int) bytes);
-        NftBatch batch = new NftBatch(writer, family, table);
-        content.accept(batch);
-        int fence = batch.end();
-        for (Map.Entry<Integer, NetlinkError> error :
-                connection.execute(fence, message -> null).entrySet()) {
-            NetlinkError why = error.getValue();
+        Optional<NftBatch.Refusal> refusal = NftBatch.transact(connection, bytes, family, table, content);
+        if (refusal.isPresent()) {
+            NetlinkError why = refusal.get().error();
             if (why.errno() == Errno.ENOENT && table.equals(PROBE_TABLE)) {
                 // Everything that the test refers to is in the same transaction.
-                String module = moduleFor(writer.type(error.getKey()));
+                String module = moduleFor(refusal.get().type());
                 throw new KernelException(
                         "the kernel module " + module + " is missing; run 'modprobe " + module
                                 + "', or install the kernel's extra modules",

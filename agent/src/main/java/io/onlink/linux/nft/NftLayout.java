@@ -92,8 +92,8 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
     /** IP version 4, in the upper half of the header's first byte. */
     private static final int VERSION_4 = 0x40;
 
-    static final Mask LENGTH = new Mask(0x0f);
-    static final Mask VERSION = new Mask(0xf0);
+    static final Mask LENGTH = new Mask("0f");
+    static final Mask VERSION = new Mask("f0");
     static final Load FIRST = new Load(0, 1, NftUapi.NFT_REG_1);
     static final Load PROTOCOL = new Load(9, 1, NftUapi.NFT_REG_1);
     static final Load SOURCE = new Load(12, 4, NftUapi.NFT_REG_1);
@@ -114,19 +114,24 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
     }
 
     /**
-     * A base chain of type filter with the policy accept.
+     * A base chain with the policy accept.
      *
+     * @param type filter or nat
      * @param hook {@code NF_INET_*}
      * @param priority order among the chains of the hook, lowest first
      */
-    record Chain(String name, int hook, int priority) {
+    record Chain(String name, String type, int hook, int priority) {
+        Chain(String name, int hook, int priority) {
+            this(name, "filter", hook, priority);
+        }
+
         void write(MessageWriter message) {
             message.text(NftUapi.NFTA_CHAIN_NAME, name)
                     .nest(
                             NftUapi.NFTA_CHAIN_HOOK,
                             at -> at.be32(NftUapi.NFTA_HOOK_HOOKNUM, hook).be32(NftUapi.NFTA_HOOK_PRIORITY, priority))
                     .be32(NftUapi.NFTA_CHAIN_POLICY, NftUapi.NF_ACCEPT)
-                    .text(NftUapi.NFTA_CHAIN_TYPE, "filter");
+                    .text(NftUapi.NFTA_CHAIN_TYPE, type);
         }
 
         /** Whether the kernel's chain has the same hook, priority, policy and type. */
@@ -138,7 +143,7 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
                     case NftUapi.NFTA_CHAIN_HOOK -> hooked = hasHook(attributes.nest());
                     case NftUapi.NFTA_CHAIN_POLICY -> same &= attributes.be32() == NftUapi.NF_ACCEPT;
                     case NftUapi.NFTA_CHAIN_TYPE ->
-                        same &= attributes.text(NftUapi.MAX_NAME_BYTES).equals("filter");
+                        same &= attributes.text(NftUapi.MAX_NAME_BYTES).equals(type);
                     default -> {
                         // The request contained the name. The other attributes are set by the kernel.
                     }

@@ -22,8 +22,12 @@ record NftMatch(List<NftExpression> steps) {
     static final NftMatch ANY = new NftMatch(List.of());
 
     static NftMatch family(Family family) {
-        int number = family == Family.IPV4 ? NftUapi.NFPROTO_IPV4 : NftUapi.NFPROTO_IPV6;
-        return ANY.then(new LoadMeta(NftUapi.NFT_META_NFPROTO), Compare.u8(Comparison.EQ, number));
+        return ANY.of(family);
+    }
+
+    /** The {@code NFPROTO_*} of an IP version. */
+    static int protocol(Family family) {
+        return family == Family.IPV4 ? NftUapi.NFPROTO_IPV4 : NftUapi.NFPROTO_IPV6;
     }
 
     static NftMatch outer(Outer outer) {
@@ -47,6 +51,10 @@ record NftMatch(List<NftExpression> steps) {
     static Load destination(Family family) {
         int bytes = family.bits() / Byte.SIZE;
         return new Load(family.headerBytes() - bytes, bytes, NftUapi.NFT_REG_1);
+    }
+
+    NftMatch of(Family family) {
+        return then(new LoadMeta(NftUapi.NFT_META_NFPROTO), Compare.u8(Comparison.EQ, protocol(family)));
     }
 
     NftMatch in(NftExpression key, NftSet set) {

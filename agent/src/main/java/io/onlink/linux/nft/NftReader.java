@@ -33,7 +33,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the guard's table: its layout, elements and counters. */
+/** Reads one of Onlink's tables: its layout, elements and counters. */
 final class NftReader {
 
     /**
@@ -70,7 +70,7 @@ final class NftReader {
      *
      * @param family {@code NFPROTO_*}
      * @param retryInterrupted whether to repeat a dump if any table changed meanwhile. If false, the caller must check
-     *     whether the guard's table changed
+     *     whether this table changed
      */
     NftReader(NetlinkConnection connection, int family, String table, boolean retryInterrupted) {
         this.family = family;
@@ -153,10 +153,10 @@ final class NftReader {
         int expected = content.baseChains().size()
                 + content.chains().size()
                 + content.sets().size()
-                + DropReason.values().length;
+                + content.counters().size();
         if (objects == null
                 || objects != expected
-                || !hasSetsAndCounters(content.sets().keySet())) {
+                || !hasSetsAndCounters(content.sets().keySet(), content.counters())) {
             return false;
         }
         for (NftLayout.Chain chain : content.baseChains()) {
@@ -317,10 +317,10 @@ final class NftReader {
                 return false;
             }
         }
-        return hasSetsAndCounters(NftLayout.SETS);
+        return hasSetsAndCounters(NftLayout.SETS, List.of(DropReason.values()));
     }
 
-    private boolean hasSetsAndCounters(Iterable<NftSet> sets) throws KernelException {
+    private boolean hasSetsAndCounters(Iterable<NftSet> sets, List<DropReason> counters) throws KernelException {
         for (NftSet set : sets) {
             boolean[] same = new boolean[1];
             get(NftUapi.NFT_MSG_GETSET, request -> request.text(NftUapi.NFTA_SET_NAME, set.name()), message -> {
@@ -331,7 +331,7 @@ final class NftReader {
                 return false;
             }
         }
-        return counters().size() == DropReason.values().length;
+        return counters().keySet().containsAll(counters);
     }
 
     private boolean hasChain(NftLayout.Chain chain) throws KernelException {
@@ -510,7 +510,7 @@ final class NftReader {
         name.accept(request);
         for (NetlinkError error : connection.execute(decoder).values()) {
             if (error.errno() != Errno.ENOENT) {
-                throw error.toException("read the guard's table " + table);
+                throw error.toException("read the nftables table " + table);
             }
         }
     }
@@ -519,7 +519,7 @@ final class NftReader {
     private <T> List<T> values(NetlinkConnection.Answer<T> answer) throws KernelException {
         NetlinkError error = answer.error();
         if (error != null && error.errno() != Errno.ENOENT) {
-            throw error.toException("read the guard's table " + table);
+            throw error.toException("read the nftables table " + table);
         }
         return answer.values();
     }

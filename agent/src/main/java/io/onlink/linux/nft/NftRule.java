@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A rule of the guard's table.
+ * A rule of one of Onlink's tables.
  *
  * @param chain name of its chain
  * @param steps its expressions, in order
  */
 record NftRule(String chain, List<NftExpression> steps) {
 
-    /** Room for the guard's longest rule, in bytes. */
+    /** Room for the longest rule, in bytes. */
     private static final int MAX_RULE_BYTES = 1024;
 
     /** Attributes that contain other attributes: name of the expression and path of attribute types. */

@@ -1,22 +1,25 @@
 package io.onlink.linux.nft;
 
+import io.onlink.guard.DropReason;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The complete content of a table, which also has a counter for each drop reason.
+ * The complete content of a table.
  *
  * @param baseChains the chains with a hook
  * @param chains names of the other chains
  * @param sets the sets and maps with their elements, whose counters are 0
  * @param rules the rules of all chains, in order
+ * @param counters the drop reasons that have a named counter
  */
 record NftTable(
         List<NftLayout.Chain> baseChains,
         List<String> chains,
         Map<NftSet, List<NftElement>> sets,
-        List<NftRule> rules) {
+        List<NftRule> rules,
+        List<DropReason> counters) {
     /**
      * What a table in the kernel has besides rules and counters.
      *

@@ -119,6 +119,11 @@ public final class NftUapi {
     public static final int NFTA_RANGE_TO_DATA = 4;
     public static final int NFTA_CT_DREG = 1;
     public static final int NFTA_CT_KEY = 2;
+    public static final int NFTA_NAT_TYPE = 1;
+    public static final int NFTA_NAT_FAMILY = 2;
+    public static final int NFTA_NAT_REG_ADDR_MIN = 3;
+    public static final int NFTA_NAT_REG_ADDR_MAX = 4;
+    public static final int NFTA_NAT_FLAGS = 7;
     public static final int NFTA_TARGET_NAME = 1;
     public static final int NFTA_MATCH_NAME = 1;
     public static final int NFTA_MATCH_REV = 2;
@@ -143,6 +148,7 @@ public final class NftUapi {
     public static final int NFT_LOOKUP_F_INV = 1;
     public static final int NFT_CT_STATE = 0;
     public static final int NFT_CT_STATUS = 2;
+    public static final int NFT_NAT_SNAT = 0;
     public static final int NFT_REG_VERDICT = 0;
     public static final int NFT_REG_1 = 1;
     public static final int NFT_REG_4 = 4;
@@ -160,6 +166,10 @@ public final class NftUapi {
     public static final int NFT_META_NFPROTO = 15;
     public static final int NFT_META_L4PROTO = 16;
     public static final int NFT_META_IIFKIND = 26;
+
+    // netfilter/nf_conntrack_common.h, netfilter/nf_nat.h
+    public static final int IPS_DST_NAT = 1 << 5;
+    public static final int NF_NAT_RANGE_MAP_IPS = 1;
 
     // if_arp.h
     public static final int ARPHRD_TUNNEL = 768;

@@ -65,6 +65,9 @@ class NatTableTest {
             strings = {
                 "flush ruleset",
                 "insert rule inet onlink-nat postrouting accept",
+                "flush chain inet onlink-nat to_overlay",
+                "add chain inet onlink-nat more",
+                "add chain inet onlink-nat postrouting { policy drop; }",
                 "add table inet onlink-nat { flags dormant; }"
             })
     void changesOfOtherProgramsAreRepaired(String change) throws Exception {
@@ -77,6 +80,19 @@ class NatTableTest {
                 run("nft " + change);
                 assertThat(table.ensure()).isTrue();
                 assertThat(run("nft list table inet onlink-nat")).isEqualTo(intact);
+            }
+        });
+    }
+
+    @Test
+    void restartRewritesOnlyATableThatDiffers() throws Exception {
+        Namespace.inside(() -> {
+            try (NatTable first = new NatTable(SUBNETS, OVERLAY);
+                    NatTable same = new NatTable(SUBNETS, OVERLAY);
+                    NatTable other = new NatTable(SUBNETS, List.of(Prefix.parse("10.42.0.0/16"), OVERLAY.get(1)))) {
+                assertThat(first.ensure()).isTrue();
+                assertThat(same.ensure()).isFalse();
+                assertThat(other.ensure()).isTrue();
             }
         });
     }
