@@ -48,9 +48,7 @@
     <assertj.version>3.27.7</assertj.version>
     <atomix.version>3.1.12</atomix.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <commons-lang3.version>3.20.0</commons-lang3.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <!-- From 33.5 on, Guava's immutable entries are a JDK class that Atomix's serializer cannot access. -->
     <guava.version>33.4.8-jre</guava.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jffi.version>1.4.3</jffi.version>
@@ -122,11 +120,6 @@
             <artifactId>j2objc-annotations</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.commons</groupId>
-        <artifactId>commons-lang3</artifactId>
-        <version>${commons-lang3.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -261,6 +254,14 @@
                     <exclude>commons-logging:commons-logging</exclude>
                     <!-- Two megabytes for a format that is not used. -->
                     <exclude>io.prometheus:prometheus-metrics-exposition-formats</exclude>
+                    <!-- No class that Onlink uses refers to these, directly or through others. After an update of Atomix,
+                         Micrometer or Netty, check that with jdeps -verbose:class. -->
+                    <exclude>com.esotericsoftware</exclude>
+                    <exclude>org.objenesis:objenesis</exclude>
+                    <exclude>org.apache.commons:commons-lang3</exclude>
+                    <exclude>io.micrometer:micrometer-observation</exclude>
+                    <exclude>io.netty:netty-codec-compression</exclude>
+                    <exclude>io.netty:netty-transport-native-unix-common</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>
@@ -372,7 +373,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- From 24 on, the JVM warns about native calls (jnr-ffi) and sun.misc.Unsafe (protobuf, Kryo) without these options. -->
+      <!-- From 24 on, the JVM warns about native calls (jnr-ffi) and sun.misc.Unsafe (protobuf) without these options. -->
       <id>jdk-24</id>
       <activation>
         <jdk>[24,)</jdk>

@@ -8,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The gossip address of an agent, and its boot id.
@@ -31,22 +30,6 @@ record Endpoint(Ipv4 ip, int port, long boot) {
         return Address.from(boot == 0 ? ip.toString() : ip + "~" + bootText(boot), port);
     }
 
-    /** Parses that form. Returns null if it is invalid or the address is not unicast. */
-    static @Nullable Endpoint of(@Nullable Address address) {
-        String host = address == null ? null : address.host();
-        if (address == null || host == null || host.length() > 32 || address.port() < 1 || address.port() > 65535) {
-            return null;
-        }
-        int tilde = host.indexOf('~');
-        try {
-            Ipv4 ip = Ipv4.parse(tilde < 0 ? host : host.substring(0, tilde));
-            long boot = tilde < 0 ? 0 : parseBoot(host.substring(tilde + 1));
-            return ip.isUnicast() || ip.isLoopback() ? new Endpoint(ip, address.port(), boot) : null;
-        } catch (IllegalArgumentException invalid) {
-            return null;
-        }
-    }
-
     /** The sender of a packet, which has an IPv4 address. */
     static Endpoint of(InetSocketAddress from, long boot) {
         byte[] octets = from.getAddress().getAddress();
@@ -56,13 +39,6 @@ record Endpoint(Ipv4 ip, int port, long boot) {
     /** A boot id as text: {@code 00c0ffee00c0ffee}. */
     static String bootText(long boot) {
         return HexFormat.of().toHexDigits(boot);
-    }
-
-    private static long parseBoot(String text) {
-        if (!text.matches("[0-9a-f]{16}")) {
-            throw new IllegalArgumentException("a boot id has 16 hexadecimal digits");
-        }
-        return Long.parseUnsignedLong(text, 16);
     }
 
     /** The same address, for any agent there. */
