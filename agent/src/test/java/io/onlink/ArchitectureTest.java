@@ -223,9 +223,8 @@ class ArchitectureTest {
                         "EspReconciler.advanceOrDrop",
                         "Router.respond",
                         "Connection.contain",
-                        // These leave some series out of one scrape, and log it.
-                        "PerPeer.add",
-                        "ScrapeTime.tunnel");
+                        // This keeps the last values of some metrics, and logs it.
+                        "AgentMetrics.read");
     }
 
     private static boolean catchesUnexpected(JavaCodeUnit method) {
@@ -252,7 +251,7 @@ class ArchitectureTest {
                 "java\\.(lang\\.System\\.currentTimeMillis|time\\.\\w+\\.now|time\\.(Clock|InstantSource)\\.(instant|millis)"
                         + "|util\\.(Date|\\w*Calendar)\\.(<init>|getInstance))\\(.*";
         assertThat(users(target -> target.getFullName().matches(reads)))
-                .containsExactly("AgentMetrics", "History", "KeyReloader");
+                .containsExactly("History", "KeyReloader", "PassMetrics");
     }
 
     /** The source files that call such a method or constructor, in alphabetical order. */

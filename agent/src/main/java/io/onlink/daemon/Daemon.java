@@ -42,12 +42,14 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Rejection;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.observe.ConvergenceTimer;
+import io.onlink.observe.GossipMetrics;
 import io.onlink.observe.HistoryRecorder;
 import io.onlink.observe.PassMetrics;
+import io.onlink.observe.TrafficMetrics;
 import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
-import io.onlink.observe.metrics.MemoryCounts;
+import io.onlink.observe.metrics.Metric;
 import io.onlink.probe.Path;
 import io.onlink.probe.ProbeThread;
 import io.onlink.route.Carriers;
@@ -70,6 +72,7 @@ import io.onlink.subsystem.PacketGuard;
 import io.onlink.subsystem.PathProbing;
 import io.onlink.subsystem.SeedReport;
 import io.onlink.subsystem.UnreachablePrefixes;
+import io.onlink.thread.InputFaults;
 import io.onlink.thread.Resources;
 import io.onlink.thread.Worker;
 import java.io.IOException;
@@ -148,6 +151,7 @@ public final class Daemon {
 
     // openPages()
     private AgentMetrics metrics;
+    private PassMetrics passMetrics;
 
     // prepareHost()
     private PacketGuard guard;
@@ -289,9 +293,10 @@ public final class Daemon {
 
     /** Opens the control socket. */
     private void openPages() throws IOException {
-        metrics = new AgentMetrics(
-                version.version(), version.revision(), () -> kernel.counters(config.tunnel()), InstantSource.system());
-        metrics.peerLimit(config.metricsPeerSeries());
+        metrics = new AgentMetrics(version.version(), version.revision(), config.metricsPeerSeries());
+        passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
+        metrics.add(passMetrics);
+        metrics.add(new TrafficMetrics(() -> kernel.counters(config.tunnel())));
         page.nodeIp = links.nodeIp();
         resources
                 .add(new ControlApi(
@@ -376,7 +381,7 @@ public final class Daemon {
     private void prepareHost() throws StartupException, KernelException, IOException {
         guard = resources.add(dryRun == null ? PacketGuard.choose(config, history) : PacketGuard.none());
         page.filter = guard::text;
-        page.encryption = () -> encryption.text(guard.state().backend().equals("tc"));
+        page.encryption = () -> encryption.text(guard.backend().equals("tc"));
         page.pairs = encryption::pairs;
         page.rekey = encryption::rekey;
         boolean ipv6 = config.subnets().stream().anyMatch(subnet -> subnet.base() instanceof Ipv6);
@@ -396,7 +401,7 @@ public final class Daemon {
             HostWatch watch = new HostWatch(linux, links, config.gossipPort(), originalState, this::passLater);
             hostWatch = watch;
             page.host = watch::text;
-            metrics.obstacles(watch::counts);
+            metrics.add(to -> to.set(Metric.HOST_OBSTACLES, watch.counts()));
             resources.add(page.workloads).start(config);
         }
         nodeIpWatch = new NodeIpWatch(
@@ -428,7 +433,6 @@ public final class Daemon {
 
         SeedReport seeds = new SeedReport(config.seeds(), links.nodeIp(), System::nanoTime);
         page.seeds = seeds::text;
-        PassMetrics passMetrics = new PassMetrics(metrics, config.tunnel());
         HistoryRecorder recorder = new HistoryRecorder(history, attribution);
         AgentContext context = node.context(membership, events, System::nanoTime)
                 .paths(probing.facts(linux, encryption::sendsEsp))
@@ -663,16 +667,23 @@ public final class Daemon {
 
     private void connectMetrics(Advertisement self, GossipDriver driver, KernelMonitor monitor) {
         metrics.node(self.name().text(), self.nodeIp(), self.subnets());
-        metrics.guard(guard::state);
-        metrics.perPeer(series -> guard.addTraffic(series, page.status.view().peers()));
-        metrics.memory(() -> new MemoryCounts(page.status.cachedPeers(), peerCache.failures() + rejoinFile.failures()));
-        probing.connect(metrics);
-        encryption.connect(metrics);
-        MetricsWiring wiring = new MetricsWiring(metrics);
-        wiring.keys(keys);
-        wiring.gossip(sockets, driver);
-        wiring.kernel(linux.counts(), monitor);
-        wiring.loops(agent, driver);
+        metrics.add(guard::measure);
+        metrics.add(keys::measure);
+        metrics.add(probing::measure);
+        metrics.add(encryption::measure);
+        metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts()));
+        driver.counts().onRoundTrip(metrics::roundTrip);
+        metrics.add(to -> {
+            to.set(Metric.STATE_WRITE_ERRORS, (double) (peerCache.failures() + rejoinFile.failures()));
+            to.set(Metric.NETLINK_REQUESTS, linux.counts().requests());
+            to.set(Metric.NETLINK_ERRORS, linux.counts().errors());
+            to.set(Metric.NETLINK_DUMP_RETRIES, (double) linux.counts().interruptedDumps());
+            to.set(Metric.NETLINK_OVERRUNS, (double) monitor.overruns());
+            to.set(Metric.LOOP_LAG, driver.counts().lag().worst(System.nanoTime()) / 1e9, "gossip");
+            to.set(Metric.LOOP_LAG, agent.lag().worst(System.nanoTime()) / 1e9, "reconcile");
+            to.set(Metric.LOG_EVENTS, Logging.events());
+            to.set(Metric.INPUT_FAULTS, InputFaults.counts());
+        });
     }
 
     private ClaimPolicy rules() {

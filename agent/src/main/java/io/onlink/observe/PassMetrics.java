@@ -3,101 +3,104 @@ package io.onlink.observe;
 import io.onlink.agent.PassReport;
 import io.onlink.agent.Status;
 import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Rejection;
+import io.onlink.mesh.Peer;
 import io.onlink.observe.metrics.AgentMetrics;
-import io.onlink.observe.metrics.Gauges;
-import io.onlink.observe.metrics.Pass;
-import io.onlink.observe.metrics.PeerRoutes;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
+import io.onlink.observe.metrics.Source;
 import io.onlink.route.Change;
 import io.onlink.route.Failure;
 import io.onlink.route.Link;
 import io.onlink.route.ReconcileResult;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import java.time.InstantSource;
 import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/** Turns pass reports into metrics. One thread. */
-public final class PassMetrics {
+/** Turns pass reports into metrics. Any thread. */
+public final class PassMetrics implements Source {
     private final AgentMetrics metrics;
     private final String tunnel;
+    private final InstantSource clock;
 
-    // These keep their last value while the kernel cannot be read.
-    private int mtu;
-    private int conflicts;
+    /** Counters, and gauges that keep their last value while the kernel cannot be read. */
+    private final Readings kept = new Readings();
 
-    public PassMetrics(AgentMetrics metrics, String tunnel) {
+    private Set<NodeName> routed = Set.of();
+    private Status status = Status.STARTING;
+    private PassReport.Members members = new PassReport.Members(0, 0, 0, 0);
+
+    /** The clock is the host's, for the time of the last successful pass. */
+    public PassMetrics(AgentMetrics metrics, String tunnel, InstantSource clock) {
         this.metrics = metrics;
         this.tunnel = tunnel;
+        this.clock = clock;
     }
 
-    public void count(PassReport report) {
+    public synchronized void count(PassReport report) {
+        metrics.passed(report.trigger(), Math.max(0, report.nanos()));
+        status = report.status();
+        members = report.members();
         ReconcileResult result = report.result();
-        metrics.record(new Pass(
-                report.trigger(),
-                Math.max(0, report.nanos()),
-                result != null && result.failures().stream().allMatch(Failure::foreign),
-                appliedByOperation(result),
-                result == null ? List.of() : result.failures(),
-                driftByKind(report.repairs())));
-        if (report.overrun()) {
-            metrics.resync();
+        // A conflict with another program's route is no error.
+        boolean ok = result != null && result.failures().stream().allMatch(Failure::foreign);
+        kept.add(Metric.RECONCILES, 1, ok ? "ok" : "error");
+        if (ok) {
+            kept.set(Metric.RECONCILE_LAST_SUCCESS, clock.millis() / 1e3);
         }
+        kept.add(Metric.NETLINK_RESYNCS, report.overrun() ? 1 : 0);
+        report.repairs().forEach(this::countDrift);
         if (result != null) {
-            mtu = result.dump().link(tunnel).map(Link::mtu).orElse(0);
-            conflicts =
-                    (int) result.failures().stream().filter(Failure::foreign).count();
-            Set<NodeName> routed = report.routedPeers();
-            metrics.peers(result.view().peers().stream()
-                    .map(peer -> new PeerRoutes(peer.name().text(), peer.nodeIp(), routed.contains(peer.name())))
-                    .toList());
-        }
-        metrics.gauges(gauges(report));
-    }
-
-    private static Map<String, Long> appliedByOperation(@Nullable ReconcileResult result) {
-        return result == null
-                ? Map.of()
-                : result.applied().stream()
-                        .map(Change::operation)
-                        .filter(operation -> !operation.isEmpty())
-                        .collect(Collectors.groupingBy(operation -> operation, Collectors.counting()));
-    }
-
-    private static Map<String, Integer> driftByKind(List<Change> repairs) {
-        Map<String, Integer> drift = new HashMap<>();
-        for (Change change : repairs) {
-            String kind = change instanceof Change.AddRoute || change instanceof Change.SetUnreachable
-                    ? "missing"
-                    : change instanceof Change.DeleteRoute
-                            ? "extra"
-                            : change.operation().equals("replace") ? "changed" : "";
-            if (!kind.isEmpty()) {
-                drift.merge(kind, 1, Integer::sum);
+            result.applied().forEach(change -> countOperation(change, "ok"));
+            int conflicts = 0;
+            for (Failure failure : result.failures()) {
+                countOperation(failure.change(), "error");
+                kept.add(Metric.ROUTE_ERRORS, 1, failure.errno());
+                conflicts += failure.foreign() ? 1 : 0;
             }
+            kept.set(Metric.ROUTE_CONFLICTS, conflicts, "foreign_proto");
+            kept.set(
+                    Metric.TUNNEL_MTU, result.dump().link(tunnel).map(Link::mtu).orElse(0));
+            routed = report.routedPeers();
+            metrics.peers(result.view().peers());
         }
-        return drift;
     }
 
-    private Gauges gauges(PassReport report) {
-        Status status = report.status();
-        Map<String, Integer> rejected = new HashMap<>();
-        for (Rejection rejection : status.view().rejections()) {
-            rejected.merge(rejection.reason().label(), 1, Integer::sum);
+    private void countOperation(Change change, String result) {
+        if (!change.operation().isEmpty()) {
+            kept.add(Metric.ROUTE_OPERATIONS, 1, change.operation(), result);
         }
-        return new Gauges(
-                report.members().alive(),
-                report.members().held(),
-                report.members().guarded(),
-                report.members().left(),
-                status.routesDesired(),
-                status.routesInstalled(),
-                status.tunnelUp(),
-                mtu,
-                rejected,
-                conflicts,
-                status.viewHash());
+    }
+
+    private void countDrift(Change repair) {
+        if (repair instanceof Change.AddRoute || repair instanceof Change.SetUnreachable) {
+            kept.add(Metric.ROUTE_DRIFT_REPAIRS, 1, "missing");
+        } else if (repair instanceof Change.DeleteRoute) {
+            kept.add(Metric.ROUTE_DRIFT_REPAIRS, 1, "extra");
+        } else if (repair.operation().equals("replace")) {
+            kept.add(Metric.ROUTE_DRIFT_REPAIRS, 1, "changed");
+        }
+    }
+
+    @Override
+    public synchronized void measure(Readings to) {
+        to.setAll(kept);
+        to.set(Metric.MEMBERS, members.alive(), "alive");
+        to.set(Metric.MEMBERS, members.held(), "held");
+        to.set(Metric.MEMBERS, members.left(), "left");
+        to.set(Metric.MEMBERS_GUARDED, members.guarded());
+        to.set(Metric.MEMBERS_REMEMBERED, status.cachedPeers());
+        to.set(Metric.MEMBERSHIP_VIEW_INFO, 1, String.format("%016x", status.viewHash()));
+        to.set(Metric.ROUTES_DESIRED, status.routesDesired());
+        to.set(Metric.ROUTES_INSTALLED, status.routesInstalled());
+        to.set(Metric.TUNNEL_UP, status.tunnelUp() ? 1 : 0);
+        status.view()
+                .rejections()
+                .forEach(claim ->
+                        to.add(Metric.CLAIMS_REJECTED, 1, claim.reason().label()));
+        for (Peer peer : to.peers()) {
+            to.set(
+                    Metric.PEER_ROUTE_INSTALLED,
+                    routed.contains(peer.name()) ? 1 : 0,
+                    peer.name().text());
+        }
     }
 }

@@ -21,8 +21,8 @@ import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
-import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
 import io.onlink.probe.Path;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
@@ -285,10 +285,20 @@ public final class Encryption implements AutoCloseable {
                 .collect(Collectors.joining());
     }
 
-    public void connect(AgentMetrics metrics) {
-        metrics.encryption(this::pairs);
-        metrics.figure(Metric.ENCRYPTION_KEY_CHANGES, () -> last.keyChanges());
-        ifRunning(running -> metrics.figure(Metric.ENCRYPTION_DROPPED, Xfrm::droppedUnencrypted));
+    public void measure(Readings to) {
+        pairs().forEach((peer, pair) -> measure(peer, pair, to));
+        to.set(Metric.ENCRYPTION_KEY_CHANGES, (double) last.keyChanges());
+        ifRunning(running -> to.set(Metric.ENCRYPTION_DROPPED, (double) Xfrm.droppedUnencrypted()));
+    }
+
+    static void measure(NodeName peer, PairStatus pair, Readings to) {
+        to.add(Metric.ENCRYPTION_PEERS, 1, pair.kind().label());
+        if (to.perPeer() && pair.kind() != Kind.OFF) {
+            to.set(Metric.PEER_ENCRYPTION, 1, peer.text(), pair.kind().label());
+        }
+        if (to.perPeer() && pair.kind() == Kind.ENCRYPTED) {
+            to.set(Metric.PEER_ENCRYPTED_SINCE, (double) pair.since(), peer.text());
+        }
     }
 
     /** {@code onlink rekey}. */

@@ -3,12 +3,14 @@ package io.onlink.subsystem;
 import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
-import io.onlink.observe.metrics.KeyState;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
 import io.onlink.thread.Worker;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -123,13 +125,15 @@ public final class KeyReloader implements AutoCloseable {
         }
     }
 
-    /** When the file was last read successfully, in seconds since 1970; 0 without a file. */
-    public double readSeconds() {
-        return readMillis / 1e3;
-    }
-
-    public KeyState state() {
-        return new KeyState(keyring.secret(), fileBad, keyring.fingerprints());
+    public void measure(Readings to) {
+        Keyring keys = keyring;
+        to.set(Metric.GOSSIP_SEALED, keys.secret() ? 1 : 0);
+        to.set(Metric.GOSSIP_KEY_FILE_BAD, fileBad ? 1 : 0);
+        to.set(Metric.GOSSIP_KEY_READ, readMillis / 1e3);
+        List<String> fingerprints = keys.fingerprints();
+        for (int i = 0; i < fingerprints.size(); i++) {
+            to.set(Metric.GOSSIP_KEY_INFO, 1, Integer.toString(i), fingerprints.get(i));
+        }
     }
 
     /** A line for {@code onlink status}. */

@@ -4,14 +4,15 @@ import io.onlink.config.Config;
 import io.onlink.config.StartupException;
 import io.onlink.guard.DroppedSource;
 import io.onlink.guard.Guard;
+import io.onlink.guard.GuardCounts;
 import io.onlink.guard.GuardReconciler;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.linux.GuardBackend;
 import io.onlink.mesh.Peer;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
-import io.onlink.observe.metrics.GuardState;
-import io.onlink.observe.metrics.PeerSeries;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
 import io.onlink.route.KernelException;
 import io.onlink.route.TunnelFilter;
 import java.util.ArrayList;
@@ -35,7 +36,6 @@ public final class PacketGuard implements AutoCloseable {
     private final String tunnel;
     private final @Nullable Guard guard;
     private final @Nullable GuardReconciler reconciler;
-    private final @Nullable GuardCounters counters;
 
     private PacketGuard(
             @Nullable Guard guard, @Nullable GuardReconciler reconciler, List<GuardBackend> others, String tunnel) {
@@ -43,7 +43,6 @@ public final class PacketGuard implements AutoCloseable {
         this.reconciler = reconciler;
         this.others = List.copyOf(others);
         this.tunnel = tunnel;
-        this.counters = guard == null ? null : new GuardCounters(guard);
     }
 
     /** No filter, and none of a previous run is removed. For agents that do not change the host. */
@@ -151,25 +150,42 @@ public final class PacketGuard implements AutoCloseable {
                 + "\n";
     }
 
-    /** For metrics; reads the kernel. */
-    public GuardState state() {
-        if (guard == null || reconciler == null || counters == null) {
-            return GuardState.NONE;
-        }
-        GuardReconciler.State now = reconciler.state();
-        return new GuardState(guard.backend(), now.installed(), now.repairs(), counters.dropped());
+    /** {@code nftables} or {@code tc}; empty if there is no guard. */
+    public String backend() {
+        return guard == null ? "" : guard.backend();
     }
 
-    /** Adds the traffic of these peers; reads the kernel. Adds nothing if the back end does not count it. */
-    public void addTraffic(PeerSeries series, List<Peer> peers) {
-        if (counters != null) {
-            counters.addTraffic(series, peers);
+    /** Reads the kernel's counters last, so that a failure there does not hide a missing guard. */
+    public void measure(Readings to) throws KernelException {
+        if (guard == null || reconciler == null) {
+            return;
+        }
+        GuardReconciler.State state = reconciler.state();
+        to.set(Metric.GUARD_ACTIVE, state.installed() ? 1 : 0, guard.backend());
+        to.set(Metric.GUARD_REPAIRS, (double) state.repairs());
+        GuardCounts counts = guard.counts(to.perPeer());
+        counts.dropped().forEach((reason, packets) -> to.set(Metric.GUARD_DROPPED, (double) packets, reason.label()));
+        for (Peer peer : to.peers()) {
+            // A peer without counters gets no series: a 0 would be wrong.
+            GuardCounts.Traffic traffic = counts.peers().get(peer.nodeIp());
+            if (traffic != null) {
+                String name = peer.name().text();
+                to.set(Metric.PEER_RECEIVE_BYTES, (double) traffic.receiveBytes(), name);
+                to.set(Metric.PEER_RECEIVE_PACKETS, (double) traffic.receivePackets(), name);
+                to.set(Metric.PEER_TRANSMIT_BYTES, (double) traffic.transmitBytes(), name);
+                to.set(Metric.PEER_TRANSMIT_PACKETS, (double) traffic.transmitPackets(), name);
+            }
         }
     }
 
     /** Sources of recently dropped packets; empty if unknown. */
     public Set<DroppedSource> droppedSources() {
-        return counters == null ? Set.of() : counters.droppedSources();
+        try {
+            return guard == null ? Set.of() : guard.droppedSources();
+        } catch (KernelException e) {
+            LOG.debug("cannot read the sources of dropped packets: {}", e.text());
+            return Set.of();
+        }
     }
 
     @Override

@@ -14,7 +14,8 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
-import io.onlink.observe.metrics.AgentMetrics;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
 import io.onlink.probe.Path;
 import io.onlink.probe.PathVerdict;
 import io.onlink.probe.ProbeThread;
@@ -152,20 +153,40 @@ public final class PathProbing implements AutoCloseable {
         });
     }
 
-    public void connect(AgentMetrics metrics) {
+    public void measure(Readings to) {
         if (!probers.isEmpty()) {
-            metrics.paths(this::worstPaths, this::counts);
-            metrics.probing(() -> probers.values().stream().allMatch(ProbeThread::isUp));
+            to.set(Metric.PROBE_UP, probers.values().stream().allMatch(ProbeThread::isUp) ? 1 : 0);
         }
+        probers.values().forEach(prober -> measure(prober.counts(), to));
+        worstPaths().forEach(path -> measure(path, to));
     }
 
-    private Prober.Counts counts() {
-        return probers.values().stream()
-                .map(ProbeThread::counts)
-                .reduce(
-                        Prober.Counts.NONE,
-                        (a, b) -> new Prober.Counts(
-                                a.sent() + b.sent(), a.answered() + b.answered(), a.served() + b.served()));
+    static void measure(Prober.Counts counts, Readings to) {
+        to.add(Metric.PROBES_SENT, (double) counts.sent());
+        to.add(Metric.PROBES_ANSWERED, (double) counts.answered());
+        to.add(Metric.PROBES_SERVED, (double) counts.served());
+    }
+
+    /** Unknown values have no series. */
+    static void measure(Path path, Readings to) {
+        to.add(Metric.PATHS, 1, path.verdict().label());
+        if (!to.perPeer()) {
+            return;
+        }
+        String peer = path.peer().text();
+        // A peer that was not probed yet is neither up nor down.
+        if (path.up() || path.verdict() != PathVerdict.NOT_PROBED) {
+            to.set(Metric.PEER_UP, path.up() ? 1 : 0, peer);
+        }
+        to.set(Metric.PEER_PROBE_LOSS, path.loss(), peer);
+        if (path.roundTripNanos() > 0) {
+            to.set(Metric.PEER_RTT, path.roundTripNanos() / 1e9, peer);
+        }
+        if (path.mtu() > 0) {
+            to.set(Metric.PEER_PATH_MTU, path.mtu(), peer);
+        }
+        // The other verdicts would add eight series with 0 for each peer.
+        to.set(Metric.PEER_VERDICT, 1, peer, path.verdict().label());
     }
 
     /** One path for each peer: that of IPv4, unless it is ok and that of IPv6 is not. */

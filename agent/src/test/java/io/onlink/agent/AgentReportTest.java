@@ -9,7 +9,6 @@ import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.AgentMetrics;
-import io.onlink.route.LinkCounters;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -25,14 +24,14 @@ class AgentReportTest {
 
     private final DrivenAgent driven;
     private Instant wall = Instant.EPOCH;
-    private final AgentMetrics metrics =
-            new AgentMetrics("0", "0", () -> LinkCounters.ZERO, (InstantSource) () -> wall);
-    private final PassMetrics passMetrics = new PassMetrics(metrics, "tunl0");
+    private final AgentMetrics metrics = new AgentMetrics("0", "0", 128);
+    private final PassMetrics passMetrics = new PassMetrics(metrics, "tunl0", () -> wall);
     private final History history = new History(InstantSource.system());
     private final HistoryRecorder recorder = new HistoryRecorder(history, new ChangeAttribution());
 
     AgentReportTest(boolean nexthopObjects) {
         driven = new DrivenAgent(0, nexthopObjects);
+        metrics.add(passMetrics);
     }
 
     private void step(int seconds) throws InterruptedException {

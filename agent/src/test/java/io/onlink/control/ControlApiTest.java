@@ -9,7 +9,6 @@ import io.onlink.http.Response;
 import io.onlink.mesh.PeerView;
 import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
-import io.onlink.route.LinkCounters;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -25,7 +24,7 @@ class ControlApiTest {
     @Test
     void aHangingLoopFailsBothHealthPages() throws Exception {
         Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
-        AgentMetrics metrics = new AgentMetrics("0", "0", () -> LinkCounters.ZERO, InstantSource.system());
+        AgentMetrics metrics = new AgentMetrics("0", "0", 0);
         History history = new History(InstantSource.system());
         try (ControlApi api = new ControlApi(
                 config, metrics, watchdog, new StatusPage(), history, CompletableFuture::new, CompletableFuture::new)) {

@@ -15,6 +15,7 @@ import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.PeerView;
 import io.onlink.mesh.ViewHash;
 import io.onlink.observe.metrics.AgentMetrics;
+import io.onlink.observe.metrics.Scrapes;
 import io.onlink.probe.Target;
 import io.onlink.route.Carrier;
 import io.onlink.route.Change;
@@ -23,14 +24,15 @@ import io.onlink.route.Failure;
 import io.onlink.route.FakeKernel;
 import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
-import io.onlink.route.LinkCounters;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
 import io.onlink.route.SharedIpip;
+import io.onlink.route.Table;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.Via;
 import io.onlink.subsystem.ProbeTargets;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -47,12 +49,13 @@ class PassMetricsTest {
     private static final String B_AND_C = "b 172.16.165.244 10.42.2.0/24\nc 172.16.168.113 10.42.3.0/24";
 
     private final FakeKernel kernel = new FakeKernel("172.16.165.33/24", true);
-    private final AgentMetrics metrics = metrics();
-    private final PassMetrics passMetrics = new PassMetrics(metrics, "tunl0");
+    private final AgentMetrics metrics = new AgentMetrics("0", "0", 128);
+    private final PassMetrics passMetrics =
+            new PassMetrics(metrics, "tunl0", InstantSource.fixed(Instant.parse("2026-01-02T03:04:05.250Z")));
     private PeerView before = PeerView.EMPTY;
 
-    private static AgentMetrics metrics() {
-        return new AgentMetrics("0", "0", () -> LinkCounters.ZERO, InstantSource.system());
+    PassMetricsTest() {
+        metrics.add(passMetrics);
     }
 
     private void pass(String trigger, String claims) throws KernelException {
@@ -80,6 +83,58 @@ class PassMetricsTest {
                 .map(line -> line.substring(series.length()))
                 .sorted()
                 .toList();
+    }
+
+    @Test
+    void passesAreCountedWithTheirDuration() throws KernelException {
+        pass("startup", B_AND_C);
+        assertThat(shown("onlink_reconciles_total")).containsExactly("{result=\"ok\"} 1.0");
+        assertThat(shown("onlink_reconcile_last_success_timestamp_seconds")).containsExactly(" 1.76732304525E9");
+        passMetrics.count(new PassReport(
+                "event", 20_000_000, null, Status.STARTING, new PassReport.Members(0, 0, 0, 0), true, List.of()));
+        assertThat(Scrapes.lines(metrics))
+                .contains(
+                        "onlink_netlink_resyncs_total 1.0",
+                        "onlink_reconcile_duration_seconds_bucket{trigger=\"event\",le=\"0.005\"} 0",
+                        "onlink_reconcile_duration_seconds_bucket{trigger=\"event\",le=\"0.025\"} 1",
+                        "onlink_reconcile_duration_seconds_sum{trigger=\"event\"} 0.02");
+    }
+
+    @Test
+    void refusedChangesAreCountedByError() throws KernelException {
+        Failure up = new Failure(new Change.SetUp("tunl0"), "EPERM", "the agent lacks CAP_NET_ADMIN");
+        Failure mtu = new Failure(new Change.SetMtu("tunl0", 1480), "E2BIG", "strange");
+        ReconcileResult result = new ReconcileResult(
+                PeerView.EMPTY, kernel.dump(), Table.EMPTY, List.of(), List.of(up, mtu), false, true);
+        passMetrics.count(report("timer", PeerView.EMPTY, result, false));
+        assertThat(shown("onlink_reconciles_total")).containsExactly("{result=\"error\"} 1.0");
+        assertThat(shown("onlink_route_errors_total"))
+                .containsExactly("{errno=\"EPERM\"} 1.0", "{errno=\"other\"} 1.0");
+        assertThat(shown("onlink_reconcile_last_success_timestamp_seconds")).isEmpty();
+    }
+
+    @Test
+    void gaugesAreReplacedTogether() {
+        assertThat(shown("onlink_membership_view_info")).containsExactly("{hash=\"0000000000000000\"} 1");
+        PeerView view = PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.1.0/25"));
+        Status status = new Status(true, true, 5, 4, 0, view, 0xbeefL, "", "", 0, true, Map.of());
+        passMetrics.count(
+                new PassReport("event", 1, null, status, new PassReport.Members(4, 1, 3, 2), false, List.of()));
+        assertThat(Scrapes.lines(metrics))
+                .contains(
+                        "onlink_members{state=\"alive\"} 4.0",
+                        "onlink_members{state=\"held\"} 1.0",
+                        "onlink_members{state=\"left\"} 2.0",
+                        "onlink_members_guarded 3.0",
+                        "onlink_routes_desired 5.0",
+                        "onlink_routes_installed 4.0",
+                        "onlink_tunnel_up 1.0",
+                        "onlink_claims_rejected{reason=\"own_subnet\"} 1.0",
+                        "onlink_membership_view_info{hash=\"000000000000beef\"} 1");
+        passMetrics.count(report("timer", PeerView.EMPTY, null, false));
+        assertThat(Scrapes.lines(metrics))
+                .contains("onlink_claims_rejected{reason=\"own_subnet\"} 0.0", "onlink_tunnel_up 0.0")
+                .noneMatch(line -> line.contains("beef"));
     }
 
     @Test

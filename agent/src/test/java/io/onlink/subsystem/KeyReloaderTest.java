@@ -6,6 +6,7 @@ import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
 import io.onlink.log.LogLines;
+import io.onlink.observe.metrics.Scrapes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,12 +40,30 @@ class KeyReloaderTest {
             keys.check(changes::add);
             keys.check(changes::add);
             assertThat(log.taken()).singleElement().asString().contains("cannot be read (Input/output error)");
-            assertThat(keys.state().fileBad()).isTrue();
+            assertThat(Scrapes.lines(keys::measure)).contains("onlink_gossip_key_file_bad 1.0");
             Files.writeString(file, Key.newText(new SecureRandom()));
             link(place, directory);
             keys.check(changes::add);
             assertThat(changes).containsExactly(keys.keyring());
-            assertThat(keys.state().fileBad()).isFalse();
+            assertThat(Scrapes.lines(keys::measure)).contains("onlink_gossip_key_file_bad 0.0");
+        }
+    }
+
+    @Test
+    void keysAreShownByFingerprint() throws Exception {
+        SecureRandom random = new SecureRandom();
+        Path file =
+                Files.writeString(directory.resolve("keys"), Key.newText(random).strip() + "\n" + Key.newText(random));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        try (KeyReloader keys = new KeyReloader(new KeyFile(file, null));
+                KeyReloader none = new KeyReloader(null)) {
+            List<String> fingerprints = keys.keyring().fingerprints();
+            assertThat(Scrapes.lines(keys::measure))
+                    .contains(
+                            "onlink_gossip_sealed 1.0",
+                            "onlink_gossip_key_info{fingerprint=\"" + fingerprints.get(0) + "\",index=\"0\"} 1",
+                            "onlink_gossip_key_info{fingerprint=\"" + fingerprints.get(1) + "\",index=\"1\"} 1");
+            assertThat(Scrapes.lines(none::measure)).contains("onlink_gossip_sealed 0.0");
         }
     }
 }

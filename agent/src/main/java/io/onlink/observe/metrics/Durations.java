@@ -10,15 +10,13 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
-/** A histogram of durations with at most one label. It counts before the client library is loaded. Any thread. */
+/** A histogram of durations with fixed labels. It counts before the client library is loaded. Any thread. */
 final class Durations implements MultiCollector {
-    /** The label value of a metric without labels. */
-    static final String NO_LABEL = "";
-
     private final Metric metric;
     private final double[] bounds;
-    private final Map<String, Series> byLabel = new HashMap<>();
+    private final Map<List<String>, Series> byLabels = new HashMap<>();
 
     private final class Series {
         final long[] counts = new long[bounds.length];
@@ -30,20 +28,16 @@ final class Durations implements MultiCollector {
         this.metric = metric;
         this.bounds = Arrays.copyOf(bounds, bounds.length + 1);
         this.bounds[bounds.length] = Double.POSITIVE_INFINITY;
-        for (String label : metric.labels().isEmpty()
-                ? List.of(NO_LABEL)
-                : metric.labels().get(0).values()) {
-            byLabel.put(label, new Series());
-        }
+        metric.combinations().forEach(labels -> byLabels.put(labels, new Series()));
     }
 
-    synchronized void observe(String label, long nanos) {
+    synchronized void observe(long nanos, String... labelValues) {
         double seconds = nanos / 1e9;
         int bucket = 0;
         while (seconds > bounds[bucket]) {
             bucket++;
         }
-        Series series = byLabel.computeIfAbsent(label, unknown -> new Series());
+        Series series = Objects.requireNonNull(byLabels.get(metric.listed(labelValues)));
         series.counts[bucket]++;
         series.sum += seconds;
     }
@@ -52,11 +46,8 @@ final class Durations implements MultiCollector {
     public synchronized MetricSnapshots collect() {
         HistogramSnapshot.Builder histogram =
                 HistogramSnapshot.builder().name(metric.family()).help(metric.help());
-        byLabel.forEach((label, series) -> histogram.dataPoint(HistogramDataPointSnapshot.builder()
-                .labels(
-                        label.equals(NO_LABEL)
-                                ? Labels.EMPTY
-                                : Labels.of(metric.labels().get(0).name(), label))
+        byLabels.forEach((labels, series) -> histogram.dataPoint(HistogramDataPointSnapshot.builder()
+                .labels(Labels.of(metric.labelNames(), labels))
                 .classicHistogramBuckets(ClassicHistogramBuckets.of(bounds, series.counts))
                 .sum(series.sum)
                 .build()));

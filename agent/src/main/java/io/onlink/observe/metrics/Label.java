@@ -16,6 +16,14 @@ record Label(String name, List<String> values) {
     /** Replaces every value that is not listed. */
     static final String OTHER = "other";
 
+    boolean isOpen() {
+        return values.isEmpty();
+    }
+
+    boolean allows(String value) {
+        return isOpen() || values.contains(value);
+    }
+
     static Label of(String name, String... values) {
         return new Label(name, List.of(values));
     }

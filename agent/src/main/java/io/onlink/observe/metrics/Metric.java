@@ -7,6 +7,7 @@ import io.onlink.mesh.Rejection;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** All metrics of the agent. The table in docs/monitoring.md is generated from this list. */
 public enum Metric {
@@ -399,9 +400,43 @@ public enum Metric {
         return series.substring(0, series.length() - suffix.length());
     }
 
-    /** Whether the label with this index has the value. */
-    boolean knows(int label, String value) {
-        return labels.get(label).values().contains(value);
+    /** Whether the same series always exist. They are 0 until they are set. */
+    boolean isFixed() {
+        return this != PROBE_UP && labels.stream().noneMatch(Label::isOpen);
+    }
+
+    /** The label values of all series of a metric that {@link #isFixed}. */
+    List<List<String>> combinations() {
+        List<List<String>> all = List.of(List.of());
+        for (Label label : labels) {
+            all = all.stream()
+                    .flatMap(first -> label.values().stream()
+                            .map(next -> Stream.concat(first.stream(), Stream.of(next))
+                                    .toList()))
+                    .toList();
+        }
+        return all;
+    }
+
+    /** Checks label values, and replaces them as {@link Readings} describes. */
+    List<String> listed(String... values) {
+        if (values.length != labels.size()) {
+            throw new IllegalArgumentException(series + " has " + labels.size() + " labels, not " + values.length);
+        }
+        String[] listed = new String[values.length];
+        for (int i = 0; i < values.length; i++) {
+            Label label = labels.get(i);
+            listed[i] = label.allows(values[i]) ? values[i] : Label.OTHER;
+            if (!label.allows(listed[i])) {
+                throw new IllegalArgumentException(
+                        series + " has no " + label.name() + " '" + values[i] + "'; it has " + label.values());
+            }
+        }
+        return List.of(listed);
+    }
+
+    List<String> labelNames() {
+        return labels.stream().map(Label::name).toList();
     }
 
     /** An info is a gauge with the value 1. Its labels hold the information. */

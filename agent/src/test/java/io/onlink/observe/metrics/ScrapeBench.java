@@ -9,15 +9,9 @@ import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.NftGuard;
-import io.onlink.mesh.NodeName;
-import io.onlink.probe.Path;
-import io.onlink.probe.PathVerdict;
-import io.onlink.probe.Prober;
+import io.onlink.mesh.Peer;
 import io.onlink.route.KernelException;
-import io.onlink.route.LinkCounters;
 import java.lang.management.ManagementFactory;
-import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -54,63 +48,53 @@ public final class ScrapeBench {
     }
 
     private void run(int rounds, int count) throws KernelException {
-        List<PeerRoutes> peers = IntStream.range(0, count)
-                .mapToObj(i -> new PeerRoutes("node-" + i, new Ipv4(0x0a000001 + i), true))
-                .toList();
+        List<Peer> peers = Scrapes.peers(
+                IntStream.range(0, count).mapToObj(i -> "node-" + i).toArray(String[]::new));
         letIn(peers);
-        AgentMetrics metrics = new AgentMetrics("0", "0", () -> LinkCounters.ZERO, InstantSource.system());
-        metrics.peerLimit(count);
+        AgentMetrics metrics = new AgentMetrics("0", "0", count);
         metrics.peers(peers);
-        List<Path> paths = peers.stream().map(ScrapeBench::path).toList();
-        metrics.paths(() -> paths, () -> Prober.Counts.NONE);
-        metrics.guard(() -> new GuardState(NftGuard.BACKEND, true, 0, dropped()));
-        metrics.perPeer(series -> addTraffic(series, peers));
+        metrics.add(ScrapeBench::paths);
+        metrics.add(this::traffic);
         measure(metrics, count, "cold");
         for (int round = 0; round < rounds; round++) {
             measure(metrics, count, "warm");
         }
     }
 
-    /** Peers with one subnet each. */
-    private void letIn(List<PeerRoutes> peers) throws KernelException {
-        List<AllowedSource> pairs = IntStream.range(0, peers.size())
-                .mapToObj(i ->
-                        new AllowedSource(peers.get(i).nodeIp(), new Prefix(new Ipv4(0x64000000 + (i << 8)), 24)))
+    private void letIn(List<Peer> peers) throws KernelException {
+        List<AllowedSource> pairs = peers.stream()
+                .map(peer -> new AllowedSource(peer.nodeIp(), peer.subnets().get(0)))
                 .toList();
         guard.apply(new GuardChange.Rewrite(GuardTable.of(pairs, List.of(Prefix.parse("10.42.1.0/24")))));
     }
 
-    private static Path path(PeerRoutes peer) {
-        return new Path(
-                new NodeName(peer.name()), peer.nodeIp(), PathVerdict.OK, "", true, 1_234_567, 0.0123456789, 1480);
-    }
-
-    private GuardCounts counts(boolean peers) {
-        try {
-            return guard.counts(peers);
-        } catch (KernelException e) {
-            throw new IllegalStateException(e);
+    private static void paths(Readings to) {
+        for (Peer peer : to.peers()) {
+            String name = peer.name().text();
+            to.set(Metric.PEER_ROUTE_INSTALLED, 1, name);
+            to.set(Metric.PEER_UP, 1, name);
+            to.set(Metric.PEER_PROBE_LOSS, 0.0123456789, name);
+            to.set(Metric.PEER_RTT, 0.001234567, name);
+            to.set(Metric.PEER_PATH_MTU, 1480, name);
+            to.set(Metric.PEER_VERDICT, 1, name, "ok");
         }
-    }
-
-    private Map<String, Long> dropped() {
-        Map<String, Long> dropped = new HashMap<>();
-        counts(false).dropped().forEach((reason, packets) -> dropped.put(reason.label(), packets));
-        return dropped;
     }
 
     /** Replaces the zeros of an idle guard by numbers that are as long as those of a busy one. */
-    private void addTraffic(PeerSeries series, List<PeerRoutes> peers) {
-        Map<Ipv4, GuardCounts.Traffic> counted = counts(true).peers();
-        if (counted.size() != peers.size()) {
-            throw new IllegalStateException("the guard counts " + counted.size() + " peers of " + peers.size());
+    private void traffic(Readings to) throws KernelException {
+        Map<Ipv4, GuardCounts.Traffic> counted = guard.counts(true).peers();
+        if (counted.size() != to.peers().size()) {
+            throw new IllegalStateException("the guard counts " + counted.size() + " peers of "
+                    + to.peers().size());
         }
-        counted.forEach((nodeIp, traffic) -> {
-            series.add(Metric.PEER_RECEIVE_BYTES, nodeIp, traffic.receiveBytes() + 123456789012.0);
-            series.add(Metric.PEER_RECEIVE_PACKETS, nodeIp, traffic.receivePackets() + 123456789.0);
-            series.add(Metric.PEER_TRANSMIT_BYTES, nodeIp, traffic.transmitBytes() + 123456789012.0);
-            series.add(Metric.PEER_TRANSMIT_PACKETS, nodeIp, traffic.transmitPackets() + 123456789.0);
-        });
+        for (Peer peer : to.peers()) {
+            GuardCounts.Traffic traffic = counted.get(peer.nodeIp());
+            String name = peer.name().text();
+            to.set(Metric.PEER_RECEIVE_BYTES, traffic.receiveBytes() + 123456789012.0, name);
+            to.set(Metric.PEER_RECEIVE_PACKETS, traffic.receivePackets() + 123456789.0, name);
+            to.set(Metric.PEER_TRANSMIT_BYTES, traffic.transmitBytes() + 123456789012.0, name);
+            to.set(Metric.PEER_TRANSMIT_PACKETS, traffic.transmitPackets() + 123456789.0, name);
+        }
     }
 
     private void measure(AgentMetrics metrics, int count, String when) {

@@ -2,10 +2,6 @@ package io.onlink.observe.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.route.LinkCounters;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,20 +32,8 @@ class ScrapeLintTest {
     private final List<String> lines = page().lines().toList();
 
     private static String page() {
-        AgentMetrics metrics = new AgentMetrics(
-                "0.1.0",
-                "a\"b\\c\nd",
-                () -> new LinkCounters(1, 2, 3, 4, 5, 6, 7, 8, 9, 10),
-                InstantSource.fixed(Instant.parse("2026-01-02T03:04:05Z")));
-        metrics.gauges(new Gauges(1, 0, 0, 0, 2, 2, true, 1480, Map.of("contested", 1), 0, 7));
-        metrics.gossip(
-                () -> new GossipCounts(0, 0, 0, 0, 0, Map.of(), Map.of("10.0.0.3", 0L), GossipCounts.Suspicions.NONE));
-        metrics.keys(() -> new KeyState(false, false, List.of("3eb1bd43")));
-        metrics.node("a", Ipv4.parse("172.16.165.33"), List.of());
-        metrics.peers(List.of(new PeerRoutes("b", Ipv4.parse("172.16.165.244"), true)));
-        metrics.perPeer(PeerFigures.of("b"));
-        metrics.probing(() -> false);
-        metrics.record(new Pass("event", 1_000_000, true, Map.of("add", 1L), List.of(), Map.of()));
+        AgentMetrics metrics = Scrapes.withEverySeries(new AgentMetrics("0.1.0", "a\"b\\c\nd", 1));
+        metrics.passed("event", 1_000_000);
         return metrics.scrape("text/plain;version=0.0.4");
     }
 

@@ -2,6 +2,7 @@ package io.onlink.subsystem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.config.ConfigReader;
 import io.onlink.guard.DropReason;
 import io.onlink.guard.DroppedSource;
 import io.onlink.guard.Guard;
@@ -10,13 +11,13 @@ import io.onlink.guard.GuardCounts;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.linux.GuardBackend;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
+import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
-import io.onlink.observe.metrics.PeerRoutes;
+import io.onlink.observe.metrics.Scrapes;
 import io.onlink.route.KernelException;
-import io.onlink.route.LinkCounters;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +25,23 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class GuardCountersTest {
+class GuardMetricsTest {
     private static final Ipv4 B = Ipv4.parse("172.16.165.244");
     private static final Ipv4 C = Ipv4.parse("172.16.168.113");
     private static final List<Peer> PEERS = List.of(peer("b", B, "10.42.2.0/24"), peer("c", C, "10.42.3.0/24"));
 
     private final Counting guard = new Counting();
-    private final GuardCounters counters = new GuardCounters(guard);
+    private final AgentMetrics metrics = new AgentMetrics("0", "0", 2);
+    private final PacketGuard packetGuard;
+
+    GuardMetricsTest() throws Exception {
+        packetGuard = PacketGuard.choose(
+                new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of()),
+                List.of(new GuardBackend("nftables", tunnel -> guard)),
+                new History(InstantSource.system()));
+        metrics.peers(PEERS);
+        metrics.add(packetGuard::measure);
+    }
 
     private static Peer peer(String name, Ipv4 nodeIp, String subnet) {
         return new Peer(new NodeName(name), nodeIp, List.of(Prefix.parse(subnet)));
@@ -64,7 +75,7 @@ class GuardCountersTest {
 
         @Override
         public String backend() {
-            return "memory";
+            return "nftables";
         }
 
         @Override
@@ -83,12 +94,6 @@ class GuardCountersTest {
     }
 
     private String scraped() {
-        AgentMetrics metrics = new AgentMetrics(
-                "0.1.0", "", () -> LinkCounters.ZERO, InstantSource.fixed(Instant.parse("2026-01-02T03:04:05Z")));
-        metrics.peers(PEERS.stream()
-                .map(peer -> new PeerRoutes(peer.name().text(), peer.nodeIp(), true))
-                .toList());
-        metrics.perPeer(series -> counters.addTraffic(series, PEERS));
         return metrics.scrape("text/plain")
                 .lines()
                 .filter(line -> line.matches("onlink_peer_(receive|transmit)_packets_total.*"))
@@ -109,11 +114,11 @@ class GuardCountersTest {
         guard.counts =
                 new GuardCounts(Map.of(DropReason.STRANGER, 3L), Map.of(B, new GuardCounts.Traffic(7, 700, 8, 800)));
         String before = scraped();
-        assertThat(counters.dropped()).isEqualTo(Map.of("stranger", 3L));
-        assertThat(counters.droppedSources()).containsExactly(new DroppedSource(C, B));
+        assertThat(Scrapes.lines(metrics)).contains("onlink_guard_dropped_packets_total{reason=\"stranger\"} 3.0");
+        assertThat(packetGuard.droppedSources()).containsExactly(new DroppedSource(C, B));
         guard.broken = true;
         assertThat(scraped()).isEqualTo(before).isNotEmpty();
-        assertThat(counters.dropped()).isEqualTo(Map.of("stranger", 3L));
-        assertThat(counters.droppedSources()).isEmpty();
+        assertThat(Scrapes.lines(metrics)).contains("onlink_guard_dropped_packets_total{reason=\"stranger\"} 3.0");
+        assertThat(packetGuard.droppedSources()).isEmpty();
     }
 }

@@ -1,0 +1,61 @@
+package io.onlink.observe.metrics;
+
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Sample metrics and their pages. */
+public final class Scrapes {
+    private Scrapes() {}
+
+    public static List<Peer> peers(String... names) {
+        return IntStream.range(0, names.length)
+                .mapToObj(i -> new Peer(
+                        new NodeName(names[i]),
+                        new Ipv4(0x0a000001 + i),
+                        List.of(new Prefix(new Ipv4(0x64000000 + (i << 8)), 24))))
+                .toList();
+    }
+
+    /** The agent's own samples. */
+    public static List<String> lines(AgentMetrics metrics) {
+        return metrics.scrape("")
+                .lines()
+                .filter(line -> line.startsWith("onlink_"))
+                .toList();
+    }
+
+    /** The samples of an agent with this source and these peers. */
+    public static List<String> lines(Source source, String... peers) {
+        AgentMetrics metrics = new AgentMetrics("0", "0", 128);
+        metrics.peers(peers(peers));
+        metrics.add(source);
+        return lines(metrics);
+    }
+
+    /** Adds a series to every metric that does not always have one. */
+    static AgentMetrics withEverySeries(AgentMetrics metrics) {
+        metrics.peers(peers("b"));
+        metrics.add(to -> {
+            to.set(Metric.NODE_INFO, 1, "a", "172.16.165.33", "10.42.1.0/24");
+            to.set(Metric.MEMBERSHIP_VIEW_INFO, 1, "0000000000000000");
+            to.set(Metric.GOSSIP_UNKNOWN_KEY, 0, "10.0.0.3");
+            to.set(Metric.GOSSIP_KEY_INFO, 1, "0", "3eb1bd43");
+            to.set(Metric.PROBE_UP, 0);
+            for (Metric metric : Metric.values()) {
+                if (metric.labels().contains(Label.peer())) {
+                    to.set(
+                            metric,
+                            0,
+                            metric.labelNames().stream()
+                                    .map(name -> name.equals("peer") ? "b" : name)
+                                    .toArray(String[]::new));
+                }
+            }
+        });
+        return metrics;
+    }
+}
