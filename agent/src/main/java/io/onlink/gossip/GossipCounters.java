@@ -26,9 +26,4 @@ public record GossipCounters(
         refused = Map.copyOf(refused);
         unknownKeys = Map.copyOf(unknownKeys);
     }
-
-    /** All packets and connections rejected. */
-    public long rejected() {
-        return refused.values().stream().mapToLong(Long::longValue).sum();
-    }
 }

@@ -32,11 +32,6 @@ public record GossipSettings(
         remembered = List.copyOf(remembered);
     }
 
-    /** Without peers of a previous run and without socket options. */
-    public GossipSettings(Ipv4 bind, int port, List<Seed> seeds, Advertisement self, Keyring keyring) {
-        this(bind, port, seeds, self, keyring, List.of(), socket -> {});
-    }
-
     /** The address at which peers reach this node's gossip. */
     Endpoint endpoint() {
         return new Endpoint(bind.equals(Ipv4.ANY) ? self.nodeIp() : bind, port, self.boot());

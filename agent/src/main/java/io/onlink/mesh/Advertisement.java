@@ -94,19 +94,6 @@ public record Advertisement(
                 Set.of());
     }
 
-    /** An advertisement in a mesh without an authority. */
-    public Advertisement(
-            NodeName name,
-            long boot,
-            long generation,
-            Ipv4 nodeIp,
-            int gossipPort,
-            List<Prefix> subnets,
-            long seniority,
-            String version) {
-        this(name, boot, generation, nodeIp, gossipPort, subnets, seniority, version, GrantToken.NONE, false);
-    }
-
     /** The same claim with another generation and seniority. */
     public Advertisement ranked(long newGeneration, long newSeniority) {
         return new Advertisement(

@@ -24,11 +24,6 @@ public record ClaimPolicy(List<Prefix> overlay, PrefixLengths minPrefixLength, O
         overlay = List.copyOf(overlay);
     }
 
-    /** With the same shortest prefix for both families. */
-    public ClaimPolicy(List<Prefix> overlay, int minPrefixLength, Optional<Authority> authority) {
-        this(overlay, new PrefixLengths(minPrefixLength, minPrefixLength), authority);
-    }
-
     /** Why a claim is invalid by itself, whatever others claim; empty if it is valid. */
     public Optional<Rejection> refuse(Advertisement claim) {
         if (!isValid(claim.generation()) || !isValid(claim.seniority())) {

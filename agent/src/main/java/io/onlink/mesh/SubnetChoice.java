@@ -2,7 +2,6 @@ package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.inet.PrefixLengths;
 import io.onlink.mesh.Reservations.Held;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,12 +37,7 @@ public final class SubnetChoice {
      * @param rules the mesh's rules for claims
      * @param pool the subnets to choose from
      */
-    public record Options(Advertisement self, ClaimPolicy rules, SubnetPool pool) {
-        /** For ranges of one family, and subnets with that prefix length. */
-        public Options(Advertisement self, ClaimPolicy rules, List<Prefix> ranges, int length) {
-            this(self, rules, new SubnetPool(ranges, new PrefixLengths(length, length), List.of()));
-        }
-    }
+    public record Options(Advertisement self, ClaimPolicy rules, SubnetPool pool) {}
 
     private final Options options;
     private final SubnetPool pool;

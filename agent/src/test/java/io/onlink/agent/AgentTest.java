@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.Advertisements;
+import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.MembershipSnapshot;
@@ -184,7 +185,7 @@ class AgentTest {
     void aRestartKeepsTheRankOfTheClaim() throws InterruptedException {
         Advertisement former = Claims.one("a 172.16.165.33 10.42.1.0/24 @3");
         Advertisement old =
-                new Advertisement(former.name(), 1234, 8, former.nodeIp(), 5114, former.subnets(), 3, former.version());
+                Advertisements.of(former.name(), 1234, 8, former.nodeIp(), 5114, former.subnets(), 3, former.version());
         List<Advertisement> alive = new ArrayList<>(Claims.of("b 172.16.165.244 10.42.2.0/24 @6"));
         alive.add(old);
         events.gossip(new MembershipSnapshot(alive, Set.of(), List.of(), true));
@@ -222,7 +223,7 @@ class AgentTest {
         Advertisement b = Claims.one("b 172.16.165.244 10.42.2.0/24");
         LocalConstraints atB = new LocalConstraints(
                 b,
-                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                 Set.of(),
                 Set.of(),
                 Set.of());
@@ -345,7 +346,7 @@ class AgentTest {
     void aRestartSupersedesThePreviousRun(long generation) throws InterruptedException {
         Advertisement a = Claims.one("a 172.16.165.33 10.42.1.0/24 @3");
         Advertisement former =
-                new Advertisement(a.name(), 1234, generation, a.nodeIp(), 5114, a.subnets(), 3, a.version());
+                Advertisements.of(a.name(), 1234, generation, a.nodeIp(), 5114, a.subnets(), 3, a.version());
         events.gossip(new MembershipSnapshot(List.of(former), Set.of(), List.of(), true));
         step(0);
         assertThat(driven.advertised.get(0).supersedes(former)).isTrue();

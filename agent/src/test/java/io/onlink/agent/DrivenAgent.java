@@ -4,7 +4,7 @@ import io.onlink.gossip.Membership;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.grant.Authority;
@@ -95,7 +95,7 @@ public final class DrivenAgent {
         AgentSettings settings = new AgentSettings(
                 self,
                 links,
-                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, authority),
+                ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, authority),
                 seedAddresses,
                 Duration.ofSeconds(60),
                 false,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.Reachability;
@@ -34,7 +35,7 @@ class ReusedAddressTest {
     }
 
     private static Advertisement fresh(Advertisement was, String nodeIp) {
-        return new Advertisement(
+        return Advertisements.of(
                 was.name(), was.boot() + 2, 1, Ipv4.parse(nodeIp), 5114, was.subnets(), was.seniority(), "test");
     }
 

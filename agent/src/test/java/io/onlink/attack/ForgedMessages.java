@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.onlink.gossip.AdvertisementCodec;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.NodeName;
 import io.onlink.proto.v1.Contact;
 import io.onlink.proto.v1.Gossip;
@@ -59,7 +59,7 @@ final class ForgedMessages {
 
     private static ByteString claim(String name, int host, long boot, String... subnets) {
         List<Prefix> prefixes = List.of(subnets).stream().map(Prefix::parse).toList();
-        return ByteString.copyFrom(AdvertisementCodec.encode(new Advertisement(
+        return ByteString.copyFrom(AdvertisementCodec.encode(Advertisements.of(
                 new NodeName(name), boot, 99, Ipv4.parse("172.31.7." + host), 5114, prefixes, 1, "0.1.0")));
     }
 

@@ -3,7 +3,8 @@ package io.onlink.bench;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.Advertisements;
+import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.PeerView;
@@ -22,7 +23,7 @@ final class Mesh {
 
     private static final LocalConstraints HERE = new LocalConstraints(
             SELF,
-            new ClaimPolicy(List.of(Prefix.parse("10.0.0.0/8")), 8, Optional.empty()),
+            ClaimPolicies.of(List.of(Prefix.parse("10.0.0.0/8")), 8, Optional.empty()),
             Set.of(),
             Set.of(),
             Set.of());
@@ -68,6 +69,6 @@ final class Mesh {
 
     private static Advertisement advertisement(String name, String nodeIp, String subnet, long seniority) {
         List<Prefix> subnets = List.of(Prefix.parse(subnet));
-        return new Advertisement(new NodeName(name), 1, 1, Ipv4.parse(nodeIp), 5114, subnets, seniority, "bench");
+        return Advertisements.of(new NodeName(name), 1, 1, Ipv4.parse(nodeIp), 5114, subnets, seniority, "bench");
     }
 }

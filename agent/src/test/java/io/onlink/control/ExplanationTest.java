@@ -9,7 +9,7 @@ import io.onlink.http.Response;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.NodeName;
@@ -46,7 +46,7 @@ class ExplanationTest {
                 .read(List.of("--subnet", "10.42.1.0/24", "--overlay-cidr", "10.42.0.0/16,fd42::/16"), Map.of());
         LocalConstraints here = new LocalConstraints(
                 Claims.one("a 172.16.165.33 10.42.1.0/24 @1"),
-                new ClaimPolicy(config.overlay(), 8, Optional.empty()),
+                ClaimPolicies.of(config.overlay(), 8, Optional.empty()),
                 Set.of(Prefix.parse("10.42.6.0/24")),
                 Set.of(),
                 Set.of());

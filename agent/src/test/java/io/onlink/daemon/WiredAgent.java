@@ -27,6 +27,7 @@ import io.onlink.ipsec.PairStatus;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.ChoiceOptions;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.MembershipSnapshot;
@@ -119,7 +120,7 @@ final class WiredAgent implements AutoCloseable {
                 context,
                 random);
         subnetChoice = new SubnetChoice(
-                new SubnetChoice.Options(self, rules, List.of(Prefix.parse("10.0.0.0/8")), 24), Optional.empty(), now);
+                ChoiceOptions.of(self, rules, List.of(Prefix.parse("10.0.0.0/8")), 24), Optional.empty(), now);
 
         HistoryRecorder recorder = new HistoryRecorder(history, new ChangeAttribution());
         HostWatch host = new HostWatch(kernel, links, 5114, OriginalState.in(config.stateDir()), nanos -> {});

@@ -8,6 +8,7 @@ import io.onlink.config.Config;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AdvertisementCodecTest {
-    private static final Advertisement EXAMPLE = new Advertisement(
+    private static final Advertisement EXAMPLE = Advertisements.of(
             new NodeName("a"),
             -1,
             -2,

@@ -5,6 +5,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.lab.Netns;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.NodeName;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ public final class GarbageSender {
     }
 
     public static void main(String[] args) throws Exception {
-        Advertisement self = new Advertisement(
+        Advertisement self = Advertisements.of(
                 new NodeName("h3"),
                 3,
                 1,
@@ -45,7 +46,7 @@ public final class GarbageSender {
                 0,
                 "garbage");
         GossipSettings settings =
-                new GossipSettings(self.nodeIp(), 5114, List.of(), self, new KeyFile(Path.of(args[0]), null).read());
+                PlainSettings.of(self.nodeIp(), 5114, List.of(), self, new KeyFile(Path.of(args[0]), null).read());
         Transport transport = new Transport(settings, new GossipStats(), frame -> {});
         transport.open();
         CountDownLatch done = new CountDownLatch(1);

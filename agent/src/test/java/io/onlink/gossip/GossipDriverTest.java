@@ -11,6 +11,7 @@ import io.onlink.gossip.swim.State;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.util.List;
@@ -73,7 +74,7 @@ class GossipDriverTest extends LoopbackMesh {
     void newAdvertisementReplacesTheOld() throws MembershipException {
         threeNodes();
         Advertisement old = nodes.get(1).self;
-        Advertisement moved = new Advertisement(
+        Advertisement moved = Advertisements.of(
                 old.name(),
                 old.boot(),
                 2,
@@ -128,7 +129,7 @@ class GossipDriverTest extends LoopbackMesh {
     void duplicateNameIsReported() throws MembershipException {
         Node one = start(1, Node.seed(1, port));
         Advertisement twin = Node.claim(2, 7, 1, port);
-        twin = new Advertisement(
+        twin = Advertisements.of(
                 one.self.name(), 7, 1, twin.nodeIp(), port, twin.subnets(), twin.seniority(), twin.version());
         start(twin, Node.seed(1, port));
 
@@ -202,7 +203,7 @@ class GossipDriverTest extends LoopbackMesh {
         forger.sockets.transport.send(new Endpoint(nodes.get(0).self.nodeIp(), port, 1), frame, error -> {});
         // The forged leave was processed once a later message of the same sender has an effect.
         Advertisement self = forger.self;
-        Advertisement moved = new Advertisement(
+        Advertisement moved = Advertisements.of(
                 self.name(), self.boot(), 2, self.nodeIp(), port, self.subnets(), self.seniority(), "0.1.1");
         forger.membership.advertise(moved);
         eventually().until(() -> nodes.get(0).gossip.alive().contains(moved));
@@ -215,7 +216,7 @@ class GossipDriverTest extends LoopbackMesh {
         threeNodes();
         Node changed = nodes.get(1);
         Advertisement old = changed.self;
-        Advertisement moved = new Advertisement(
+        Advertisement moved = Advertisements.of(
                 old.name(), old.boot(), 2, old.nodeIp(), port, old.subnets(), old.seniority(), "0.1.1");
         // The other members cannot decrypt the broadcasts of this change.
         changed.sockets.keyring(Node.newKeyring());

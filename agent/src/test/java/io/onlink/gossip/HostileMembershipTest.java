@@ -30,7 +30,7 @@ class HostileMembershipTest extends LoopbackMesh {
     void garbageIsCountedAndIgnored() throws Exception {
         threeNodes();
         Node target = nodes.get(0);
-        long before = target.sockets.counters().rejected();
+        long before = Node.rejected(target.sockets.counters());
         Random random = new Random(42);
         try (DatagramSocket socket = new DatagramSocket()) {
             for (int i = 0; i < 200; i++) {
@@ -46,7 +46,7 @@ class HostileMembershipTest extends LoopbackMesh {
                 assertThat(closed).isNotNull();
             }
         }
-        eventually().until(() -> target.sockets.counters().rejected() >= before + 150);
+        eventually().until(() -> Node.rejected(target.sockets.counters()) >= before + 150);
         assertThat(target.names()).containsExactly("n2", "n3");
         Node late = start(4, Node.seed(1, port));
         eventually().untilAsserted(() -> assertThat(late.names()).containsExactly("n1", "n2", "n3"));
@@ -174,7 +174,7 @@ class HostileMembershipTest extends LoopbackMesh {
     @Test
     void addressOfAnotherHostIsReported() {
         Advertisement self = Node.claim(1, 5, 1, port);
-        GossipSettings settings = new GossipSettings(Ipv4.parse("192.0.2.1"), port, List.of(), self, Node.KEYRING);
+        GossipSettings settings = PlainSettings.of(Ipv4.parse("192.0.2.1"), port, List.of(), self, Node.KEYRING);
         GossipSockets sockets = new GossipSockets(settings);
         assertThatThrownBy(() -> sockets.open(new GossipIo.Receiver() {
                     @Override

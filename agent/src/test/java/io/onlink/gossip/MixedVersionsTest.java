@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.Claims;
 import java.io.ByteArrayOutputStream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class MixedVersionsTest {
         byte[] bytes =
                 message().clearSeniority().clearGrant().clearVersion().build().toByteArray();
         assertThat(AdvertisementCodec.decode(bytes))
-                .isEqualTo(new Advertisement(
+                .isEqualTo(Advertisements.of(
                         CURRENT.name(),
                         CURRENT.boot(),
                         CURRENT.generation(),

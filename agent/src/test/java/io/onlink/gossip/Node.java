@@ -8,6 +8,7 @@ import io.onlink.crypto.Keyring;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
@@ -51,12 +52,17 @@ final class Node implements AutoCloseable, Membership.Listener {
 
     /** Settings with the mesh key. Seeds are {@code host:port}. */
     static GossipSettings settings(Advertisement self, String... seeds) {
-        return new GossipSettings(
+        return PlainSettings.of(
                 self.nodeIp(),
                 self.gossipPort(),
                 Arrays.stream(seeds).map(Seed::parse).toList(),
                 self,
                 KEYRING);
+    }
+
+    /** All packets and connections rejected. */
+    static long rejected(GossipCounters counters) {
+        return counters.refused().values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** A keyring with a new key, read from a key file. */
@@ -80,7 +86,7 @@ final class Node implements AutoCloseable, Membership.Listener {
 
     /** For n = 1: name n1, address 127.0.1.1, subnet 10.42.1.0/24. */
     static Advertisement claim(int n, long boot, long generation, int port) {
-        return new Advertisement(
+        return Advertisements.of(
                 new NodeName("n" + n),
                 boot,
                 generation,

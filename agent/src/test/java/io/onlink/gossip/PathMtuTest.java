@@ -9,6 +9,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.PathMtuDiscovery;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ class PathMtuTest {
         Ipv4 ip = Ipv4.parse("10.9." + network + ".2");
         List<Prefix> subnets = List.of(Prefix.parse("10.42." + network + ".0/24"));
         Advertisement self =
-                new Advertisement(new NodeName("n" + network), 100 + network, 1, ip, PORT, subnets, network, "0.1.0");
+                Advertisements.of(new NodeName("n" + network), 100 + network, 1, ip, PORT, subnets, network, "0.1.0");
         GossipSettings settings = new GossipSettings(
                 ip, PORT, List.of(), self, Node.KEYRING, List.of(), PathMtuDiscovery::allowFragmentation);
         Transport transport = new Transport(settings, new GossipStats(), inbox);

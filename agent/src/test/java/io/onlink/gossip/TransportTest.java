@@ -85,7 +85,7 @@ class TransportTest {
                 .containsExactlyInAnyOrder(0, 1354, 1355, 100_000, 1_000_000);
         assertThat(receivedBy2).allSatisfy(frame -> assertThat(frame.source).isEqualTo(at(1)));
         assertThat(two.stats.snapshot().datagramsReceived() - before).isEqualTo(2);
-        assertThat(two.stats.snapshot().rejected()).isZero();
+        assertThat(Node.rejected(two.stats.snapshot())).isZero();
     }
 
     @Test
@@ -135,7 +135,7 @@ class TransportTest {
         transport(2, receivedBy2::add);
         GossipSettings settings = Node.settings(Node.claim(1, 101, 1, port));
         Transport stranger = new Transport(
-                new GossipSettings(settings.bind(), port, List.of(), settings.self(), Node.newKeyring()),
+                PlainSettings.of(settings.bind(), port, List.of(), settings.self(), Node.newKeyring()),
                 new GossipStats(),
                 frame -> {});
         stranger.open();

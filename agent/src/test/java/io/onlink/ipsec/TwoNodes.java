@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.KernelException;
@@ -141,7 +142,8 @@ final class TwoNodes {
                 agent = new EspReconciler(
                         new EspSettings(nodeIp, features, TEST_PORT, List.of(), List.of()), kernel, this, random);
             }
-            self = new Advertisement(name, random.nextLong(), 1, nodeIp, 5114, List.of(), 1, "test").offering(features);
+            self = Advertisements.of(name, random.nextLong(), 1, nodeIp, 5114, List.of(), 1, "test")
+                    .offering(features);
             woken = true;
             within(20, () -> heard = other().self);
         }

@@ -6,10 +6,12 @@ import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipSettings;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.PlainSettings;
 import io.onlink.gossip.RejoinStore;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
@@ -35,9 +37,9 @@ final class Liar {
     public static void main(String[] args) throws Exception {
         List<Prefix> subnets =
                 Arrays.stream(args).skip(4).map(Prefix::parse).sorted().toList();
-        Advertisement lie = new Advertisement(
+        Advertisement lie = Advertisements.of(
                 new NodeName(args[2]), args[2].hashCode() | 1, 1, Ipv4.parse(args[3]), 5114, subnets, 0, "liar");
-        GossipSettings gossip = new GossipSettings(
+        GossipSettings gossip = PlainSettings.of(
                 Ipv4.parse(args[1]),
                 5114,
                 List.of(Seed.parse("172.31.7.1")),

@@ -18,7 +18,7 @@ class AdvertisementTest {
         List<Prefix> prefixes = IntStream.range(0, subnets)
                 .mapToObj(i -> Prefix.parse("10.42." + i + ".0/24"))
                 .toList();
-        return new Advertisement(new NodeName("b"), boot, generation, NODE_IP, port, prefixes, 0, version);
+        return Advertisements.of(new NodeName("b"), boot, generation, NODE_IP, port, prefixes, 0, version);
     }
 
     @Test

@@ -26,7 +26,7 @@ public final class Claims {
         }
         List<Prefix> subnets = Arrays.stream(words, 2, end).map(Prefix::parse).toList();
         NodeName name = new NodeName(words[0]);
-        return new Advertisement(
+        return Advertisements.of(
                 name, name.hashCode() * 31L + 1, 1, Ipv4.parse(words[1]), 5114, subnets, seniority, "test");
     }
 
@@ -39,7 +39,7 @@ public final class Claims {
     public static LocalConstraints atA() {
         return new LocalConstraints(
                 one("a 172.16.165.33 10.42.1.0/24"),
-                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                 Set.of(Prefix.parse("172.16.165.0/24")),
                 Set.of(Ipv4.parse("172.16.168.113")),
                 Set.of());

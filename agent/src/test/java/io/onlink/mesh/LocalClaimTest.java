@@ -17,13 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LocalClaimTest {
     private static final Advertisement SELF = Claims.one("a 172.16.165.33 10.42.1.0/24 @0");
-    private static final ClaimPolicy RULES = new ClaimPolicy(List.of(), 8, Optional.empty());
+    private static final ClaimPolicy RULES = ClaimPolicies.of(List.of(), 8, Optional.empty());
 
     private final LocalClaim claim = new LocalClaim(SELF, RULES);
 
     /** An advertisement of a former run of this node. */
     private static Advertisement formerRun(long generation, long seniority) {
-        return new Advertisement(
+        return Advertisements.of(
                 SELF.name(), 7, generation, SELF.nodeIp(), 5114, SELF.subnets(), seniority, SELF.version());
     }
 

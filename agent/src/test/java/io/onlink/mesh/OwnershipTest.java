@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Every node decides the same about conflicting claims, in whatever order they arrive. */
 class OwnershipTest {
     private static final List<Prefix> OVERLAY = List.of(Prefix.parse("10.42.0.0/16"));
-    private static final ClaimPolicy OPEN = new ClaimPolicy(OVERLAY, 18, Optional.empty());
+    private static final ClaimPolicy OPEN = ClaimPolicies.of(OVERLAY, 18, Optional.empty());
     private static final int SETS = 400;
 
     private static Map<NodeName, List<Prefix>> owned(SortedMap<NodeName, Peer> owners) {
@@ -46,7 +46,7 @@ class OwnershipTest {
                 int base = random.nextInt(20) == 0 ? 0x0a2b0000 : 0x0a2a0000;
                 subnets.add(Prefix.of(new Ipv4(base | random.nextInt(0x1000)), 17 + random.nextInt(12)));
             }
-            claims.add(new Advertisement(
+            claims.add(Advertisements.of(
                     new NodeName(name),
                     i + 1,
                     1 + random.nextInt(2),
@@ -140,7 +140,7 @@ class OwnershipTest {
             for (Advertisement late : conflictingClaims(random)) {
                 NodeName fresh = new NodeName("late-" + late.name());
                 long seniority = random.nextBoolean() ? 0 : 9 + random.nextInt(3);
-                claims.add(new Advertisement(
+                claims.add(Advertisements.of(
                         fresh, late.boot(), 1, late.nodeIp(), 5114, late.subnets(), seniority, "test"));
             }
             Collections.shuffle(claims, random);
@@ -184,7 +184,7 @@ class OwnershipTest {
     @Test
     void authorityAcceptsGrantedClaimsOnly() {
         ClaimPolicy signed =
-                new ClaimPolicy(OVERLAY, 18, Optional.of(Grants.of("ours").authority()));
+                ClaimPolicies.of(OVERLAY, 18, Optional.of(Grants.of("ours").authority()));
         String b = "b 172.16.165.244 10.42.2.0/24";
         Advertisement stolen = with("x 172.16.165.66 10.42.2.0/24 @1", b);
         Advertisement clone = with("b 172.16.165.66 10.42.2.0/24 @1", b);

@@ -61,7 +61,7 @@ class PeerViewTest {
     void singleAddressInPeersSubnetKeepsItsRoute(String connected, String subnet, boolean accepted) {
         LocalConstraints here = new LocalConstraints(
                 Claims.one("a 10.1.0.1 10.42.1.0/24"),
-                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                 Set.of(Prefix.parse(connected)),
                 Set.of(),
                 Set.of(Prefix.parse(connected).base().v4()));
@@ -76,7 +76,7 @@ class PeerViewTest {
     void subnetsAroundUnderlayAddressesAreRejected() {
         LocalConstraints here = new LocalConstraints(
                 Claims.one("a 10.1.0.1 10.42.1.0/24"),
-                new ClaimPolicy(List.of(Prefix.parse("10.0.0.0/8")), 8, Optional.empty()),
+                ClaimPolicies.of(List.of(Prefix.parse("10.0.0.0/8")), 8, Optional.empty()),
                 Set.of(Prefix.parse("10.1.0.0/24")),
                 Set.of(Ipv4.parse("10.9.9.9")),
                 Set.of());
@@ -155,7 +155,7 @@ class PeerViewTest {
         PeerView view = PeerView.of(
                 new LocalConstraints(
                         Claims.one("a 172.16.165.33 10.42.1.0/24 @5"),
-                        new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                        ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                         Set.of(),
                         Set.of(),
                         Set.of()),
@@ -191,7 +191,7 @@ class PeerViewTest {
         PeerView view = PeerView.of(
                 new LocalConstraints(
                         Claims.one("a 172.16.165.33 10.42.1.0/24 @0"),
-                        new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                        ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                         Set.of(),
                         Set.of(),
                         Set.of()),

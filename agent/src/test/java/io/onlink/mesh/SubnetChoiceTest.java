@@ -21,8 +21,8 @@ class SubnetChoiceTest {
     private SubnetChoice choice = choice(Optional.empty());
 
     private static SubnetChoice choice(Optional<Prefix> former) {
-        SubnetChoice.Options options = new SubnetChoice.Options(
-                Claims.one("m 172.16.0.13 @0"), new ClaimPolicy(OVERLAY, 8, Optional.empty()), OVERLAY, 24);
+        SubnetChoice.Options options = ChoiceOptions.of(
+                Claims.one("m 172.16.0.13 @0"), ClaimPolicies.of(OVERLAY, 8, Optional.empty()), OVERLAY, 24);
         return new SubnetChoice(options, former, 0);
     }
 
@@ -149,7 +149,7 @@ class SubnetChoiceTest {
     void claimOnTheIpv6SubnetChangesTheChoice() {
         List<Prefix> overlay = List.of(OVERLAY.get(0), Prefix.parse("fd42::/48"));
         SubnetPool pool = new SubnetPool(overlay, new PrefixLengths(24, 64), List.of());
-        ClaimPolicy rules = new ClaimPolicy(overlay, 8, Optional.empty());
+        ClaimPolicy rules = ClaimPolicies.of(overlay, 8, Optional.empty());
         choice = new SubnetChoice(
                 new SubnetChoice.Options(Claims.one("m 172.16.0.13 @0"), rules, pool), Optional.of(FIRST), 0);
         assertThat(hear(1)).isEqualTo("10.42.1.0/24");

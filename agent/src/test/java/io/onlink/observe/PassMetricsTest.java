@@ -9,7 +9,7 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.PeerView;
@@ -261,7 +261,7 @@ class PassMetricsTest {
                 mesh.stream().filter(claim -> !claim.equals(self)).toList();
         LocalConstraints here = new LocalConstraints(
                 self,
-                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                 Set.of(),
                 Set.of(),
                 Set.of());

@@ -9,6 +9,7 @@ import io.onlink.gossip.swim.State;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ final class MaliciousMember {
         boolean ranked = world.hosts().stream().allMatch(host -> host.version().hasSeniority());
         long rank = ranked && random.nextBoolean() ? ClaimPolicy.MAX_COUNT : 0;
         Advertisement claim =
-                new Advertisement(new NodeName("zliar" + boot % 1000), boot, 1, nodeIp, 5114, subnets, rank, "liar");
+                Advertisements.of(new NodeName("zliar" + boot % 1000), boot, 1, nodeIp, 5114, subnets, rank, "liar");
         return member(SimHost.ip(NUMBER), boot, Bytes.of(AdvertisementCodec.encode(claim)));
     }
 

@@ -13,6 +13,7 @@ import io.onlink.guard.GuardReconciler;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.ChoiceOptions;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
@@ -129,7 +130,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     private void search() {
-        SubnetChoice.Options options = new SubnetChoice.Options(
+        SubnetChoice.Options options = ChoiceOptions.of(
                 node.self(),
                 SimHost.POLICY,
                 SimHost.POLICY.overlay(),

@@ -8,6 +8,7 @@ import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.grant.GrantToken;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A host: its kernel, its disk, and its agent, if one runs. */
 final class SimHost {
-    static final ClaimPolicy POLICY = new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/15")), 8, Optional.empty());
+    static final ClaimPolicy POLICY = ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/15")), 8, Optional.empty());
     private static final Duration VIEW_MAX_AGE = Duration.ofHours(24);
     private static final int UNDERLAY = 0xac100000; // 172.16.0.0/16
 

@@ -1,0 +1,24 @@
+package io.onlink.mesh;
+
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.grant.GrantToken;
+import java.util.List;
+
+/** Advertisements in a mesh without an authority. */
+public final class Advertisements {
+    private Advertisements() {}
+
+    public static Advertisement of(
+            NodeName name,
+            long boot,
+            long generation,
+            Ipv4 nodeIp,
+            int gossipPort,
+            List<Prefix> subnets,
+            long seniority,
+            String version) {
+        return new Advertisement(
+                name, boot, generation, nodeIp, gossipPort, subnets, seniority, version, GrantToken.NONE, false);
+    }
+}
