@@ -34,6 +34,7 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.KernelMonitor;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.log.Logging;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
@@ -152,6 +153,7 @@ public final class Daemon {
     // openPages()
     private AgentMetrics metrics;
     private PassMetrics passMetrics;
+    private TrafficMetrics traffic;
 
     // prepareHost()
     private PacketGuard guard;
@@ -296,7 +298,8 @@ public final class Daemon {
         metrics = new AgentMetrics(version.version(), version.revision(), config.metricsPeerSeries());
         passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
         metrics.add(passMetrics);
-        metrics.add(new TrafficMetrics(() -> kernel.counters(config.tunnel())));
+        traffic = new TrafficMetrics(config.tunnel(), ProcFiles::counters);
+        metrics.add(traffic);
         page.nodeIp = links.nodeIp();
         resources
                 .add(new ControlApi(
@@ -388,7 +391,7 @@ public final class Daemon {
         carriers = host.carriers(links, guard.coversCarriers());
         node = new Node(
                 nodeSettings(config.subnets()),
-                kernel,
+                traffic.watching(kernel),
                 encryption.open(ipv6, guard.gate()),
                 nodeState,
                 PeerCacheFile.read(config.stateDir()),
@@ -446,6 +449,7 @@ public final class Daemon {
                     monitor.watchRoutesTo(
                             carriers.neighbourCandidates(report.status().view()));
                     passMetrics.count(report);
+                    traffic.update(report);
                     convergence.record(report);
                     recorder.record(report, System.nanoTime());
                     seeds.update(report);

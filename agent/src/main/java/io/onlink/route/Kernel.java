@@ -19,9 +19,6 @@ public interface Kernel extends AutoCloseable {
      */
     List<Failure> apply(List<Change> changes) throws KernelException;
 
-    /** Counters of a link since it was created; all zero if it does not exist. */
-    LinkCounters counters(String link);
-
     @Override
     void close();
 }

@@ -13,7 +13,6 @@ import io.onlink.route.Failure;
 import io.onlink.route.FakeKernel;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
-import io.onlink.route.LinkCounters;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
 import io.onlink.route.TunnelFilter;
@@ -222,11 +221,6 @@ class GuardReconcilerTest {
         public List<Failure> apply(List<Change> changes) throws KernelException {
             changes.forEach(change -> log.add(change.toString()));
             return kernel.apply(changes);
-        }
-
-        @Override
-        public LinkCounters counters(String link) {
-            return kernel.counters(link);
         }
 
         @Override

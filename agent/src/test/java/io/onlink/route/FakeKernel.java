@@ -399,11 +399,6 @@ public final class FakeKernel implements Kernel, Links {
     }
 
     @Override
-    public LinkCounters counters(String link) {
-        return LinkCounters.ZERO;
-    }
-
-    @Override
     public void close() {}
 
     @Override

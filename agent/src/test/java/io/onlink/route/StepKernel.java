@@ -21,11 +21,6 @@ record StepKernel(Kernel kernel, Runnable changed) implements Kernel {
     }
 
     @Override
-    public LinkCounters counters(String link) {
-        return kernel.counters(link);
-    }
-
-    @Override
     public void close() {
         kernel.close();
     }

@@ -8,7 +8,6 @@ import io.onlink.route.Failure;
 import io.onlink.route.FakeKernel;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
-import io.onlink.route.LinkCounters;
 import io.onlink.route.Route;
 import java.util.List;
 import java.util.Map;
@@ -97,11 +96,6 @@ final class ModelKernel {
             }
             watcher.wrote(changes, before, gateways());
             return failures;
-        }
-
-        @Override
-        public LinkCounters counters(String link) {
-            return LinkCounters.ZERO;
         }
 
         @Override

@@ -8,7 +8,6 @@ import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
-import io.onlink.route.LinkCounters;
 import io.onlink.route.Nexthop;
 import io.onlink.route.Route;
 import io.onlink.route.Table;
@@ -65,11 +64,6 @@ final class DryRunKernel implements Kernel {
         } else if (change instanceof Change.DeleteNexthop delete) {
             nexthops.remove(delete.nexthop());
         }
-    }
-
-    @Override
-    public LinkCounters counters(String link) {
-        return real.counters(link);
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
-import io.onlink.route.LinkCounters;
 import io.onlink.route.Links;
 import java.io.IOException;
 import java.util.List;
@@ -107,11 +106,6 @@ public final class RecordingKernel implements Kernel {
         } catch (IOException e) {
             LOG.warn("cannot read the IPv6 settings of the links: {}", IoErrors.text(e));
         }
-    }
-
-    @Override
-    public LinkCounters counters(String link) {
-        return kernel.counters(link);
     }
 
     @Override

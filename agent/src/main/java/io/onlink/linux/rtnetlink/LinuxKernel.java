@@ -13,7 +13,6 @@ import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
-import io.onlink.route.LinkCounters;
 import io.onlink.route.Links;
 import io.onlink.route.Route;
 import java.util.ArrayList;
@@ -194,11 +193,6 @@ public final class LinuxKernel implements Kernel, Links {
                 .execute(message -> found.add(RouteMessage.decode(message)), RouteMessage::isUnreachable)
                 .get(0);
         return error == null ? found.stream().findFirst() : Optional.empty();
-    }
-
-    @Override
-    public LinkCounters counters(String link) {
-        return ProcFiles.counters(link);
     }
 
     /** Whether the kernel could decapsulate IPIP in UDP when this connection was opened. */

@@ -7,13 +7,14 @@ import io.onlink.route.Failure;
 import io.onlink.route.KernelException;
 import io.onlink.route.LinkCounters;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
@@ -38,6 +39,7 @@ public final class ProcFiles {
     /** Longest sysctl value that is read, in bytes. */
     private static final int MAX_VALUE_BYTES = 64;
 
+    private static final Pattern SPACES = Pattern.compile(" +");
     private static final Pattern VERSION = Pattern.compile("([0-9]{1,4})\\.([0-9]{1,4})");
 
     private ProcFiles() {}
@@ -108,23 +110,27 @@ public final class ProcFiles {
         return first > major || (first == major && Integer.parseInt(version.group(2)) >= minor);
     }
 
-    /** The counters of a link. Zero if the link does not exist. */
-    static LinkCounters counters(String link) {
+    /** The counters of all links since they were created, by name. */
+    public static Map<String, LinkCounters> counters() throws KernelException {
         try {
-            return counters(Files.readAllLines(DEV), link);
+            // A link's name need not be UTF-8.
+            return counters(Files.readAllLines(DEV, StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + DEV + "; is /proc mounted?", e);
+            throw new KernelException("cannot read " + DEV + ": " + e.getMessage() + "; is /proc mounted?", "EIO");
         }
     }
 
-    static LinkCounters counters(List<String> lines, String link) {
+    static Map<String, LinkCounters> counters(List<String> lines) {
+        Map<String, LinkCounters> links = new HashMap<>();
         for (String line : lines) {
             int colon = line.lastIndexOf(':');
-            if (colon > 0 && line.substring(0, colon).strip().equals(link)) {
-                return counters(line.substring(colon + 1).strip().split("\\s+", -1));
+            if (colon > 0) {
+                links.put(
+                        line.substring(0, colon).strip(),
+                        counters(SPACES.split(line.substring(colon + 1).strip(), -1)));
             }
         }
-        return LinkCounters.ZERO;
+        return links;
     }
 
     /**

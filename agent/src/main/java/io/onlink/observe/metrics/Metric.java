@@ -177,6 +177,29 @@ public enum Metric {
             "onlink_tunnel_overhead_bytes_total",
             "Bytes of outer headers in the underlay, 20 for each packet",
             Label.direction()),
+    CARRIER_BYTES(
+            Type.COUNTER,
+            "onlink_carrier_bytes_total",
+            "Bytes through the links of a carrier, without outer headers; direct has no link and so no series",
+            Label.open("carrier"),
+            Label.direction()),
+    CARRIER_PACKETS(
+            Type.COUNTER,
+            "onlink_carrier_packets_total",
+            "Packets through the links of a carrier; direct has no link and so no series",
+            Label.open("carrier"),
+            Label.direction()),
+    CARRIER_OVERHEAD(
+            Type.COUNTER,
+            "onlink_carrier_overhead_bytes_total",
+            "Bytes of a carrier's outer headers, without those of ESP; direct has no link and so no series",
+            Label.open("carrier"),
+            Label.direction()),
+    CARRIER_PEERS(
+            Type.GAUGE,
+            "onlink_carrier_peers",
+            "Number of peers by the carrier in use; a peer counts twice if IPv4 and IPv6 use different carriers",
+            Label.open("carrier")),
     PEER_ROUTE_INSTALLED(
             Type.GAUGE,
             "onlink_peer_route_installed",

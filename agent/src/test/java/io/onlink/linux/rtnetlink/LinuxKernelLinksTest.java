@@ -13,7 +13,6 @@ import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.Change;
 import io.onlink.route.Failure;
 import io.onlink.route.Link;
-import io.onlink.route.LinkCounters;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
 import io.onlink.route.TunnelSettings;
@@ -350,11 +349,9 @@ class LinuxKernelLinksTest {
     void countersBelongToTheNamespace() throws Exception {
         inside(() -> {
             run("ping -q -c 3 -i 0.01 127.0.0.1");
-            try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
-                assertThat(kernel.counters("lo").transmitPackets()).isEqualTo(6);
-                assertThat(kernel.counters("lo").receiveBytes()).isEqualTo(6 * 84);
-                assertThat(kernel.counters("none0")).isEqualTo(LinkCounters.ZERO);
-            }
+            assertThat(ProcFiles.counters().get("lo").transmitPackets()).isEqualTo(6);
+            assertThat(ProcFiles.counters().get("lo").receiveBytes()).isEqualTo(6 * 84);
+            assertThat(ProcFiles.counters()).doesNotContainKey("none0");
         });
     }
 }

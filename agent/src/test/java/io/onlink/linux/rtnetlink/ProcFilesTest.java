@@ -22,19 +22,18 @@ class ProcFilesTest {
 
     @Test
     void readsLinkCounters() {
-        assertThat(ProcFiles.counters(DEV, "tunl0"))
+        assertThat(ProcFiles.counters(DEV).get("tunl0"))
                 .isEqualTo(new LinkCounters(10, 1000, 1, 2, 20, 2000, 7, 8, 12, 11));
     }
 
     @Test
     void readsCountersWithoutSpaceAfterName() {
-        assertThat(ProcFiles.counters(DEV, "eth0").receivePackets()).isOne();
+        assertThat(ProcFiles.counters(DEV).get("eth0").receivePackets()).isOne();
     }
 
     @Test
-    void missingLinkHasZeroCounters() {
-        assertThat(ProcFiles.counters(DEV, "tunl")).isEqualTo(LinkCounters.ZERO);
-        assertThat(ProcFiles.counters(DEV, "face |bytes")).isEqualTo(LinkCounters.ZERO);
+    void headingsAreNoLinks() {
+        assertThat(ProcFiles.counters(DEV)).containsOnlyKeys("lo", "tunl0", "eth0");
     }
 
     @ParameterizedTest

@@ -70,7 +70,8 @@ class AgentMetricsTest {
 
     @Test
     void tunnelCountersAreReadAtScrapeTime() {
-        metrics.add(new TrafficMetrics(() -> new LinkCounters(1, 2, 3, 4, 5, 6, 7, 8, 9, 10)));
+        metrics.add(
+                new TrafficMetrics("tunl0", () -> Map.of("tunl0", new LinkCounters(1, 2, 3, 4, 5, 6, 7, 8, 9, 10))));
         assertThat(ours().lines().filter(line -> line.matches("onlink_tunnel_(receive|transmit)_.*_total .*")))
                 .containsExactlyInAnyOrder(
                         "onlink_tunnel_receive_packets_total 1.0",
@@ -173,7 +174,8 @@ class AgentMetricsTest {
 
     @Test
     void overheadIsTwentyBytesAPacket() {
-        metrics.add(new TrafficMetrics(() -> new LinkCounters(1, 2, 3, 4, 5, 6, 7, 8, 9, 10)));
+        metrics.add(
+                new TrafficMetrics("tunl0", () -> Map.of("tunl0", new LinkCounters(1, 2, 3, 4, 5, 6, 7, 8, 9, 10))));
         assertThat(ours())
                 .contains("onlink_tunnel_overhead_bytes_total{direction=\"receive\"} 20.0\n")
                 .contains("onlink_tunnel_overhead_bytes_total{direction=\"transmit\"} 100.0\n");

@@ -4,7 +4,9 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
+import io.onlink.observe.TrafficMetrics;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Sample metrics and their pages. */
@@ -39,6 +41,7 @@ public final class Scrapes {
     /** Adds a series to every metric that does not always have one. */
     static AgentMetrics withEverySeries(AgentMetrics metrics) {
         metrics.peers(peers("b"));
+        metrics.add(new TrafficMetrics("tunl0", Map::of));
         metrics.add(to -> {
             to.set(Metric.NODE_INFO, 1, "a", "172.16.165.33", "10.42.1.0/24");
             to.set(Metric.MEMBERSHIP_VIEW_INFO, 1, "0000000000000000");
