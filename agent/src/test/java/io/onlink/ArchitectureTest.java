@@ -52,6 +52,7 @@ class ArchitectureTest {
             "ipsec",
             "guard",
             "route",
+            "status",
             "mesh",
             "crypto",
             "config",
@@ -119,7 +120,7 @@ class ArchitectureTest {
     void consumersOfThePlanIgnoreNodeIps() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.onlink.guard", "io.onlink.ipsec", "io.onlink.probe")
+                .resideInAnyPackage("io.onlink.guard", "io.onlink.ipsec", "io.onlink.probe", "io.onlink.host")
                 .or()
                 .haveNameMatching(".*\\.(DesiredTable|CarrierChoice).*")
                 .should()
@@ -142,7 +143,7 @@ class ArchitectureTest {
 
     /** These packages read no files, open no sockets and start no threads. */
     @ParameterizedTest
-    @ValueSource(strings = {"inet", "mesh", "mesh.grant", "route", "guard", "gossip.swim"})
+    @ValueSource(strings = {"inet", "status", "mesh", "mesh.grant", "route", "guard", "gossip.swim"})
     void pureCodeDoesNoInputOrOutput(String name) {
         classes()
                 .that()
@@ -160,6 +161,7 @@ class ArchitectureTest {
                         "io.onlink.inet",
                         "io.onlink.mesh..",
                         "io.onlink.route",
+                        "io.onlink.status",
                         "io.onlink.guard",
                         "io.onlink.gossip.swim")
                 .check(MAIN);
@@ -242,6 +244,8 @@ class ArchitectureTest {
                         "Main.run",
                         "FatalErrors.run",
                         "Resources.close",
+                        // A diagnosis that fails is reported as a problem.
+                        "HostChecks.check",
                         // These drop one packet or request, and tell InputFaults.
                         "GossipSocket.read",
                         "Transport.message",

@@ -60,7 +60,8 @@ public final class Agent {
     private final RetrySchedule schedule;
     private final RepairBackoff backoff = new RepairBackoff();
     private final ChangeLog changeLog = new ChangeLog();
-    private final MemberLog memberLog = new MemberLog();
+
+    private final LoopProblems problems = new LoopProblems();
     private final Lag lag = new Lag();
 
     /** What gossip reported last, and the part of it that counts. */
@@ -257,14 +258,12 @@ public final class Agent {
             hops = result.hops();
             String reason = repairs.isEmpty() ? trigger : "drift";
             rejections = changeLog.pass(reason, result, context.clock.getAsLong());
-            status = status(
-                    result,
-                    result.trouble().isEmpty() && members.keyMayBeWrong() ? MemberLog.WRONG_KEY : result.trouble());
+            status = status(result, "");
             storePeers();
             schedule.after(result.settled(), result.refused(), context.clock.getAsLong());
         } catch (KernelException e) {
             schedule.afterBroken(context.clock.getAsLong());
-            changeLog.broken(e.text());
+
             status = status(null, e.text());
         }
         linksDueAt = result != null && result.tunnelUp() ? context.reconciler.dueAt() : OptionalLong.empty();
@@ -305,7 +304,7 @@ public final class Agent {
 
     /** Asks the hosts of lost peers and ranks this node's claim. Returns all claims that count now. */
     private Collection<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
-        memberLog.update(members, departures);
+        MemberLog.update(members, departures);
         members.due(now).forEach(context.membership::ask);
         view.peers().stream()
                 .filter(peer -> departures.containsKey(peer.name()))
@@ -466,7 +465,7 @@ public final class Agent {
     }
 
     /** Without a result the kernel could not be read or written. The status then shows its last known state. */
-    private Status status(@Nullable ReconcileResult result, String trouble) {
+    private Status status(@Nullable ReconcileResult result, String broken) {
         boolean up = result == null ? context.reconciler.tunnelUp() : result.tunnelUp();
         int before = up ? status.routesInstalled() : 0;
         return new Status(
@@ -479,12 +478,7 @@ public final class Agent {
                 members.isolated(),
                 result == null ? status.view() : result.view(),
                 viewHash,
-                claim.nameUsedBy()
-                        .map(other -> "the name " + settings.self().name() + " is in use by " + other + "; this host, "
-                                + settings.self().nodeIp()
-                                + ", gets no traffic until one of them has another --node-name")
-                        .orElse(""),
-                trouble,
+                problems.after(result, broken, members, claim),
                 members.cached(),
                 result != null,
                 members.lost());

@@ -4,17 +4,14 @@ import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Rejection;
 import io.onlink.route.Change;
-import io.onlink.route.Failure;
 import io.onlink.route.ReconcileResult;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the changes of each pass, one line each. A lasting problem is logged once, and once more when it is resolved. */
+/** Logs the changes of each pass, one line each. */
 final class ChangeLog {
     /** Changes of one pass that get their own line. The rest is logged as a number. */
     private static final int MAX_LINES = 50;
@@ -22,8 +19,6 @@ final class ChangeLog {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
 
     private final RejectionLog rejections = new RejectionLog();
-    private Set<String> failures = new HashSet<>();
-    private Set<String> kernelProblem = Set.of();
 
     /** Peers by node IP, from the previous pass: a route may be deleted when its peer is gone from the view. */
     private Map<Ipv4, NodeName> names = Map.of();
@@ -42,12 +37,7 @@ final class ChangeLog {
             LOG.info("and {} more changes ({})", applied.size() - MAX_LINES, reason);
         }
         names = now;
-        Set<String> current = new HashSet<>();
-        result.failures().stream().limit(MAX_LINES).map(ChangeLog::text).forEach(current::add);
-        logDifference(kernelProblem, Set.of());
-        kernelProblem = Set.of();
-        logDifference(failures, current);
-        failures = current;
+
         return rejections.pass(result.view().rejections(), nowNanos);
     }
 
@@ -55,24 +45,5 @@ final class ChangeLog {
         Ipv4 gateway = change.gateway().orElse(Ipv4.ANY);
         NodeName name = now.getOrDefault(gateway, names.get(gateway));
         return name == null ? "" : "peer " + name + ", ";
-    }
-
-    /** The kernel could not be read or written. Whether the earlier failures are resolved is then unknown. */
-    void broken(String problem) {
-        Set<String> current = Set.of(problem);
-        logDifference(kernelProblem, current);
-        kernelProblem = current;
-    }
-
-    private static void logDifference(Set<String> before, Set<String> now) {
-        now.stream().filter(text -> !before.contains(text)).forEach(LOG::warn);
-        before.stream().filter(text -> !now.contains(text)).forEach(text -> LOG.info("resolved: {}", text));
-    }
-
-    private static String text(Failure failure) {
-        return failure.foreign()
-                ? failure.change() + ": another program has a route to this destination;"
-                        + " delete that route or choose another subnet"
-                : failure.toString();
     }
 }

@@ -107,6 +107,15 @@ public final class EventQueue {
         add(() -> overrun = true);
     }
 
+    /** Drops what gossip has reported, because that run of it has ended. */
+    public void forgetGossip() {
+        add(() -> {
+            gossip = null;
+            times = Times.NONE;
+            answers = new ArrayList<>();
+        });
+    }
+
     public void stop() {
         add(() -> stop = true);
     }

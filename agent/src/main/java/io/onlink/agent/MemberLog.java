@@ -7,18 +7,15 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs what happens to peers whose agents are silent, and whether this host is isolated. */
+/** Logs what happens to peers whose agents are silent. */
 final class MemberLog {
-    static final String WRONG_KEY = "a mesh key was deleted, and no peer answers under a remaining one; this host may"
-            + " have the wrong key: compare the line 'gossip' of 'onlink status' with that of another host";
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberLog.class);
 
-    private boolean isolated;
-    private boolean keyMayBeWrong;
+    private MemberLog() {}
 
     /** Logs what is new since the last call. */
-    void update(MemberTable members, Map<NodeName, Departure> departures) {
+    static void update(MemberTable members, Map<NodeName, Departure> departures) {
         for (MemberTable.Change change : members.changes()) {
             switch (change.state()) {
                 case REACHABLE ->
@@ -34,20 +31,6 @@ final class MemberLog {
             }
         }
         departures.forEach(MemberLog::departed);
-        boolean wrongKey = members.keyMayBeWrong();
-        if (wrongKey && !keyMayBeWrong) {
-            LOG.error("{}", WRONG_KEY);
-        }
-        keyMayBeWrong = wrongKey;
-        int kept = members.isolated();
-        if (kept > 0 && !isolated) {
-            LOG.error(
-                    "this host may be isolated: no other node is heard; keeping all routes (check 'ip link' and 'ip route get"
-                            + " PEER'; mass-departure-share 100 removes them)");
-        } else if (kept == 0 && isolated) {
-            LOG.info("this host hears other nodes again");
-        }
-        isolated = kept > 0;
     }
 
     private static void departed(NodeName name, Departure departure) {

@@ -132,11 +132,9 @@ public final class SubnetSearch {
         return mesh.complete() ? choice.exhausted() : "waiting for a seed, which knows the subnets of the other hosts";
     }
 
-    /** For {@code onlink status}. Any thread. */
+    /** Why this node has no subnet yet. Any thread. */
     public String text() {
         Optional<Prefix> wanted = told;
-        return wanted.isPresent() && problem.isEmpty()
-                ? "none yet: checking that no other host has " + wanted.get()
-                : "none yet: " + problem;
+        return wanted.isPresent() && problem.isEmpty() ? "checking that no other host has " + wanted.get() : problem;
     }
 }

@@ -105,7 +105,8 @@ final class AgentStarter {
                 }
                 status = client.request("GET", "/v1/status").body();
                 if (ready) {
-                    out.println(connected(status));
+                    ControlClient.Reply joined = client.request("GET", "/v1/joined");
+                    out.print(joined.status() == AgentCommands.OK ? joined.body() : "the agent runs\n");
                     return;
                 }
             } catch (IOException e) {
@@ -132,19 +133,5 @@ final class AgentStarter {
         return errors.isEmpty()
                 ? ""
                 : ": " + errors.get(errors.size() - 1).split(ERROR, 2)[1].strip();
-    }
-
-    /** One sentence for the output of {@code onlink status}. */
-    static String connected(String status) {
-        long peers = status.lines().filter(line -> line.startsWith("peer ")).count();
-        String subnet = status.lines()
-                .filter(line -> line.startsWith("subnet "))
-                .map(line -> "; this host has the subnet " + line.split(" +", 2)[1].replace(" (auto)", ""))
-                .findFirst()
-                .orElse("");
-        return (peers == 0
-                        ? "the agent runs, and no other host has joined yet"
-                        : "connected to " + peers + (peers == 1 ? " other host" : " other hosts"))
-                + subnet;
     }
 }

@@ -1,9 +1,7 @@
 package io.onlink.control;
 
-import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.config.IoErrors;
-import io.onlink.config.Listen;
 import io.onlink.config.StartupException;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.workload.ContainerRuntime;
@@ -11,17 +9,25 @@ import io.onlink.http.Endpoint;
 import io.onlink.http.HttpServer;
 import io.onlink.http.Response;
 import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.AgentMetrics;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
+import io.onlink.subsystem.Encryption;
+import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.WorkloadPage;
-import io.onlink.thread.Worker;
+import io.onlink.subsystem.Workloads;
+import io.onlink.thread.Job;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,116 +35,115 @@ import org.slf4j.LoggerFactory;
  * The HTTP pages of the agent: all of them on the control socket, health and metrics also on a TCP port if one is set.
  *
  * <p>Routes do not depend on these pages, so the agent runs on without them. It tries again until the port is free, and
- * creates the control socket again if its file was deleted. Each problem is logged once.
+ * creates the control socket again if its file was deleted.
  */
 public final class ControlApi implements AutoCloseable {
-    /** How long closing waits for an attempt to listen. */
-    private static final int CLOSE_SECONDS = 2;
-
     private static final Logger LOG = LoggerFactory.getLogger(ControlApi.class);
 
     private final Config config;
-    private final Path runDir;
     private final Path socket;
-    private final @Nullable Listen port;
+    private final Agent agent;
+    private final Subsystems subsystems;
     private final LoopWatchdog watchdog;
-    private final StatusPage page;
-    private final Explanation explanation;
+    private final ProblemLog problems;
     private final HttpServer server;
-    private final Worker thread = new Worker("onlink-listen");
+    private final Job job = new Job("onlink-listen", this::check);
 
     private boolean listening;
-    private String socketProblem = "";
-    private volatile String portProblem = "";
 
-    /**
-     * Opens nothing yet.
-     *
-     * @param leave asks the agent to leave the mesh; completes when it has left
-     * @param renumber asks the agent for another subnet
-     */
-    public ControlApi(
-            Config config,
-            AgentMetrics metrics,
-            LoopWatchdog watchdog,
-            StatusPage page,
-            History history,
-            Supplier<CompletionStage<Response>> leave,
-            Supplier<CompletionStage<Response>> renumber) {
-        this.config = config;
-        this.runDir = config.runDir();
-        this.socket = runDir.resolve("onlink.sock");
-        this.port = config.http().orElse(null);
-        this.watchdog = watchdog;
-        this.page = page;
-        this.explanation = new Explanation(config, page, Explanation.kernel(config.tunnel()));
-        this.server = new HttpServer(endpoints(metrics, history, leave, renumber));
+    /** What the pages need from the agent itself. Any thread. */
+    public interface Agent {
+        NodeStatus.Self self();
+
+        /** Asks it to leave the mesh; completes when it has left. */
+        CompletionStage<Response> requestLeave();
+
+        /** Asks it for another subnet. */
+        CompletionStage<Response> requestRenumber(NodeStatus status);
     }
 
-    private List<Endpoint> endpoints(
+    /** Opens nothing yet. */
+    public ControlApi(
+            Config config,
+            Agent agent,
+            Subsystems subsystems,
+            LoopWatchdog watchdog,
             AgentMetrics metrics,
-            History history,
-            Supplier<CompletionStage<Response>> leave,
-            Supplier<CompletionStage<Response>> renumber) {
-        return List.of(
+            History history) {
+        this.config = config;
+        this.socket = config.runDir().resolve("onlink.sock");
+        this.agent = agent;
+        this.subsystems = subsystems;
+        this.watchdog = watchdog;
+        this.problems = new ProblemLog(history);
+        this.server = new HttpServer(List.of(
                 new Endpoint("GET", "/livez", true, this::live),
-                new Endpoint("GET", "/readyz", true, () -> ready(page.status)),
+                new Endpoint("GET", "/readyz", true, this::ready),
                 Endpoint.negotiated(
                         "/metrics",
                         true,
                         accept -> new Response(200, metrics.contentType(accept), metrics.scrape(accept))),
-                new Endpoint("GET", "/v1/status", false, () -> Response.lines(200, text())),
-                new Endpoint("GET", "/v1/status.json", false, this::statusJson),
-                new Endpoint(
-                        "GET",
-                        "/v1/mesh",
-                        false,
-                        () -> Response.lines(200, MeshPage.text(config, page.nodeIp, page.status))),
+                page("/v1/status", status -> Response.lines(200, StatusPage.text(status))),
+                page("/v1/status.tty", status -> Response.lines(200, StatusTable.text(status))),
+                page("/v1/status.json", status -> Response.json(StatusJson.status(status))),
+                page(
+                        "/v1/check",
+                        status -> Response.text(status.errors() == 0 ? 200 : 409, StatusPage.verdict(status))),
+                page(
+                        "/v1/problems",
+                        status -> Response.lines(
+                                200,
+                                status.problems().stream().map(Problem::encode).collect(Collectors.joining()))),
+                page("/v1/joined", status -> Response.text(200, StatusPage.joined(status))),
+                page("/v1/mesh", status -> Response.lines(200, MeshPage.text(config, status))),
+                page("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
+                page("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
                 new Endpoint("GET", "/v1/history", false, () -> Response.lines(200, history.text())),
                 new Endpoint("GET", "/v1/history.json", false, () -> Response.json(history.json())),
-                new Endpoint("GET", "/v1/paths", false, () -> Response.lines(200, page.paths.get())),
-                new Endpoint(
-                        "GET",
-                        "/v1/paths.json",
-                        false,
-                        () -> Response.json(StatusJson.paths(page.measured.get(), page.pairs.get()))),
-                Endpoint.below("/v1/explain/", address -> explanation.response(address, false)),
-                Endpoint.below("/v1/explain.json/", address -> explanation.response(address, true)),
+                Endpoint.below("/v1/explain/", address -> explain(address, false)),
+                Endpoint.below("/v1/explain.json/", address -> explain(address, true)),
                 Endpoint.below("/v1/network/", this::network),
-                new Endpoint("POST", "/v1/rekey", false, () -> page.rekey.get()),
-                Endpoint.later("POST", "/v1/leave", leave),
-                Endpoint.later("POST", "/v1/renumber", renumber));
+                new Endpoint("POST", "/v1/rekey", false, this::rekey),
+                Endpoint.later("POST", "/v1/leave", agent::requestLeave),
+                Endpoint.later("POST", "/v1/renumber", () -> agent.requestRenumber(status(false)))));
+    }
+
+    private Endpoint page(String path, Function<NodeStatus, Response> render) {
+        return new Endpoint("GET", path, false, () -> render.apply(status(true)));
+    }
+
+    private NodeStatus status(boolean thorough) {
+        NodeStatus.Builder status = new NodeStatus.Builder(agent.self(), thorough);
+        List<Problem> hangs = watchdog.problems();
+        status.readyIf(hangs.isEmpty());
+        hangs.forEach(status::problem);
+        problems.current().stream()
+                .filter(problem -> problem.code() != Code.LOOP_HANGS)
+                .forEach(status::problem);
+        subsystems.all().forEach(subsystem -> subsystem.describe(status));
+        return status.build();
     }
 
     /** 503 means that a restart of the agent helps. */
-    public Response live() {
-        String problem = watchdog.problem();
-        return problem.isEmpty() ? Response.text(200, "alive") : Response.text(503, problem);
+    Response live() {
+        List<Problem> hangs = watchdog.problems();
+        return hangs.isEmpty()
+                ? Response.text(200, "alive")
+                : Response.text(503, hangs.get(0).toString());
     }
 
-    public Response ready(Status status) {
-        return isReady(status)
-                ? Response.text(200, "ready")
-                : Response.lines(
-                        503,
-                        "not ready\n" + problems() + status.text()
-                                + (workloadsReady() ? "" : Status.aligned(page.workloads.text())));
+    Response ready() {
+        NodeStatus status = status(false);
+        return status.ready() ? Response.text(200, "ready") : Response.lines(503, StatusPage.notReady(status));
     }
 
-    private Response statusJson() {
-        Status status = page.status;
-        return Response.json(StatusJson.status(isReady(status), status, text(), page.pairs.get()));
+    private Optional<WorkloadPage> workloads() {
+        return subsystems.find(Workloads.class).flatMap(Workloads::page);
     }
 
-    private boolean isReady(Status status) {
-        return watchdog.problem().isEmpty() && status.ready() && workloadsReady();
-    }
-
-    private boolean workloadsReady() {
-        return page.workloads
-                .page()
-                .map(WorkloadPage::ready)
-                .orElse(!config.masquerade() && config.cni().isEmpty());
+    private Response explain(String address, boolean json) {
+        return new Explanation(status(false), config.overlay(), workloads(), Explanation.kernel(config.tunnel()))
+                .response(address, json);
     }
 
     private Response network(String label) {
@@ -146,23 +151,17 @@ public final class ControlApi implements AutoCloseable {
         if (runtime.isEmpty()) {
             return Response.text(404, "the runtimes are " + ContainerRuntime.labels());
         }
-        return page.workloads
-                .page()
-                .map(workloads -> workloads.connect(runtime.get()))
+        return workloads()
+                .map(page -> page.connect(runtime.get()))
                 .orElse(Response.text(
                         503, "this host has no subnet yet; 'onlink status' shows what the agent waits for"));
     }
 
-    private String text() {
-        return problems() + page.text();
-    }
-
-    private String problems() {
-        return line("loop", watchdog.problem()) + line("http", portProblem);
-    }
-
-    private static String line(String label, String problem) {
-        return problem.isEmpty() ? "" : Status.aligned(label + " " + problem + "\n");
+    private Response rekey() {
+        return subsystems
+                .find(Encryption.class)
+                .map(Encryption::rekey)
+                .orElse(Response.text(503, "the agent is starting; try again"));
     }
 
     /**
@@ -172,61 +171,41 @@ public final class ControlApi implements AutoCloseable {
      */
     public void open() throws IOException {
         server.bindUnix(socket);
-        listen();
-        thread.every(Duration.ofSeconds(LoopWatchdog.CHECK_SECONDS), this::check);
+        check();
     }
 
     private void check() {
         watchdog.check();
-        keepSocket();
-        listen();
-    }
-
-    private void keepSocket() {
-        if (server.hasSocketFile()) {
-            return;
-        }
-        String problem = "";
+        List<Problem> now = new ArrayList<>(watchdog.problems());
         try {
-            HostSetup.prepareRunDir(runDir);
-            server.bindUnix(socket);
-            LOG.warn("the control socket {} was deleted; created it again", socket);
-        } catch (StartupException e) {
-            problem = e.text();
-        } catch (IOException e) {
-            problem = IoErrors.text(e);
+            if (!server.hasSocketFile()) {
+                HostSetup.prepareRunDir(config.runDir());
+                server.bindUnix(socket);
+                LOG.warn("the control socket {} was deleted; created it again", socket);
+            }
+        } catch (StartupException | IOException e) {
+            String reason = e instanceof IOException io ? IoErrors.text(io) : e.getMessage();
+            now.add(Code.HTTP_PORT.error(
+                    "the control socket " + socket + " was deleted and cannot be created again yet: " + reason));
         }
-        if (!problem.isEmpty() && !problem.equals(socketProblem)) {
-            LOG.warn("the control socket {} was deleted and cannot be created again yet: {}", socket, problem);
-        }
-        socketProblem = problem;
-    }
-
-    private void listen() {
-        if (port == null || listening) {
-            return;
-        }
-        String problem = "";
         try {
-            server.bindTcp(port.address().toString(), port.port());
-            listening = true;
+            if (config.http().isPresent() && !listening) {
+                server.bindTcp(
+                        config.http().get().address().toString(),
+                        config.http().get().port());
+                listening = true;
+            }
         } catch (IOException e) {
-            problem = IoErrors.text(e);
+            now.add(Code.HTTP_PORT.error(
+                    IoErrors.text(e) + "; running without health and metrics there, and trying again"));
         }
-        if (listening && !portProblem.isEmpty()) {
-            LOG.info("serving health and metrics at {}", port);
-        } else if (!problem.equals(portProblem)) {
-            LOG.warn("{}; running without health and metrics there, and trying again", problem);
-        }
-        portProblem = problem;
+        problems.update(now);
+        job.runWithin(Duration.ofSeconds(LoopWatchdog.CHECK_SECONDS));
     }
 
     @Override
     public void close() throws IOException {
-        thread.close();
-        if (!thread.await(Duration.ofSeconds(CLOSE_SECONDS))) {
-            LOG.debug("still trying to listen");
-        }
+        job.close();
         server.close();
     }
 }

@@ -1,18 +1,23 @@
 package io.onlink.control;
 
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Detects a loop that hangs. The loop runs a pass at every resync at the latest.
+ * Detects a thread that hangs. The route loop runs a pass at every resync at the latest.
  *
  * <p>It counts checks since the last pass instead of time. While the process or the host is paused there are no checks, so
  * a pause does not count as a hang.
  */
 public final class LoopWatchdog {
-    public static final int CHECK_SECONDS = 5;
+    /** The one thread that every agent has. */
+    public static final String ROUTES = "the route loop";
+
+    static final int CHECK_SECONDS = 5;
 
     /** Resync periods without a pass that are tolerated. */
     private static final int MAX_RESYNCS = 3;
@@ -20,35 +25,30 @@ public final class LoopWatchdog {
     /** Additional time for a slow start or a slow pass. */
     private static final int EXTRA_SECONDS = 120;
 
-    private static final Logger LOG = LoggerFactory.getLogger(LoopWatchdog.class);
-
     private final int maxChecks;
-    private final AtomicInteger checks = new AtomicInteger();
+    private final Map<String, Integer> checks = new ConcurrentSkipListMap<>(Map.of(ROUTES, 0));
 
     public LoopWatchdog(Duration resync) {
         this.maxChecks = (int) (MAX_RESYNCS * resync.toSeconds() + EXTRA_SECONDS) / CHECK_SECONDS;
     }
 
-    /** To be called after each pass. */
-    public void passed() {
-        if (checks.getAndSet(0) > maxChecks) {
-            LOG.warn("the route loop is running again");
-        }
+    /** To be called after each pass. A thread is watched from its first call on. */
+    public void passed(String thread) {
+        checks.put(thread, 0);
     }
 
     /** To be called every {@link #CHECK_SECONDS}. */
-    public void check() {
-        if (checks.incrementAndGet() == maxChecks + 1) {
-            LOG.error("{}", problem());
-        }
+    void check() {
+        checks.replaceAll((thread, count) -> count + 1);
     }
 
-    /** Empty if the loop runs. */
-    public String problem() {
-        int now = checks.get();
-        return now <= maxChecks
-                ? ""
-                : "the route loop hangs: no pass for " + now * CHECK_SECONDS
-                        + " s; restart the agent (a restart changes no route)";
+    /** One for each thread that hangs. */
+    List<Problem> problems() {
+        return checks.entrySet().stream()
+                .filter(thread -> thread.getValue() > maxChecks)
+                .map(thread -> Code.LOOP_HANGS
+                        .error(thread.getKey() + " hangs: no pass for more than " + maxChecks * CHECK_SECONDS + " s")
+                        .run("restart the agent (a restart changes no route)", "systemctl restart onlink"))
+                .toList();
     }
 }

@@ -1,12 +1,11 @@
 package io.onlink.control;
 
-import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.config.Config.Effective;
 import io.onlink.config.Seed;
 import io.onlink.config.Setting;
 import io.onlink.inet.Ipv4;
-import io.onlink.mesh.Peer;
+import io.onlink.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -40,13 +39,13 @@ public final class MeshPage {
     private MeshPage() {}
 
     /** Without the contents of the files: the command reads them. */
-    public static String text(Config config, Ipv4 nodeIp, Status status) {
+    public static String text(Config config, NodeStatus status) {
         List<String> lines = new ArrayList<>();
         String port = config.gossipPort() == Seed.DEFAULT_PORT ? "" : ":" + config.gossipPort();
-        Stream<Ipv4> live = status.view().peers().stream()
-                .filter(peer -> !status.lost().containsKey(peer.name()))
-                .map(Peer::nodeIp);
-        Stream.concat(Stream.of(nodeIp), live)
+        Stream<Ipv4> live = status.peers().stream()
+                .filter(peer -> peer.lost().isEmpty())
+                .map(peer -> peer.peer().nodeIp());
+        Stream.concat(Stream.of(status.self().nodeIp()), live)
                 .limit(MAX_SEEDS)
                 .forEach(address -> add(lines, Setting.SEED, address + port));
         for (Effective line : config.effective()) {

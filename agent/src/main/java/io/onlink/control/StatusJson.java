@@ -1,76 +1,107 @@
 package io.onlink.control;
 
-import io.onlink.agent.Status;
 import io.onlink.http.Json;
-import io.onlink.ipsec.PairStatus;
-import io.onlink.mesh.NodeName;
+import io.onlink.inet.Family;
 import io.onlink.mesh.Peer;
-import io.onlink.probe.Path;
-import io.onlink.probe.PathVerdict;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.PathStatus;
+import io.onlink.status.PathVerdict;
+import io.onlink.status.PeerStatus;
+import io.onlink.status.Problem;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/** The output of {@code onlink status -o json} and {@code onlink paths -o json}, described in docs/operations.md. */
+/** The output of {@code onlink status --json} and {@code onlink paths --json}, described in docs/operations.md. */
 public final class StatusJson {
     private StatusJson() {}
 
-    /** Each line of the text becomes an object, so that a new line needs no change here. */
-    public static String status(boolean ready, Status status, String text, Map<NodeName, PairStatus> pairs) {
+    public static String status(NodeStatus status) {
+        NodeStatus.Self self = status.self();
         return Json.text(Json.object(
-                        "ready", ready,
-                        "peers",
-                                status.view().peers().stream()
-                                        .map(peer -> with(
-                                                peer(peer, status.lost().containsKey(peer.name())),
-                                                pairs.get(peer.name())))
+                        "ready", status.ready(),
+                        "self",
+                                Json.object(
+                                        "name",
+                                        self.name(),
+                                        "node_ip",
+                                        self.nodeIp(),
+                                        "subnets",
+                                        self.subnets(),
+                                        "version",
+                                        self.version(),
+                                        "encrypt",
+                                        self.encrypt()),
+                        "problems",
+                                status.causes().stream()
+                                        .map(StatusJson::problem)
                                         .toList(),
-                        "lines", text.lines().map(StatusJson::line).toList()))
+                        "peers", status.peers().stream().map(StatusJson::peer).toList(),
+                        "lines",
+                                StatusPage.lines(status).stream()
+                                        .map(line -> Json.object("label", line.label(), "text", line.text()))
+                                        .toList()))
                 + "\n";
     }
 
-    private static Map<String, Object> peer(Peer peer, boolean silent) {
-        return Json.object("name", peer.name(), "node_ip", peer.nodeIp(), "subnets", peer.subnets(), "silent", silent);
+    private static Map<String, Object> problem(Problem one) {
+        Map<String, Object> object =
+                Json.object("code", one.code().label(), "severity", one.isNote() ? "note" : "error");
+        object.putAll(Json.object(
+                "peer", one.subject(), "text", one.text(), "advice", one.advice(), "command", one.command()));
+        return object;
     }
 
-    private static Map<String, Object> with(Map<String, Object> peer, @Nullable PairStatus pair) {
-        if (pair != null) {
-            peer.put("encryption", pair.kind().label());
-            if (pair.kind() == PairStatus.Kind.ENCRYPTED) {
-                peer.put("encrypted_since", Instant.ofEpochSecond(pair.since()).toString());
+    private static Map<String, Object> peer(PeerStatus status) {
+        Peer peer = status.peer();
+        Map<String, Object> object =
+                Json.object("name", peer.name(), "node_ip", peer.nodeIp(), "subnets", peer.subnets());
+        object.put("silent", status.lost().isPresent());
+        addEncryption(object, status);
+        status.routes().stream().findFirst().ifPresent(route -> object.put("carrier", route.carrier()));
+        object.put("reachable", status.isReachable());
+        return object;
+    }
+
+    private static Map<String, Object> addEncryption(Map<String, Object> object, PeerStatus peer) {
+        peer.encryption().ifPresent(pair -> {
+            object.put("encryption", pair.kind().label());
+            if (peer.isEncrypted()) {
+                object.put(
+                        "encrypted_since", Instant.ofEpochSecond(pair.since()).toString());
             }
-        }
-        return peer;
+        });
+        return object;
     }
 
-    private static Map<String, Object> line(String line) {
-        String[] parts = line.split(" +", 2);
-        return Json.object("label", parts[0], "text", parts.length < 2 ? "" : parts[1]);
-    }
-
-    public static String paths(List<Path> paths, Map<NodeName, PairStatus> pairs) {
-        return Json.lines(paths.stream()
-                .map(path -> with(path(path), pairs.get(path.peer())))
+    /** IPv4 first. */
+    public static String paths(NodeStatus status) {
+        return Json.lines(Stream.of(Family.values())
+                .flatMap(family -> status.peers().stream()
+                        .flatMap(peer -> peer.paths().stream()
+                                .filter(path -> path.address().family() == family)
+                                .map(path -> addEncryption(path(path), peer))))
                 .toList());
     }
 
-    private static Map<String, Object> path(Path path) {
+    private static Map<String, Object> path(PathStatus path) {
         Map<String, Object> object = Json.object(
-                "peer", path.peer(),
-                "address", path.address(),
-                "verdict", path.verdict().label(),
-                "text", path.text());
+                "peer",
+                path.peer(),
+                "address",
+                path.address(),
+                "verdict",
+                path.verdict().label(),
+                "text",
+                path.text());
         if (path.verdict() != PathVerdict.NOT_PROBED) {
             object.put("loss", path.loss());
         }
         if (path.roundTripNanos() > 0) {
             object.put("rtt_ms", TimeUnit.NANOSECONDS.toMicros(path.roundTripNanos()) / 1000.0);
         }
-        if (!path.carrier().isEmpty()) {
-            object.put("carrier", path.carrier());
-        }
+        object.put("carrier", path.carrier());
         if (path.mtu() > 0) {
             object.put("mtu", path.mtu());
         }

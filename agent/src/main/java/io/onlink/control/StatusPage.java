@@ -1,88 +1,208 @@
 package io.onlink.control;
 
-import io.onlink.agent.PassReport;
-import io.onlink.agent.Status;
-import io.onlink.http.Response;
-import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.ipsec.PairStatus;
-import io.onlink.mesh.NodeName;
-import io.onlink.probe.Path;
-import io.onlink.route.Failure;
-import io.onlink.route.Hop;
-import io.onlink.route.ReconcileResult;
-import io.onlink.subsystem.Workloads;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.NodeStatus.Line;
+import io.onlink.status.PairStatus;
+import io.onlink.status.PathStatus;
+import io.onlink.status.PathVerdict;
+import io.onlink.status.PeerStatus;
+import io.onlink.status.Problem;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * The output of {@code onlink status} and {@code onlink paths}. Any thread.
- *
- * <p>Each part of the agent provides its own lines. A part that has not started yet has none.
- */
+/** The plain texts of {@code onlink status} and {@code onlink paths}. Scripts read them: no line may change its label or go. */
 public final class StatusPage {
-    public final Workloads workloads = new Workloads();
-    public volatile Ipv4 nodeIp = Ipv4.ANY;
-    public volatile Status status = Status.STARTING;
+    /** The labels in the order of their lines. */
+    private static final List<String> ORDER = List.of(
+            ("loop http gossip seeds subnet filter tunnel view cached routes isolated name trouble peer carrier refused"
+                            + " encrypt overlay bridge nat cni workload host path")
+                    .split(" "));
 
-    /** This host's own subnets; none as long as the agent looks for one. */
-    public volatile List<Prefix> ownSubnets = List.of();
+    /** The lines that the HTTP port does not show. */
+    private static final Set<String> PRIVATE =
+            Set.of("gossip seeds subnet filter carrier encrypt overlay host path".split(" "));
 
-    public volatile List<Failure> failures = List.of();
-    public volatile List<Hop> hops = List.of();
-    public volatile Supplier<String> gossip = StatusPage::nothing;
-    public volatile Supplier<String> seeds = StatusPage::nothing;
-    public volatile Supplier<String> subnet = StatusPage::nothing;
-    public volatile Supplier<String> filter = StatusPage::nothing;
-    public volatile Supplier<String> overlay = StatusPage::nothing;
-    public volatile Supplier<String> host = StatusPage::nothing;
-    public volatile Supplier<String> pathProblems = StatusPage::nothing;
-    public volatile Supplier<String> paths = () -> "not probing: the agent is starting\n";
-    public volatile Supplier<List<Path>> measured = List::of;
-    public volatile Supplier<String> encryption = StatusPage::nothing;
-    public volatile Supplier<Map<NodeName, PairStatus>> pairs = Map::of;
-    public volatile Supplier<Response> rekey = () -> Response.text(503, "the agent is starting; try again");
+    /** More causes of one kind are shown as the first and a number. */
+    private static final int MAX_ALIKE = 3;
 
-    /** Takes the state after a pass. If the kernel could not be read, its last known state stays. */
-    public void update(PassReport report) {
-        status = report.status();
-        ReconcileResult result = report.result();
-        if (result != null) {
-            failures = result.failures();
-            hops = result.hops();
-        }
+    private StatusPage() {}
+
+    /** The verdict, the causes and then all facts. */
+    static List<Line> lines(NodeStatus status) {
+        List<Line> lines = new ArrayList<>(List.of(new Line("status", verdict(status) + ": " + summary(status))));
+        lines.addAll(causes(status));
+        lines.addAll(facts(status));
+        return lines;
     }
 
-    private static String nothing() {
-        return "";
+    /** The output of {@code onlink status} in a pipe. */
+    public static String text(NodeStatus status) {
+        return aligned(lines(status).stream());
     }
 
-    public String text() {
-        return Status.aligned(gossip.get()
-                + seedLine()
-                + subnet.get()
-                + filter.get()
-                + status.text()
-                + encryption.get()
-                + pairLines()
-                + overlay.get()
-                + workloads.text()
-                + host.get()
-                + pathProblems.get());
+    /** The body of {@code /readyz} if the agent is not ready. */
+    static String notReady(NodeStatus status) {
+        return "not ready\n" + aligned(facts(status).stream().filter(line -> !PRIVATE.contains(line.label())));
     }
 
-    /** A line for each peer that encryption concerns. */
-    public String pairLines() {
-        return pairs.get().entrySet().stream()
-                .filter(pair -> pair.getValue().kind() != PairStatus.Kind.OFF)
-                .map(pair -> "encrypt " + pair.getKey() + ": " + pair.getValue().text() + "\n")
+    static String aligned(Stream<Line> lines) {
+        return lines.map(line -> pad(line.label(), 9) + " " + line.text() + "\n")
                 .collect(Collectors.joining());
     }
 
-    private String seedLine() {
-        String text = seeds.get();
-        return text.isEmpty() ? "" : "seeds " + text + "\n";
+    static String pad(String text, int width) {
+        return text + " ".repeat(Math.max(0, width - text.length()));
+    }
+
+    static String count(long count, String thing) {
+        return count + " " + thing + (count == 1 ? "" : "s");
+    }
+
+    /** "ok", or such as "2 problems". */
+    static String verdict(NodeStatus status) {
+        return status.errors() == 0 ? "ok" : count(status.errors(), "problem");
+    }
+
+    /** Who this host is, whom it reaches, and whether traffic is encrypted. */
+    static String summary(NodeStatus status) {
+        NodeStatus.Self self = status.self();
+        List<PeerStatus> peers = status.peers();
+        long reached = peers.stream().filter(PeerStatus::isReachable).count();
+        long unknown = peers.stream()
+                        .filter(peer -> peer.paths().stream().noneMatch(PathStatus::down))
+                        .count()
+                - reached;
+        String reach = peers.isEmpty()
+                ? "has no peers"
+                : !status.notProbing().isEmpty()
+                        ? "has " + count(peers.size(), "peer") + ", not probed"
+                        : "reaches " + reached + " of " + count(peers.size(), "peer")
+                                + (unknown == 0 ? "" : " (" + unknown + " not measured)");
+        long encrypted = peers.stream().filter(PeerStatus::isEncrypted).count();
+        boolean able =
+                status.problems().stream().noneMatch(problem -> problem.code() == Code.ENCRYPT && !problem.isNote());
+        String traffic;
+        // With require, a pair without keys has no traffic.
+        if ((able && self.encrypt().equals("require")) || (encrypted > 0 && encrypted == peers.size())) {
+            traffic = "traffic is encrypted";
+        } else if (encrypted > 0) {
+            traffic = "traffic with " + encrypted + " of " + peers.size() + " peers is encrypted";
+        } else {
+            boolean willing = able && peers.isEmpty() && self.encrypt().equals("prefer");
+            traffic = willing ? "traffic is encrypted with peers that can" : "traffic is not encrypted";
+        }
+        String subnets = self.subnets().isEmpty() ? "no subnet" : Prefix.joined(self.subnets());
+        return self.name() + " (" + self.nodeIp() + ", " + subnets + ") " + reach + "; " + traffic;
+    }
+
+    /** A line {@code problem} or {@code note} for each cause, and a line {@code fix} if there is advice. */
+    static List<Line> causes(NodeStatus status) {
+        Map<List<?>, List<Problem>> kinds = new LinkedHashMap<>();
+        status.causes()
+                .forEach(one -> kinds.computeIfAbsent(List.of(one.code(), one.isNote()), any -> new ArrayList<>())
+                        .add(one));
+        List<Line> lines = new ArrayList<>();
+        for (List<Problem> alike : kinds.values()) {
+            boolean many = alike.size() > MAX_ALIKE;
+            for (Problem problem : many ? alike.subList(0, 1) : alike) {
+                String more = many ? " (and " + (alike.size() - 1) + " more like it; see 'onlink status --json')" : "";
+                lines.add(new Line(problem.isNote() ? "note" : "problem", problem.text() + more));
+                if (!problem.fix().isEmpty()) {
+                    lines.add(new Line("fix", problem.fix()));
+                }
+            }
+        }
+        return lines;
+    }
+
+    private static List<Line> facts(NodeStatus status) {
+        List<Line> lines = new ArrayList<>(status.facts());
+        status.problems().stream()
+                .filter(problem -> !problem.code().line().isEmpty())
+                .forEach(problem -> lines.add(new Line(problem.code().line(), problem.toString())));
+        int names = 2 + width(status, peer -> peer.peer().name().text());
+        int addresses = 2 + width(status, peer -> peer.peer().nodeIp().toString());
+        int carriers = 2 + width(status, PeerStatus::carrier);
+        for (PeerStatus one : status.peers()) {
+            String name = pad(one.peer().name().text(), names);
+            String lost = one.lost()
+                    .map(state -> "  (" + PeerStatus.silence(state) + ")")
+                    .orElse("");
+            lines.add(new Line(
+                    "peer",
+                    name
+                            + pad(one.peer().nodeIp().toString(), addresses)
+                            + Prefix.joined(one.peer().subnets())
+                            + lost));
+            lines.add(new Line("carrier", name + pad(one.carrier(), carriers) + "rtt " + roundTrip(one)));
+        }
+        status.refused()
+                .forEach(claim ->
+                        lines.add(new Line("refused", Problem.printable(claim.member() + ": " + claim.text()))));
+        pairs(status).forEach(text -> lines.add(new Line("encrypt", text)));
+        status.paths().stream()
+                .filter(path -> path.verdict() != PathVerdict.OK)
+                .forEach(path -> lines.add(new Line("path", path.toString())));
+        lines.sort(Comparator.comparingInt(line -> ORDER.indexOf(line.label())));
+        return lines;
+    }
+
+    /** Of a path that passes; otherwise a dash. */
+    static String roundTrip(PeerStatus peer) {
+        return peer.paths().stream()
+                .filter(PathStatus::up)
+                .map(PathStatus::roundTrip)
+                .findFirst()
+                .orElse("-");
+    }
+
+    private static int width(NodeStatus status, Function<PeerStatus, String> column) {
+        return status.peers().stream()
+                .map(column)
+                .mapToInt(String::length)
+                .max()
+                .orElse(0);
+    }
+
+    /** A text for each peer that encryption concerns. */
+    private static Stream<String> pairs(NodeStatus status) {
+        return status.peers().stream()
+                .flatMap(peer -> peer
+                        .encryption()
+                        .filter(pair -> pair.kind() != PairStatus.Kind.OFF)
+                        .map(pair -> peer.peer().name() + ": " + pair.text())
+                        .stream());
+    }
+
+    /** The output of {@code onlink paths}: why probes cannot be sent, if so, and a line for each path. */
+    public static String paths(NodeStatus status) {
+        List<String> lines = new ArrayList<>();
+        status.problems().stream()
+                .filter(problem -> problem.code() == Code.NO_PROBES)
+                .forEach(problem -> lines.add("trouble " + problem));
+        status.paths().forEach(path -> lines.add(path.toString()));
+        if (lines.isEmpty()) {
+            lines.add(status.notProbing().isEmpty() ? "no other hosts yet" : "not probing: " + status.notProbing());
+        }
+        pairs(status).forEach(text -> lines.add("encrypt " + text));
+        return String.join("\n", lines) + "\n";
+    }
+
+    /** What {@code onlink init} and {@code onlink join} say when the agent is ready. */
+    static String joined(NodeStatus status) {
+        int peers = status.peers().size();
+        return (peers == 0
+                        ? "the agent runs, and no other host has joined yet"
+                        : "connected to " + count(peers, "other host"))
+                + "; this host has the subnet " + Prefix.joined(status.self().subnets());
     }
 }

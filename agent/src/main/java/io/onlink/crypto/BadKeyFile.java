@@ -4,15 +4,7 @@ package io.onlink.crypto;
 public final class BadKeyFile extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final boolean unread;
-
-    BadKeyFile(String message, boolean unread) {
+    BadKeyFile(String message) {
         super(message);
-        this.unread = unread;
-    }
-
-    /** Whether reading the file failed with an I/O error, so that another attempt may help. */
-    public boolean unread() {
-        return unread;
     }
 }

@@ -88,8 +88,7 @@ public final class KeyFile {
         } catch (IOException e) {
             lastRead = null;
             throw bad(
-                    "cannot be read (" + e.getMessage() + "); the file must belong to the user that the agent runs as",
-                    true);
+                    "cannot be read (" + e.getMessage() + "); the file must belong to the user that the agent runs as");
         }
     }
 
@@ -155,10 +154,7 @@ public final class KeyFile {
     }
 
     private BadKeyFile bad(String what) {
-        return bad(what, false);
-    }
 
-    private BadKeyFile bad(String what, boolean ioError) {
-        return new BadKeyFile("key file " + path + ": " + what, ioError);
+        return new BadKeyFile("key file " + path + ": " + what);
     }
 }

@@ -6,42 +6,24 @@ import io.onlink.agent.EventQueue;
 import io.onlink.agent.PassReport;
 import io.onlink.agent.SubnetSearch;
 import io.onlink.config.Config;
-import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.control.ControlApi;
 import io.onlink.control.LoopWatchdog;
-import io.onlink.control.StatusPage;
-import io.onlink.crypto.BadKeyFile;
-import io.onlink.crypto.KeyFile;
-import io.onlink.crypto.Keyring;
-import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.MembershipException;
-import io.onlink.host.HostWatch;
-import io.onlink.host.NameServers;
-import io.onlink.host.preflight.ConfigFileCheck;
-import io.onlink.host.preflight.GrantFiles;
-import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.preflight.NodeIpWatch;
-import io.onlink.host.restore.OriginalState;
-import io.onlink.host.restore.RecordingKernel;
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv6;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.NamespaceLock;
+import io.onlink.linux.netlink.NetlinkCounts;
 import io.onlink.linux.rtnetlink.KernelMonitor;
-import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.log.Logging;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.ClaimPolicy;
-import io.onlink.mesh.KeyProofs;
-import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Rejection;
-import io.onlink.mesh.grant.Grant;
 import io.onlink.observe.ConvergenceTimer;
 import io.onlink.observe.GossipMetrics;
 import io.onlink.observe.HistoryRecorder;
@@ -51,56 +33,38 @@ import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Metric;
-import io.onlink.probe.Path;
-import io.onlink.probe.ProbeThread;
-import io.onlink.route.Carriers;
 import io.onlink.route.Failure;
-import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Reconciler;
-import io.onlink.route.TunnelSettings;
 import io.onlink.route.UnreachableRoutes;
-import io.onlink.state.DiskWriter;
-import io.onlink.state.ListFile;
-import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.state.RejoinFile;
+import io.onlink.status.NodeStatus;
 import io.onlink.subsystem.AutoSubnet;
-import io.onlink.subsystem.Encryption;
-import io.onlink.subsystem.KeyReloader;
-import io.onlink.subsystem.PacketGuard;
-import io.onlink.subsystem.PathProbing;
+import io.onlink.subsystem.LoopStatus;
 import io.onlink.subsystem.SeedReport;
-import io.onlink.subsystem.UnreachablePrefixes;
+import io.onlink.subsystem.Subsystem;
+import io.onlink.subsystem.Subsystems;
+import io.onlink.subsystem.Workloads;
 import io.onlink.thread.InputFaults;
 import io.onlink.thread.Resources;
 import io.onlink.thread.Worker;
 import java.io.IOException;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * {@code onlink agent}: loads its files, prepares the host, joins the mesh, runs the loop and leaves.
- *
- * <p>{@link #run} shows the order. The fields below are set by these steps, in the order in which they are declared.
- */
-@SuppressWarnings("NullAway.Init")
-public final class Daemon {
+/** {@code onlink agent}: loads its files, prepares the host, joins the mesh, runs the loop and leaves. {@link #run} shows the order. */
+public final class Daemon implements ControlApi.Agent {
     /** How long SIGTERM waits for the agent to end. */
     private static final int STOP_SECONDS = 10;
 
@@ -109,91 +73,62 @@ public final class Daemon {
 
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-    /** With {@code subnet: auto}, it has this host's subnet once that is chosen. */
-    private Config config;
-
+    private final Config given;
     private final Version version;
+    private final Platform platform;
 
     /** Whether another subnet than before must be chosen. */
     private final boolean renumber;
 
-    /** Null if this agent changes the host. The class archive is prepared by agents that do not. */
-    private final @Nullable Function<LinuxKernel, Kernel> dryRun;
-
     private final Resources resources = new Resources();
-    private final Worker timer = resources.add(new Worker("onlink-timer"));
-    private volatile EventQueue events = new EventQueue();
+    private final EventQueue events = new EventQueue();
     private final History history = new History(InstantSource.system());
     private final ChangeAttribution attribution = new ChangeAttribution();
-    private final StatusPage page = new StatusPage();
+    private final AgentMetrics metrics;
+    private final PassMetrics passMetrics;
+    private final Subsystems subsystems;
     private final LoopWatchdog watchdog;
     private final CompletableFuture<Response> leaveResponse = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
+
+    private volatile Ipv4 nodeIp = Ipv4.ANY;
+
+    /** None as long as the agent looks for one. */
+    private volatile List<Prefix> subnets = List.of();
 
     /** Whether the agent leaves because of {@code onlink renumber}. */
     private volatile boolean renumbering;
 
     private boolean startAgain;
-
-    // load()
-    private LinuxKernel linux;
-    private Kernel kernel;
-    private OriginalState originalState;
-    private HostSetup host;
-    private KeyReloader keys;
-    private KeyProofs keyProofs;
-    private TunnelSettings links;
-    private GrantFiles grants;
-    private NodeStateFile nodeState;
-    private @Nullable AutoSubnet autoSubnet;
-    private Encryption encryption;
-    private UnreachablePrefixes unreachable;
-
-    // openPages()
-    private AgentMetrics metrics;
-    private PassMetrics passMetrics;
-
-    // prepareHost()
-    private PacketGuard guard;
-    private Carriers carriers = Carriers.PLAIN;
-    private Node node;
-    private Reconciler reconciler;
-    private @Nullable HostWatch hostWatch;
-    private NodeIpWatch nodeIpWatch;
     private boolean nodeIpChanged;
 
-    // join()
-    private PeerCacheFile peerCache;
-    private RejoinFile rejoinFile;
-    private volatile GossipSockets sockets;
-    private boolean keysWatched;
-    private Membership membership;
-    private volatile PathProbing probing = PathProbing.none();
-    private Agent agent;
+    /** What all phases use. */
+    public record Shared(
+            Resources resources, Subsystems subsystems, EventQueue events, History history, LoopWatchdog watchdog) {}
 
-    public Daemon(Config config, Version version) {
-        this(config, version, null, false);
-    }
+    /** A node whose tunnel is up. */
+    private record Prepared(Node node, Platform.Routing routing, TrafficMetrics traffic) {}
 
-    /** With {@code dryRun}, reads and writes the kernel only through what it returns. */
-    public Daemon(Config config, Version version, Function<LinuxKernel, Kernel> dryRun) {
-        this(config, version, dryRun, false);
-    }
+    /** A node in the mesh. */
+    private record Joined(Agent agent, Membership membership, PeerCacheFile peerCache, RejoinFile rejoinFile) {}
 
-    private Daemon(Config config, Version version, @Nullable Function<LinuxKernel, Kernel> dryRun, boolean renumber) {
-        this.config = config;
+    public Daemon(Config config, Version version, Platform platform, boolean renumber) {
+        this.given = config;
         this.version = version;
-        this.dryRun = dryRun;
+        this.platform = platform;
         this.renumber = renumber;
         this.watchdog = new LoopWatchdog(config.resync());
+        this.metrics = new AgentMetrics(version.version(), version.revision(), config.metricsPeerSeries());
+        this.passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
+        this.subsystems = new Subsystems(resources, metrics);
     }
 
     /** Runs an agent, and another one after {@code onlink renumber}, until it is stopped; returns the exit status. */
     public static int run(Config config, Version version) {
-        Daemon agent = new Daemon(config, version);
+        Daemon agent = new Daemon(config, version, Platform.HOST, false);
         int status = agent.run();
         while (agent.startAgain) {
-            agent = new Daemon(config, version, null, true);
+            agent = new Daemon(config, version, Platform.HOST, true);
             status = agent.run();
         }
         return status;
@@ -201,18 +136,25 @@ public final class Daemon {
 
     /** Runs until stopped; returns the exit status. */
     public int run() {
-        Logging.begin(config.logLevel().name(), config.logFormat() == Config.LogFormat.JSON);
+        Logging.begin(given.logLevel().name(), given.logFormat() == Config.LogFormat.JSON);
+        Shared shared = new Shared(resources, subsystems, events, history, watchdog);
         try (resources) {
-            load();
-            openPages();
-            unreachable.install(kernel);
-            if (!chooseSubnet()) {
-                return leaveWithoutSubnet();
+            subsystems.add(new LoopStatus(given.nodeName(), given.tunnel(), history));
+            Startup loaded = Startup.load(given, platform, shared);
+            nodeIp = loaded.links().nodeIp();
+            metrics.add(passMetrics);
+            resources
+                    .add(new ControlApi(given, this, subsystems, watchdog, metrics, history))
+                    .open();
+            loaded.unreachable().install(loaded.kernel());
+            Startup startup = chooseSubnet(loaded).orElse(null);
+            if (startup == null) {
+                return leaveWithoutSubnet(loaded);
             }
-            prepareHost();
-            join();
-            boolean leave = agent.run();
-            return !leave ? stop() : renumbering ? giveUpSubnet() : leave();
+            Prepared host = prepareHost(startup, shared);
+            Joined mesh = join(startup, host);
+            boolean leave = mesh.agent.run();
+            return !leave ? stop(mesh) : renumbering ? giveUpSubnet(startup) : leave(startup, host, mesh);
         } catch (StartupException e) {
             LOG.error("{}", e.text());
             return e.status();
@@ -231,141 +173,52 @@ public final class Daemon {
         }
     }
 
-    /** Reads all files and finds the node IP. If this fails, only unreachable routes of earlier runs were added. */
-    private void load() throws StartupException, KernelException, MembershipException {
-        linux = resources.add(LinuxKernel.open(config.tunnel()));
-        if (dryRun == null) {
-            resources.add(NamespaceLock.take());
-        }
-        // Before the other files: a user without permission gets this one error only.
-        HostSetup.prepareRunDir(config.runDir());
-        DiskWriter disk = new DiskWriter();
-        originalState = OriginalState.in(config.stateDir(), disk);
-        kernel = dryRun == null ? new RecordingKernel(linux, linux, originalState) : dryRun.apply(linux);
-        UnreachablePrefixes.restore(config, kernel);
-        host = new HostSetup(config, kernel, linux, originalState);
-        keys = resources.add(loadKeys());
-        page.gossip = keys::text;
-        Ipv4 nodeIp = host.nodeIp();
-        grants = GrantFiles.read(config, nodeIp);
-        nodeState = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()), disk);
-        if (config.autoSubnet().isPresent()) {
-            Optional<Grant> grant = grants.authority()
-                    .flatMap(signer ->
-                            Optional.ofNullable(signer.verify(grants.grant()).grant()));
-            autoSubnet = new AutoSubnet(config, grant, nodeState.subnets(), linux);
-            config = config.withSubnets(autoSubnet.subnets(autoSubnet.first()));
-        }
-        links = host.links(nodeIp, config.subnets());
-        GossipSockets.checkPort(config.bind().orElse(links.nodeIp()), config.gossipPort());
-        encryption = resources.add(new Encryption(config, history));
-        if (dryRun == null) {
-            encryption.check(linux, nodeIp);
-        }
-        unreachable = resources.add(new UnreachablePrefixes(config, nodeIp, NameServers::ofThisHost));
-        keepSeedsReachable(Set::of);
-        page.overlay = unreachable::text;
-        ListFile<String> fingerprints = resources.add(ListFile.fingerprints(config.stateDir()));
-        keyProofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
-        checkForDeletion(keys.keyring());
-    }
-
-    /** The seed that gave the node IP counts before gossip has resolved it. Under an unreachable route, the next start would fail. */
-    private void keepSeedsReachable(Supplier<Set<Ipv4>> resolved) {
-        unreachable.resolvedSeeds(() -> Stream.concat(host.detectedBy().stream(), resolved.get().stream())
-                .collect(Collectors.toSet()));
-    }
-
-    private KeyReloader loadKeys() throws StartupException {
-        try {
-            return new KeyReloader(
-                    config.insecure()
-                            ? null
-                            : new KeyFile(
-                                    config.keyFile(),
-                                    ConfigFileCheck.credentials().orElse(null)));
-        } catch (BadKeyFile e) {
-            throw new StartupException(
-                    StartupException.CONFIG,
-                    e.getMessage() + " (key-file), or use --insecure for a test without a key");
-        }
-    }
-
-    /** Opens the control socket. */
-    private void openPages() throws IOException {
-        metrics = new AgentMetrics(version.version(), version.revision(), config.metricsPeerSeries());
-        passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
-        metrics.add(passMetrics);
-        metrics.add(new TrafficMetrics(() -> kernel.counters(config.tunnel())));
-        page.nodeIp = links.nodeIp();
-        resources
-                .add(new ControlApi(
-                        config, metrics, watchdog, page, history, this::requestLeave, this::requestRenumber))
-                .open();
-    }
-
     /**
      * With {@code subnet: auto}, joins the mesh without a subnet until the other hosts leave one to this host. That run of
      * gossip then ends, and the agent starts as if the subnet was set.
      *
-     * @return false if the agent is to stop before
+     * @return empty if the agent is to stop before
      */
-    private boolean chooseSubnet() throws StartupException, KernelException, MembershipException, InterruptedException {
-        AutoSubnet auto = autoSubnet;
-        if (auto != null && (renumber || auto.inUse().isEmpty())) {
-            page.workloads.withdraw(config);
-            Node searching = new Node(
-                    nodeSettings(List.of()),
-                    kernel,
-                    Carriers.PLAIN,
-                    List.of(),
-                    nodeState,
-                    PeerCacheFile.read(config.stateDir()),
-                    new SecureRandom());
-            sockets = new GossipSockets(searching.gossipSettings());
-            EventRouter router =
-                    new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, keyProofs);
-
-            try (RejoinFile places = new RejoinFile(config.stateDir());
-                    GossipDriver driver = searching.gossip(sockets, places, router)) {
-                SubnetSearch search = auto.search(searching.self(), rules(), driver, System::nanoTime);
-                page.subnet = () -> "subnet " + search.text() + "\n";
-                driver.start();
-                watchKeys();
-                keepSeedsReachable(driver::seeds);
-                Optional<Prefix> chosen = search.run(events, this::afterSearchStep);
-                if (chosen.isEmpty()) {
-                    driver.leave();
-                    return false;
-                }
-                config = config.withSubnets(auto.subnets(chosen.get()));
-                links = host.links(links.nodeIp(), config.subnets());
+    private Optional<Startup> chooseSubnet(Startup loaded)
+            throws StartupException, KernelException, MembershipException, InterruptedException {
+        AutoSubnet auto = loaded.autoSubnet().orElse(null);
+        if (auto == null || (!renumber && auto.inUse().isPresent())) {
+            return Optional.of(loaded);
+        }
+        Workloads.removeFiles(given);
+        Node searching = loaded.node(version.version(), List.of(), loaded.kernel(), Platform.Routing.PLAIN);
+        GossipSockets sockets = new GossipSockets(searching.gossipSettings());
+        EventRouter router =
+                new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, loaded.keyProofs());
+        Optional<Prefix> chosen;
+        try (RejoinFile places = new RejoinFile(given.stateDir());
+                GossipDriver driver = searching.gossip(sockets, places, router)) {
+            SubnetSearch search = auto.search(searching.self(), loaded.rules(), driver, System::nanoTime);
+            start(loaded, sockets, driver);
+            chosen = search.run(events, () -> afterSearchStep(loaded));
+            if (chosen.isEmpty()) {
+                driver.leave();
+                return Optional.empty();
             }
-            events = new EventQueue(); // without the gossip of that run
-            sockets.awaitClosed();
         }
-        if (auto != null) {
-            String subnet = config.subnets().stream().map(Prefix::toString).collect(Collectors.joining(", "));
-            LOG.info("this host has the subnet {}", subnet);
-            page.subnet = () -> "subnet " + subnet + " (auto)\n";
-        }
-        unreachable.ownSubnets(config.subnets());
-        page.ownSubnets = config.subnets();
-        return true;
+        sockets.awaitClosed();
+        events.forgetGossip();
+        return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));
     }
 
-    private void afterSearchStep() {
-        watchdog.passed();
+    private void afterSearchStep(Startup loaded) {
+        watchdog.passed(LoopWatchdog.ROUTES);
         try {
-            unreachable.install(kernel);
+            loaded.unreachable().install(loaded.kernel());
         } catch (KernelException e) {
             LOG.warn("{}; trying again", e.text());
         }
     }
 
-    private int leaveWithoutSubnet() throws KernelException {
-        unreachable.forget();
-        List<Failure> failures = kernel.apply(UnreachableRoutes.deleteAll(kernel.dump()));
+    private int leaveWithoutSubnet(Startup loaded) throws KernelException {
+        subsystems.all().forEach(subsystem -> subsystem.leave(false));
+        List<Failure> failures = loaded.kernel()
+                .apply(UnreachableRoutes.deleteAll(loaded.kernel().dump()));
         String text = "stopped; this host had no subnet yet";
         leaveResponse.complete(
                 failures.isEmpty()
@@ -375,132 +228,108 @@ public final class Daemon {
     }
 
     /** Creates the packet guard and the tunnel. */
-    private void prepareHost() throws StartupException, KernelException, IOException {
-        guard = resources.add(dryRun == null ? PacketGuard.choose(config, history) : PacketGuard.none());
-        page.filter = guard::text;
-        page.encryption = () -> encryption.text(guard.backend().equals("tc"));
-        page.pairs = encryption::pairs;
-        page.rekey = encryption::rekey;
-        boolean ipv6 = config.subnets().stream().anyMatch(subnet -> subnet.base() instanceof Ipv6);
-        carriers = host.carriers(links, guard.coversCarriers());
-        node = new Node(
-                nodeSettings(config.subnets()),
-                kernel,
-                carriers,
-                Stream.concat(encryption.open(ipv6).stream(), guard.protections().stream())
-                        .toList(),
-                nodeState,
-                PeerCacheFile.read(config.stateDir()),
-                new SecureRandom());
-        reconciler = node.reconciler().with(unreachable);
-        host.setUp(reconciler, links);
-        guard.replaceOthers();
-
-        if (dryRun == null) {
-            HostWatch watch = new HostWatch(linux, links, config.gossipPort(), originalState, this::passLater);
-            hostWatch = watch;
-            page.host = watch::text;
-            metrics.add(to -> to.set(Metric.HOST_OBSTACLES, watch.counts()));
-            resources.add(page.workloads).start(config);
-        }
-        nodeIpWatch = new NodeIpWatch(
-                (dump, heard) -> host.otherNodeIp(dump, links, heard), () -> passLater(NodeIpWatch.SETTLED.toNanos()));
+    private Prepared prepareHost(Startup startup, Shared shared) throws StartupException, KernelException, IOException {
+        subnets = startup.config().subnets();
+        startup.unreachable().ownSubnets(subnets);
+        startup.autoSubnet().ifPresent(auto -> {
+            LOG.info("this host has the subnet {}", Prefix.joined(subnets));
+            auto.settle(subnets);
+        });
+        TrafficMetrics traffic = new TrafficMetrics(given.tunnel(), ProcFiles::counters);
+        metrics.add(traffic);
+        Platform.Routing routing = platform.addSubsystems(startup, shared);
+        Node node = startup.node(version.version(), subnets, traffic.watching(startup.kernel()), routing);
+        startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
+        return new Prepared(node, routing, traffic);
     }
 
-    /** Connects gossip, probes and kernel notifications to the loop, and starts them. */
-    private void join() throws KernelException, MembershipException {
+    /** Connects gossip and kernel notifications to the loop, and starts them and the subsystems. */
+    private Joined join(Startup startup, Prepared host) throws KernelException, MembershipException {
         ConvergenceTimer convergence = new ConvergenceTimer(metrics::converged);
-        EventRouter router = new EventRouter(events, convergence, attribution, keyProofs);
-
-        peerCache = resources.add(new PeerCacheFile(config.stateDir()));
-        rejoinFile = resources.add(new RejoinFile(config.stateDir()));
-        sockets = new GossipSockets(node.gossipSettings());
-        GossipDriver driver = resources.add(node.gossip(sockets, rejoinFile, router));
-        membership = driver;
-        keepSeedsReachable(driver::seeds);
-        probing = resources.add(
-                dryRun == null
-                        ? PathProbing.start(config, links, keys.keyring(), probeCallbacks())
-                        : PathProbing.none());
-        probing.connect(sockets, driver);
-        page.paths = () -> probing.text() + page.pairLines();
-        page.measured = probing::paths;
-        page.pathProblems = probing::troubles;
-        KernelMonitor monitor = resources.add(KernelMonitor.start(linux, router));
-        resources.add(guard.watch(events::kernelChanged));
-
-        SeedReport seeds = new SeedReport(config.seeds(), links.nodeIp(), System::nanoTime);
-        page.seeds = seeds::text;
+        EventRouter router = new EventRouter(events, convergence, attribution, startup.keyProofs());
+        PeerCacheFile peerCache = resources.add(new PeerCacheFile(given.stateDir()));
+        RejoinFile rejoinFile = resources.add(new RejoinFile(given.stateDir()));
+        GossipSockets sockets = new GossipSockets(host.node.gossipSettings());
+        GossipDriver driver = resources.add(host.node.gossip(sockets, rejoinFile, router));
+        KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
+        subsystems.add(new SeedReport(given.seeds(), nodeIp, System::nanoTime, history));
         HistoryRecorder recorder = new HistoryRecorder(history, attribution);
-        AgentContext context = node.context(membership, events, System::nanoTime)
-                .paths(probing.facts(linux, encryption::sendsEsp))
-                .storePeers(peerCache::keep)
-                .keyProofs(keyProofs)
-                .reportTo(report -> {
-                    page.update(report);
+        Consumer<PassReport> nodeIpWatch = watchNodeIp(startup);
 
-                    encryption.update(report, keyProofs.isPending());
+        AgentContext context = host.node
+                .context(driver, events, System::nanoTime)
+                .paths(host.routing.paths())
+                .storePeers(peerCache::keep)
+                .keyProofs(startup.keyProofs())
+                .reportTo(report -> {
                     monitor.watch(report.conflicts());
-                    monitor.watchRoutesTo(
-                            carriers.neighbourCandidates(report.status().view()));
+                    monitor.watchRoutesTo(host.routing
+                            .carriers()
+                            .neighbourCandidates(report.status().view()));
                     passMetrics.count(report);
+                    host.traffic.update(report);
                     convergence.record(report);
                     recorder.record(report, System.nanoTime());
-                    seeds.update(report);
-                    checkHost(report);
-                    probing.update(report);
-                    watchdog.passed();
+                    subsystems.all().forEach(subsystem -> subsystem.afterPass(report));
+                    nodeIpWatch.accept(report);
+                    watchdog.passed(LoopWatchdog.ROUTES);
                 });
-        if (autoSubnet != null) {
-            context.subnetAdvice("run 'onlink renumber' to choose another one");
-        }
-        agent = node.agent(context);
-        Advertisement self = node.self();
-        connectMetrics(self, driver, monitor);
+        startup.autoSubnet().ifPresent(auto -> context.subnetAdvice("run 'onlink renumber' to choose another one"));
+        Joined mesh = new Joined(host.node.agent(context), driver, peerCache, rejoinFile);
+        Advertisement self = host.node.self();
+        metrics.node(given.nodeName(), nodeIp, self.subnets());
+        metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts()));
+        driver.counts().onRoundTrip(metrics::roundTrip);
+        NetlinkCounts netlink = startup.linux().counts();
+        metrics.add(to -> {
+            to.set(Metric.STATE_WRITE_ERRORS, (double) (peerCache.failures() + rejoinFile.failures()));
+            to.set(Metric.NETLINK_REQUESTS, netlink.requests());
+            to.set(Metric.NETLINK_ERRORS, netlink.errors());
+            to.set(Metric.NETLINK_DUMP_RETRIES, (double) netlink.interruptedDumps());
+            to.set(Metric.NETLINK_OVERRUNS, (double) monitor.overruns());
+            to.set(Metric.LOOP_LAG, driver.counts().lag().worst(System.nanoTime()) / 1e9, "gossip");
+            to.set(Metric.LOOP_LAG, mesh.agent.lag().worst(System.nanoTime()) / 1e9, "reconcile");
+            to.set(Metric.LOG_EVENTS, Logging.events());
+            to.set(Metric.INPUT_FAULTS, InputFaults.counts());
+        });
 
-        membership.start();
-        encryption.start(sockets, events::pathsChanged);
-        watchKeys();
+        start(startup, sockets, driver);
         LOG.info(
                 "node {} at {} advertises {} (onlink {}, protocol 114, {} seeds)",
                 self.name(),
-                self.nodeIp(),
+                nodeIp,
                 self.subnets(),
                 version.version(),
-                config.seeds().size());
-        timer.after(Duration.ofSeconds(SeedReport.WARN_AFTER_SECONDS), seeds::warn);
+                given.seeds().size());
         stopOnSignal();
+        return mesh;
     }
 
-    /** Passes new keys to gossip and probes. */
-    private void watchKeys() {
-        if (keysWatched) {
-            useKeys();
-            return;
+    private void start(Startup startup, GossipSockets sockets, GossipDriver driver)
+            throws KernelException, MembershipException {
+        startup.keepSeedsReachable(driver::seeds);
+        driver.start();
+        for (Subsystem subsystem : subsystems.all()) {
+            subsystem.start(sockets, driver);
         }
-        keysWatched = true;
-        keys.watch(changed -> useKeys());
     }
 
-    /** Two threads call this. The one that comes last must not bring older keys. */
-    private synchronized void useKeys() {
-        Keyring keyring = keys.keyring();
-        probing.keyring(keyring);
-        sockets.keyring(keyring);
-        // Gossip changes its keys on its own thread. A message that it accepted before that must not count as a proof.
-        sockets.execute(() -> checkForDeletion(keyring));
-    }
-
-    private void checkForDeletion(Keyring keyring) {
-        Set<String> deleted = keyProofs.keys(keyring.fingerprints(), System.nanoTime());
-        if (!deleted.isEmpty()) {
-            LOG.info(
-                    "deleted from the mesh keys: {}; hosts that have no other key lose their routes",
-                    String.join(", ", deleted));
-            // A holder of that key may have taken part in a key exchange.
-            var unused = encryption.rekey();
-            events.pathsChanged();
-        }
+    /** Stops the agent when a detected node IP has changed. */
+    private Consumer<PassReport> watchNodeIp(Startup startup) {
+        Worker timer = resources.add(new Worker("onlink-timer"));
+        NodeIpWatch watch = new NodeIpWatch(
+                (dump, heard) -> startup.host().otherNodeIp(dump, startup.links(), heard),
+                () -> timer.after(NodeIpWatch.SETTLED, events::kernelChanged));
+        return report -> Optional.ofNullable(report.result())
+                .flatMap(result -> watch.check(result.dump(), report.status().viewComplete(), System.nanoTime()))
+                .ifPresent(now -> {
+                    LOG.error(
+                            "the node IP changed from {} to {}; stopping, so that the service manager starts the agent with the new one",
+                            nodeIp,
+                            now);
+                    nodeIpChanged = true;
+                    events.stop();
+                });
     }
 
     /**
@@ -508,18 +337,14 @@ public final class Daemon {
      *
      * @return 0 even if the kernel refused to remove something: after a failure systemd would start the agent again
      */
-    private int leave() {
-        page.workloads.withdraw(config);
+    private int leave(Startup startup, Prepared host, Joined mesh) {
         // The next run may join another mesh.
-        rejoinFile.forget();
-        unreachable.forget();
-        peerCache.keep(List.of());
-        nodeState.surrender();
-        membership.leave();
-        Response response = withdraw(reconciler);
-        if (response.status() == 200) {
-            encryption.withdraw();
-        }
+        mesh.rejoinFile.forget();
+        mesh.peerCache.keep(List.of());
+        startup.state().surrender();
+        mesh.membership.leave();
+        Response response = withdraw(host.node.reconciler());
+        subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
         leaveResponse.complete(response);
         return 0;
     }
@@ -547,9 +372,9 @@ public final class Daemon {
     }
 
     /** Ends without removing routes, so that traffic goes on. */
-    private int stop() {
-        if (config.onStop() == Config.OnStop.LEAVE) {
-            membership.leave();
+    private int stop(Joined mesh) {
+        if (given.onStop() == Config.OnStop.LEAVE) {
+            mesh.membership.leave();
         }
         LOG.info("stopped; routes stay. To remove them: onlink cleanup");
         refuseLeave();
@@ -558,46 +383,55 @@ public final class Daemon {
 
     /** Answers {@code onlink leave}, also if it comes later, when the agent stops for another reason. */
     void refuseLeave() {
-        leaveResponse.complete(Response.text(
-                503,
-                "the agent is already stopping; run 'onlink cleanup' when it has stopped, or 'onlink leave' after its"
-                        + " next start"));
+        leaveResponse.complete(
+                Response.text(
+                        503,
+                        "the agent is already stopping; run 'onlink cleanup' when it has stopped, or 'onlink leave' after its next start"));
     }
 
-    CompletionStage<Response> requestLeave() {
+    @Override
+    public NodeStatus.Self self() {
+        return new NodeStatus.Self(
+                given.nodeName(),
+                nodeIp,
+                subnets,
+                version.version(),
+                given.encrypt().name().toLowerCase(Locale.ROOT));
+    }
+
+    @Override
+    public CompletionStage<Response> requestLeave() {
         events.leave();
         return leaveResponse;
     }
 
-    /** {@code onlink renumber}: refused as long as this host gets the traffic of its subnet. */
-    private CompletionStage<Response> requestRenumber() {
-        String subnet = page.ownSubnets.stream().map(Prefix::toString).collect(Collectors.joining(", "));
-        if (autoSubnet == null) {
+    /** Refused as long as this host gets the traffic of its subnet. */
+    @Override
+    public CompletionStage<Response> requestRenumber(NodeStatus status) {
+        String subnet = Prefix.joined(subnets);
+        if (given.autoSubnet().isEmpty()) {
             return CompletableFuture.completedFuture(Response.text(
                     409, "this host's settings have the subnet " + subnet + "; change it there and restart the agent"));
         }
-        List<Rejection> taken = page.status.view().rejections().stream()
-                .filter(one -> one.member().equals(config.nodeName())
-                        && one.subnets().stream().anyMatch(page.ownSubnets::contains)
-                        && one.reason() != Rejection.Reason.NODE_IP)
-                .toList();
-        if (taken.isEmpty()) {
+        if (status.refused().stream()
+                .noneMatch(one -> one.member().equals(given.nodeName())
+                        && one.subnets().stream().anyMatch(subnets::contains)
+                        && one.reason() != Rejection.Reason.NODE_IP)) {
             return CompletableFuture.completedFuture(
                     Response.text(200, "no other host has the subnet " + subnet + "; this host keeps it"));
         }
         renumbering = true;
-        events.leave();
-        return leaveResponse;
+        return requestLeave();
     }
 
     /** Ends this run, so that the next one chooses another subnet. Routes to peers stay. */
-    private int giveUpSubnet() {
+    private int giveUpSubnet(Startup startup) {
         startAgain = true;
-        nodeState.surrender();
-        String text = "another host has "
-                + config.subnets().stream().map(Prefix::toString).collect(Collectors.joining(" or "))
-                + ", so this host chooses another subnet now; 'onlink"
-                + " status' shows it in a few seconds. Then give the workloads of this host addresses from it";
+        startup.state().surrender();
+        String text =
+                "another host has " + subnets.stream().map(Prefix::toString).collect(Collectors.joining(" or "))
+                        + ", so this host chooses another subnet now; 'onlink status' shows it in a few seconds. Then give the"
+                        + " workloads of this host addresses from it";
         LOG.info("{}", text);
         leaveResponse.complete(Response.text(200, text));
         return 0;
@@ -616,96 +450,5 @@ public final class Daemon {
                 Thread.currentThread().interrupt();
             }
         }));
-    }
-
-    /** Maintains and checks the parts of the host that the pass itself does not handle. */
-    private void checkHost(PassReport report) {
-        HostWatch watch = hostWatch;
-        if (watch == null || report.result() == null) {
-            return;
-        }
-        boolean startup = report.trigger().equals("startup");
-        if (!startup || report.status().ready()) {
-            page.workloads.update(report);
-        }
-        if (startup) {
-            // The first routes come first.
-            passLater(TimeUnit.SECONDS.toNanos(1));
-            return;
-        }
-
-        Set<NodeName> heard =
-                probing.paths().stream().filter(Path::up).map(Path::peer).collect(Collectors.toUnmodifiableSet());
-        watch.slowDown(10 * membership.overloadDelay());
-        watch.check(report.result(), heard, System.nanoTime());
-        nodeIpWatch
-                .check(report.result().dump(), report.status().viewComplete(), System.nanoTime())
-                .ifPresent(now -> {
-                    LOG.error(
-                            "the node IP changed from {} to {}; stopping, so that the service manager starts the agent"
-                                    + " with the new one",
-                            links.nodeIp(),
-                            now);
-                    nodeIpChanged = true;
-                    events.stop();
-                });
-    }
-
-    private void passLater(long nanos) {
-        timer.after(Duration.ofNanos(nanos), events::kernelChanged);
-    }
-
-    private ProbeThread.Callbacks probeCallbacks() {
-        return new ProbeThread.Callbacks(
-                events::pathsChanged,
-                guard::droppedSources,
-                peer -> probing.alive(peer).ifPresent(to -> sockets.send(to, FrameType.HEARD, new byte[0])),
-                keyProofs::probeFrom);
-    }
-
-    private void connectMetrics(Advertisement self, GossipDriver driver, KernelMonitor monitor) {
-        metrics.node(self.name().text(), self.nodeIp(), self.subnets());
-        metrics.add(guard::measure);
-        metrics.add(keys::measure);
-        metrics.add(probing::measure);
-        metrics.add(encryption::measure);
-        metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts()));
-        driver.counts().onRoundTrip(metrics::roundTrip);
-        metrics.add(to -> {
-            to.set(Metric.STATE_WRITE_ERRORS, (double) (peerCache.failures() + rejoinFile.failures()));
-            to.set(Metric.NETLINK_REQUESTS, linux.counts().requests());
-            to.set(Metric.NETLINK_ERRORS, linux.counts().errors());
-            to.set(Metric.NETLINK_DUMP_RETRIES, (double) linux.counts().interruptedDumps());
-            to.set(Metric.NETLINK_OVERRUNS, (double) monitor.overruns());
-            to.set(Metric.LOOP_LAG, driver.counts().lag().worst(System.nanoTime()) / 1e9, "gossip");
-            to.set(Metric.LOOP_LAG, agent.lag().worst(System.nanoTime()) / 1e9, "reconcile");
-            to.set(Metric.LOG_EVENTS, Logging.events());
-            to.set(Metric.INPUT_FAULTS, InputFaults.counts());
-        });
-    }
-
-    private ClaimPolicy rules() {
-        return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority());
-    }
-
-    private Node.Settings nodeSettings(List<Prefix> subnets) {
-        return new Node.Settings(
-                new NodeName(config.nodeName()),
-                config.bind().orElse(links.nodeIp()),
-                config.gossipPort(),
-                config.seeds(),
-                keys.keyring(),
-                links,
-                subnets,
-                grants.grant(),
-                rules(),
-                config.hold(),
-                config.isSet(Setting.HOLD),
-                config.massDepartureShare() < 100,
-                config.resync(),
-                config.viewMaxAge(),
-                config.nexthops() == Config.Nexthops.AUTO,
-                version.version(),
-                encryption.features());
     }
 }

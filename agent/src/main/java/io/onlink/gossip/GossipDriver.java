@@ -18,10 +18,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the membership protocol {@link Swim} on a {@link GossipIo}, and tells the agent which nodes are alive.
  *
- * <p>Production and simulation use this class. Atomix's membership service sits on top of it and holds the members. Public
+ * <p>Production and simulation use this class. Atomix's membership service sits on top of it and publishes the changes as events. Public
  * methods may be called on any thread; the rest runs on the driver's.
  */
 public final class GossipDriver implements Membership {
@@ -58,6 +60,9 @@ public final class GossipDriver implements Membership {
     private final Swim swim;
     private final AtomixService atomix;
     private final ReachabilityCache hosts;
+
+    /** By boot id. */
+    private final Map<Long, Integer> unansweredPings = new ConcurrentHashMap<>();
 
     /** Where the previous run knew members; empty once a member is heard. */
     private List<Contact> rejoin = List.of();
@@ -108,6 +113,7 @@ public final class GossipDriver implements Membership {
             @Override
             public void message(Contact from, Message message) {
                 hosts.heard(from);
+                unansweredPings.remove(from.boot());
                 listener.heard(from.ip(), from.boot());
                 swim.counts().received(message.kind());
                 step(now -> swim.receive(now, from, message));
@@ -220,6 +226,7 @@ public final class GossipDriver implements Membership {
         reportedVersion = swim.version();
         reportedComplete = swim.complete();
         atomix.update(swim.members());
+        unansweredPings.keySet().removeIf(boot -> swim.member(boot) == null);
         report();
     }
 
@@ -279,6 +286,18 @@ public final class GossipDriver implements Membership {
     public void ask(Advertisement peer) {
         io.execute(() ->
                 FatalErrors.onResult(hosts.ask(peer), answer -> listener.answered(peer.name(), peer.boot(), answer)));
+    }
+
+    @Override
+    public void ping(Advertisement peer) {
+        unansweredPings.merge(peer.boot(), 1, Integer::sum);
+        io.execute(() ->
+                io.send(new Contact(peer.nodeIp(), peer.gossipPort(), peer.boot()), new Message.Ping(0, List.of())));
+    }
+
+    @Override
+    public int unansweredPings(Advertisement peer) {
+        return unansweredPings.getOrDefault(peer.boot(), 0);
     }
 
     @Override

@@ -41,6 +41,14 @@ public interface Membership extends AutoCloseable {
         return 15 * overloadDelay();
     }
 
+    /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
+    default void ping(Advertisement peer) {}
+
+    /** How often {@link #ping} was called since the last message that came directly from the peer. Any thread. */
+    default int unansweredPings(Advertisement peer) {
+        return 0;
+    }
+
     /** Announces to every member that this node leaves. Returns when that is sent, after 1 s at most. */
     void leave();
 

@@ -1,163 +1,176 @@
 package io.onlink.host;
 
-import io.onlink.host.HostProblem.Kind;
 import io.onlink.linux.firewall.BlockingRule;
+import io.onlink.linux.firewall.BlockingRule.Owner;
 import io.onlink.linux.firewall.BlockingRule.Way;
+import io.onlink.route.Device;
+import io.onlink.route.Outer;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Says how to let the mesh pass a firewall, with the command of the program that owns the rules. */
 final class FirewallAdvice {
-    /** What the names of the agent's links begin with, except for the tunnel and the bridge. */
-    private static final String OTHER_LINKS = "ol-";
-
     private static final String DOCKER_NETWORK = "; 'onlink network docker' prints the whole command";
 
-    private FirewallAdvice() {}
+    private final BlockingRule rule;
+    private final HostFacts facts;
+    private final String link;
 
-    /** One problem for each base chain and command that solves it. A drop has priority over a note. */
-    static Collection<HostProblem> problems(List<BlockingRule> rules, String tunnel) {
-        Map<String, HostProblem> problems = new LinkedHashMap<>();
-        for (BlockingRule rule : rules) {
-            problems.merge(
-                    rule.base() + " " + command(rule, tunnel),
-                    problem(rule, tunnel),
-                    (first, next) -> first.isNote() ? next : first);
+    private FirewallAdvice(BlockingRule rule, HostFacts facts) {
+        this.rule = rule;
+        this.facts = facts;
+        this.link = rule.link().isEmpty() ? facts.tunnel() : rule.link();
+    }
+
+    /** One problem for each base chain and fix. An error has priority over a note. */
+    static Collection<Problem> problems(HostFacts facts) {
+        Map<String, Problem> problems = new LinkedHashMap<>();
+        for (BlockingRule rule : facts.firewall()) {
+            Problem problem = new FirewallAdvice(rule, facts).problem();
+            String fix = problem.command().isEmpty() ? problem.advice() : problem.command();
+            problems.merge(rule.base() + " " + fix, problem, (first, next) -> first.isNote() ? next : first);
         }
         return problems.values();
     }
 
-    private static HostProblem problem(BlockingRule rule, String tunnel) {
-        Kind kind = rule.way().isForwarded() ? Kind.FIREWALL_FORWARD : Kind.FIREWALL_INPUT;
+    private Problem problem() {
+        Code code = rule.way().isForwarded() ? Code.FIREWALL_FORWARD : Code.FIREWALL_INPUT;
         String where = rule.handle() == 0
                 ? "the policy of the firewall chain " + rule.chain()
                 : "a rule of the firewall chain " + rule.chain() + " ('nft -a list chain " + rule.chain() + "', handle "
                         + rule.handle() + ")";
-        String command = command(rule, tunnel);
+        int port = rule.outer().port();
         if (rule.way() == Way.SUBNET_SOURCE) {
-            return new HostProblem(
-                    kind,
-                    "peers do not see the addresses of this node's workloads: " + where
-                            + " replaces them; to keep them: " + command,
-                    true);
+            return fix(
+                    code.note("peers do not see the addresses of this node's workloads: " + where + " replaces them"),
+                    "to keep them");
         }
         if (rule.way() == Way.GOSSIP_IN && rule.passesReplies()) {
-            return new HostProblem(
-                    kind,
-                    "new hosts cannot join through this one: port " + rule.port()
-                            + " is open only for hosts that this one contacts; to open it: " + command,
-                    true);
+            return fix(
+                    code.note("new hosts cannot join through this one: port " + port
+                            + " is open only for hosts that this one contacts"),
+                    "to open it");
         }
-        if (rule.way() == Way.FROM_PEER && rule.passesReplies()) {
-            return new HostProblem(
-                    kind,
-                    where + " accepts IPIP from a peer only while this host sends to it; to accept it always: "
-                            + command,
-                    true);
+        // Replies come to the port that a request came from, which is never the one for IPIP in UDP.
+        if (rule.way() == Way.FROM_PEER && rule.passesReplies() && port == 0) {
+            return fix(
+                    code.note(where + " accepts " + rule.outer() + " from a peer only while this host sends to it"),
+                    "to accept it always");
         }
-        String packets = switch (rule.way()) {
-            case GOSSIP_IN -> "gossip (port " + rule.port() + ") from other hosts";
-            case GOSSIP_OUT -> "gossip (port " + rule.port() + ") to other hosts";
-            case FROM_PEER -> "IPIP (protocol 4) from peers";
-            case TO_PEER -> "IPIP (protocol 4) to peers";
-            case TO_SUBNET ->
-                "packets from " + link(rule, tunnel) + " to "
-                        + rule.destination().map(Object::toString).orElse("this node's subnet");
-            case FROM_SUBNET, SUBNET_SOURCE -> "packets from this node's subnet to " + link(rule, tunnel);
-        };
-        return new HostProblem(kind, where + " drops " + packets + "; to allow this: " + command);
+        String drops = where + " drops "
+                + switch (rule.way()) {
+                    case GOSSIP_IN -> "gossip (port " + port + ") from other hosts";
+                    case GOSSIP_OUT -> "gossip (port " + port + ") to other hosts";
+                    case FROM_PEER -> rule.outer() + " from peers";
+                    case TO_PEER -> rule.outer() + " to peers";
+                    case TO_SUBNET ->
+                        "packets from " + link + " to "
+                                + rule.destination().map(Object::toString).orElse("this node's subnet");
+                    case FROM_SUBNET, SUBNET_SOURCE -> "packets from this node's subnet to " + link;
+                };
+        boolean unused = (rule.way() == Way.FROM_PEER || rule.way() == Way.TO_PEER)
+                && !facts.inUse().contains(rule.outer());
+        return fix(unused ? code.note(drops + ", so they take another carrier") : code.error(drops), "to allow this");
     }
 
-    private static String link(BlockingRule rule, String tunnel) {
-        return rule.link().isEmpty() ? tunnel : rule.link();
-    }
-
-    private static String command(BlockingRule rule, String tunnel) {
-        String link = link(rule, tunnel);
-        if (rule.way().isForwarded() && !link.equals(tunnel) && !link.startsWith(OTHER_LINKS)) {
+    private Problem fix(Problem problem, String purpose) {
+        if (rule.way().isForwarded() && !link.equals(facts.tunnel()) && !link.startsWith(Device.PREFIX)) {
             // A rule for the whole link would admit every host of the underlay.
-            return "accept packets between the mesh's subnets on " + link + ", or set direct to off";
+            return problem.advise("accept packets between the mesh's subnets on " + link + ", or set direct to off");
         }
         if (rule.way() == Way.TO_SUBNET && rule.base().endsWith(" raw PREROUTING")) {
-            return "if Docker wrote the rule, set \"allow-direct-routing\": true in its daemon.json, or create the"
-                    + " network with -o com.docker.network.bridge.trusted_host_interfaces=" + link + DOCKER_NETWORK;
+            return problem.advise(
+                    "if Docker wrote the rule, set \"allow-direct-routing\": true in its daemon.json, or create the"
+                            + " network with -o com.docker.network.bridge.trusted_host_interfaces=" + link
+                            + DOCKER_NETWORK);
         }
-        String links = link.equals(tunnel) ? tunnel : wildcard(rule);
-        return switch (rule.way()) {
-            case GOSSIP_IN, GOSSIP_OUT -> gossip(rule);
-            case FROM_PEER, TO_PEER -> peers(rule);
-            case TO_SUBNET, FROM_SUBNET ->
-                forward(rule, links) + (link.equals(tunnel) ? "  # repeat for " + wildcard(rule) : "");
-            case SUBNET_SOURCE -> keepSource(rule, links);
-        };
+        if (rule.way() == Way.SUBNET_SOURCE && rule.owner() == Owner.DOCKER) {
+            return problem.advise("if Docker wrote the rule, create the network with"
+                    + " -o com.docker.network.bridge.enable_ip_masquerade=false" + DOCKER_NETWORK);
+        }
+        return problem.run(
+                purpose,
+                switch (rule.way()) {
+                    case GOSSIP_IN, GOSSIP_OUT -> port("tcp", "udp");
+                    case FROM_PEER, TO_PEER -> rule.outer().port() == 0 ? protocol() : port("udp");
+                    case TO_SUBNET, FROM_SUBNET -> links("in", "out");
+                    case SUBNET_SOURCE -> links("out");
+                });
     }
 
-    /** Links come and go with the peers, so one rule has to match all of them. */
-    private static String wildcard(BlockingRule rule) {
-        return rule.owner() == BlockingRule.Owner.NFTABLES ? "'" + OTHER_LINKS + "*'" : OTHER_LINKS + "+";
-    }
-
-    private static String gossip(BlockingRule rule) {
-        int port = rule.port();
+    private String port(String... protocols) {
+        int port = rule.outer().port();
+        boolean out = rule.way() == Way.GOSSIP_OUT || rule.way() == Way.TO_PEER;
         return switch (rule.owner()) {
-            case FIREWALLD ->
-                "firewall-cmd --permanent --add-port=" + port + "/tcp --add-port=" + port
-                        + "/udp; firewall-cmd --reload";
-            case UFW -> "ufw allow " + (rule.way() == Way.GOSSIP_OUT ? "out " : "") + port;
-            case DOCKER, IPTABLES ->
-                iptables(rule, "-p tcp --dport " + port) + "; " + iptables(rule, "-p udp --dport " + port);
-            case NFTABLES ->
-                "nft insert rule " + rule.base() + " meta l4proto '{ tcp, udp }' th dport " + port + " accept";
+            case FIREWALLD -> firewalld(each(" ", protocols, protocol -> "--add-port=" + port + "/" + protocol));
+            case UFW ->
+                "ufw " + ufwAllow() + (out ? " out " : " ") + port + (protocols.length == 1 ? "/" + protocols[0] : "");
+            case DOCKER, IPTABLES -> each("; ", protocols, protocol -> iptables("-p " + protocol + " --dport " + port));
+            case NFTABLES -> each("; ", protocols, protocol -> nft(protocol + " dport " + port));
         };
     }
 
-    private static String forward(BlockingRule rule, String tunnel) {
+    private String protocol() {
+        int number = rule.outer().protocol();
         return switch (rule.owner()) {
-            case FIREWALLD -> trust(tunnel);
-            case UFW -> "ufw route allow in on " + tunnel + "; ufw route allow out on " + tunnel;
-            case DOCKER ->
-                iptables(rule, "-I DOCKER-USER", "-i " + tunnel) + "; "
-                        + iptables(rule, "-I DOCKER-USER", "-o " + tunnel);
-            case IPTABLES -> iptables(rule, "-i " + tunnel) + "; " + iptables(rule, "-o " + tunnel);
-            case NFTABLES ->
-                "nft insert rule " + rule.base() + " iifname " + tunnel + " accept; and the same with oifname";
+            case FIREWALLD -> firewalld("--add-protocol=" + (number == Outer.IPIP.protocol() ? "ipencap" : number));
+            // ufw's commands know only some protocols.
+            case UFW ->
+                "sed -i '/^# End required lines/a -A ufw-before-" + (rule.way() == Way.TO_PEER ? "output" : "input")
+                        + " -p " + number + " -j ACCEPT' /etc/ufw/before.rules; ufw reload";
+            case DOCKER, IPTABLES -> iptables("-p " + number);
+            case NFTABLES -> nft("ip protocol " + number);
         };
     }
 
-    private static String keepSource(BlockingRule rule, String tunnel) {
-        return switch (rule.owner()) {
-            case FIREWALLD -> trust(tunnel);
-            case DOCKER ->
-                "if Docker wrote the rule, create the network with"
-                        + " -o com.docker.network.bridge.enable_ip_masquerade=false" + DOCKER_NETWORK;
-            case UFW, IPTABLES -> iptables(rule, "-o " + tunnel);
-            case NFTABLES -> "nft insert rule " + rule.base() + " oifname " + tunnel + " accept";
-        };
+    /** The links of carriers come and go with the peers, so a wildcard has to match them. */
+    private String links(String... directions) {
+        String all = facts.tunnel() + " " + (rule.owner() == Owner.NFTABLES ? "'ol-*'" : "ol-+");
+        if (rule.owner() == Owner.FIREWALLD) {
+            String[] links =
+                    (all + (facts.workloads().isEmpty() ? "" : " " + Problem.word(facts.workloads()))).split(" ", 3);
+            return firewalld("--zone=trusted " + each(" ", links, name -> "--add-interface=" + name));
+        }
+        String commands = each("; ", directions, direction -> {
+            char side = direction.charAt(0);
+            if (rule.owner() == Owner.UFW && rule.way() != Way.SUBNET_SOURCE) {
+                return "ufw route " + ufwAllow() + " " + direction + " on $link";
+            }
+            return rule.owner() == Owner.NFTABLES ? nft(side + "ifname \"$link\"") : iptables("-" + side + " $link");
+        });
+        return "for link in " + all + "; do " + commands + "; done";
     }
 
-    private static String trust(String tunnel) {
-        return "firewall-cmd --permanent --zone=trusted --add-interface=" + tunnel
-                + ", the same for the link of this node's subnet, and firewall-cmd --reload";
+    /** A rule of the user that denies the packets comes before all that are added later. */
+    private String ufwAllow() {
+        return rule.chain().matches(".* ufw6?-user-.*") ? "prepend allow" : "allow";
     }
 
-    private static String peers(BlockingRule rule) {
-        return switch (rule.owner()) {
-            case FIREWALLD -> "firewall-cmd --permanent --add-protocol=ipencap; firewall-cmd --reload";
-            case UFW -> "ufw allow " + (rule.way() == Way.TO_PEER ? "out to" : "from") + " PEER, for each peer";
-            case DOCKER, IPTABLES -> iptables(rule, "-p 4");
-            case NFTABLES -> "nft insert rule " + rule.base() + " ip protocol 4 accept";
-        };
+    private static String firewalld(String options) {
+        return "firewall-cmd --permanent " + options + "; firewall-cmd --reload";
     }
 
-    /** Inserts into the base chain, whose name is such as {@code ip filter INPUT}. */
-    private static String iptables(BlockingRule rule, String packets) {
+    private String nft(String packets) {
+        return "nft insert rule " + each(" ", rule.base().split(" ", -1), Problem::word) + " " + packets + " accept";
+    }
+
+    /** Inserts into the base chain, whose name is such as {@code ip filter INPUT}, or into Docker's chain for users. */
+    private String iptables(String packets) {
         String[] base = rule.base().split(" ", -1);
-        return iptables(rule, (base[1].equals("filter") ? "" : "-t " + base[1] + " ") + "-I " + base[2], packets);
+        String chain =
+                rule.owner() == Owner.DOCKER && base[2].equals("FORWARD") ? "DOCKER-USER" : Problem.word(base[2]);
+        return (base[0].equals("ip6") ? "ip6tables " : "iptables ")
+                + (base[1].equals("filter") ? "" : "-t " + Problem.word(base[1]) + " ") + "-I " + chain + " " + packets
+                + " -j ACCEPT";
     }
 
-    private static String iptables(BlockingRule rule, String chain, String packets) {
-        return (rule.base().startsWith("ip6 ") ? "ip6tables " : "iptables ") + chain + " " + packets + " -j ACCEPT";
+    private static String each(String separator, String[] words, UnaryOperator<String> text) {
+        return Stream.of(words).map(text).collect(Collectors.joining(separator));
     }
 }

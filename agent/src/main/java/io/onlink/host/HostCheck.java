@@ -1,102 +1,86 @@
 package io.onlink.host;
 
-import io.onlink.host.HostProblem.Kind;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.ProcFiles;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** Finds the problems in a host's settings. */
-public final class HostCheck {
-    /** {@code rp_filter}: the route to a packet's source must lead through the same link (RFC 3704 section 2.2). */
-    static final int STRICT = 1;
-
+final class HostCheck {
     /** Percentage from which the connection tracking table counts as almost full. */
-    static final int ALMOST_FULL = 95;
+    private static final int ALMOST_FULL = 95;
 
     private HostCheck() {}
 
-    /** The effective {@code rp_filter}: the higher of {@code all} and the link's own. Loose (2) beats strict (1). */
-    public static int effectiveFilter(int all, int own) {
-        return Math.max(all, own);
-    }
-
     /** All problems, in a fixed order. Of problems that concern single peers only the first of each kind is named. */
-    public static List<HostProblem> problems(HostFacts facts) {
-        List<HostProblem> problems = new ArrayList<>();
-        new TreeMap<>(facts.forwarding()).forEach((link, on) -> {
-            if (on == 0 && link.equals(HostFacts.IPV6_FORWARDING)) {
-                problems.add(new HostProblem(
-                        Kind.FORWARDING,
-                        ProcFiles.sysctl(link)
-                                + " is 0: IPv6 packets are not forwarded; set accept_ra to 2 on links that"
-                                + " use router advertisements and then this to 1, or set ip-forward to true"));
-            } else if (on == 0) {
-                problems.add(new HostProblem(
-                        Kind.FORWARDING,
-                        ProcFiles.sysctl("conf/" + link + "/forwarding") + " is 0: packets that arrive on " + link
-                                + " are not forwarded; set it to 1, or ip-forward to true"));
-            }
-        });
-        // Only the underlay matters: the tunnel receives a peer's packets where the route to the peer leads.
-        if (facts.underlayFilter() == STRICT) {
-            new TreeMap<Ipv4, String>(facts.detours())
-                    .entrySet().stream().limit(1).forEach(detour -> problems.add(strictFilter(facts, detour)));
-        }
-        new TreeMap<Ipv4, Ipv4>(facts.sources())
-                .entrySet().stream().limit(1).forEach(source -> problems.add(wrongSource(facts, source)));
-        new TreeMap<Prefix, String>(facts.shadowed())
-                .entrySet().stream().limit(1).forEach(route -> problems.add(shadowed(facts, route)));
+    static List<Problem> problems(HostFacts facts) {
+        List<Problem> problems = new ArrayList<>();
+        facts.notForwarding().forEach(path -> problems.add(notForwarding(path)));
+        first(facts.detours(), (peer, link) -> problems.add(strictFilter(facts.underlay(), peer, link)));
+        first(
+                facts.sources(),
+                (peer, source) -> problems.add(Code.SOURCE
+                        .error("packets from " + facts.tunnel() + " to the peer " + peer + " have the source " + source
+                                + ", not the node IP: the peer's packet guard drops them")
+                        .advise((facts.fixed().contains(source) ? "set node-ip to " + source + ", or set" : "set")
+                                + " the node IP as src of the route to " + peer)));
+        first(
+                facts.shadowed(),
+                (subnet, link) -> problems.add(Code.SHADOWED
+                        .error("packets to the peer's subnet " + subnet + " leave through " + link + ", not through "
+                                + (subnet.family() == Family.IPV4 ? facts.tunnel() : "the mesh")
+                                + ": another route or rule has priority")
+                        .advise("see 'ip rule' and 'ip route get " + subnet.base() + "'")));
         if (facts.tracked() >= ALMOST_FULL) {
-            problems.add(new HostProblem(
-                    Kind.CONNTRACK,
-                    "the connection tracking table is at least " + ALMOST_FULL
-                            + "% full; when it is full, new connections are dropped; raise"
-                            + " net.netfilter.nf_conntrack_max"));
+            String max = "net.netfilter.nf_conntrack_max";
+            problems.add(Code.CONNTRACK
+                    .error("the connection tracking table is at least " + ALMOST_FULL
+                            + "% full; when it is full, new connections are dropped")
+                    .run("to double it", "sysctl -w " + max + "=$((2 * $(sysctl -n " + max + ")))"));
         }
-        problems.addAll(FirewallAdvice.problems(facts.firewall(), facts.tunnel()));
+        problems.addAll(FirewallAdvice.problems(facts));
         if (facts.legacyFilter()) {
-            problems.add(new HostProblem(
-                    Kind.FIREWALL_FORWARD,
-                    "legacy iptables drops packets, and the agent cannot read its conditions: check with"
-                            + " 'iptables-legacy -S' that INPUT accepts protocol 4, and FORWARD packets from and to "
-                            + facts.tunnel()));
+            problems.add(Code.FIREWALL_FORWARD
+                    .error("legacy iptables drops packets, and the agent cannot read its conditions")
+                    .advise(
+                            "check with 'iptables-legacy -S' that INPUT accepts protocol 4, and FORWARD packets from and to "
+                                    + facts.tunnel()));
         }
         return problems;
     }
 
-    private static HostProblem strictFilter(HostFacts facts, Map.Entry<Ipv4, String> detour) {
-        String underlay = facts.underlay();
-        return new HostProblem(
-                Kind.RP_FILTER,
-                "rp_filter is strict on " + underlay + " (1, the higher value of net.ipv4.conf.all and "
-                        + ProcFiles.sysctl("conf/" + underlay) + "), but the route to the peer " + detour.getKey()
-                        + " leads through " + detour.getValue() + ": its packets that arrive on " + underlay
-                        + " are dropped; set " + ProcFiles.sysctl("conf/" + underlay + "/rp_filter") + " to 2");
+    private static <K, V> void first(Map<K, V> byPeer, BiConsumer<K, V> action) {
+        new TreeMap<>(byPeer).entrySet().stream().limit(1).forEach(one -> action.accept(one.getKey(), one.getValue()));
     }
 
-    private static HostProblem wrongSource(HostFacts facts, Map.Entry<Ipv4, Ipv4> source) {
-        return new HostProblem(
-                Kind.SOURCE,
-                "packets from " + facts.tunnel() + " to the peer " + source.getKey() + " have the source "
-                        + source.getValue() + ", not the node IP: the peer's packet guard drops them; "
-                        + (facts.fixed().contains(source.getValue())
-                                ? "set node-ip to " + source.getValue() + ", or set"
-                                : "set")
-                        + " the node IP as src of the route to " + source.getKey());
+    private static Problem notForwarding(String path) {
+        String name = ProcFiles.sysctl(path);
+        // No command for IPv6: without accept_ra, the host would lose its default route.
+        return path.equals(HostFacts.IPV6_FORWARDING)
+                ? Code.FORWARDING
+                        .error(name + " is 0, so IPv6 packets between the mesh and this node's subnet are dropped")
+                        .advise(
+                                "set ip-forward to true, or set accept_ra to 2 on links that use router advertisements and then this to 1")
+                : Code.FORWARDING
+                        .error(name + " is 0, so packets between the mesh and this node's subnet are dropped")
+                        .run("run", "sysctl -w " + name + "=1");
     }
 
-    private static HostProblem shadowed(HostFacts facts, Map.Entry<Prefix, String> route) {
-        Prefix subnet = route.getKey();
-        return new HostProblem(
-                Kind.SHADOWED,
-                "packets to the peer's subnet " + subnet + " leave through " + route.getValue() + ", not through "
-                        + (subnet.family() == Family.IPV4 ? facts.tunnel() : "the mesh")
-                        + ": another route or rule has priority; see 'ip rule' and 'ip route get " + subnet.base()
-                        + "'");
+    /** Only the underlay matters: the tunnel receives a peer's packets where the route to the peer leads. */
+    private static Problem strictFilter(String underlay, Ipv4 peer, String link) {
+        return Code.RP_FILTER
+                .error("rp_filter is strict on " + underlay + " (1, the higher value of net.ipv4.conf.all and "
+                        + ProcFiles.sysctl("conf/" + underlay) + "), but the route to the peer " + peer
+                        + " leads through " + link
+                        + ": its packets that arrive on " + underlay + " are dropped")
+                .run(
+                        "to make it loose",
+                        "sysctl -w " + Problem.word(ProcFiles.sysctl("conf/" + underlay + "/rp_filter") + "=2"));
     }
 }

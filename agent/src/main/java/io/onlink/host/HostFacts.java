@@ -3,6 +3,7 @@ package io.onlink.host;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.firewall.BlockingRule;
+import io.onlink.route.Outer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,37 +13,31 @@ import java.util.Set;
  *
  * @param tunnel name of the tunnel
  * @param underlay name of the link with the node IP
- * @param forwarding the sysctl {@code conf/LINK/forwarding} of the tunnel and the bridge by link, and {@link #IPV6_FORWARDING}
- * @param underlayFilter the effective {@code rp_filter} of the underlay
- * @param detours node IPs of peers whose route leads through another link than the underlay, with the name of that link
- * @param sources node IPs of peers to which outer packets have another source than the node IP, with that source
+ * @param workloads name of the link with this node's subnet; may be empty
+ * @param notForwarding paths of the sysctls for forwarding that are 0, relative to {@code net.ipv4}
+ * @param detours endpoints whose route leads through another link than the underlay, with the name of that link. Empty
+ *     unless the underlay has a strict {@code rp_filter}
+ * @param sources endpoints to which outer packets have another source than the node IP, with that source
  * @param shadowed subnets of peers whose packets leave through another link although our route exists, with that link
  * @param firewall rules that drop packets of the mesh
+ * @param inUse the outer packets that traffic depends on now
  * @param legacyFilter whether legacy iptables has a filter table that drops packets
  * @param tracked how full the connection tracking table is, in percent; 0 if there is none
  * @param fixed addresses of this host that do not move to other hosts
  */
-public record HostFacts(
+record HostFacts(
         String tunnel,
         String underlay,
-        Map<String, Integer> forwarding,
-        int underlayFilter,
+        String workloads,
+        List<String> notForwarding,
         Map<Ipv4, String> detours,
         Map<Ipv4, Ipv4> sources,
         Map<Prefix, String> shadowed,
         List<BlockingRule> firewall,
+        Set<Outer> inUse,
         boolean legacyFilter,
         int tracked,
         Set<Ipv4> fixed) {
-    /** The one switch for all links, relative to {@code net.ipv4}. */
+    /** The one switch for all links. */
     static final String IPV6_FORWARDING = "../ipv6/conf/all/forwarding";
-
-    public HostFacts {
-        forwarding = Map.copyOf(forwarding);
-        detours = Map.copyOf(detours);
-        sources = Map.copyOf(sources);
-        shadowed = Map.copyOf(shadowed);
-        firewall = List.copyOf(firewall);
-        fixed = Set.copyOf(fixed);
-    }
 }

@@ -1,243 +1,186 @@
 package io.onlink.host;
 
-import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.LegacyIptables;
-import io.onlink.linux.firewall.BlockingRule;
 import io.onlink.linux.firewall.Firewall;
 import io.onlink.linux.firewall.MeshTraffic;
 import io.onlink.linux.firewall.MeshTraffic.Device;
 import io.onlink.linux.firewall.MeshTraffic.Remote;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.ProcFiles;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Peer;
-import io.onlink.route.Change;
-import io.onlink.route.Failure;
+import io.onlink.route.Carriers;
+import io.onlink.route.Dump;
+import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.route.LinkPlan;
-import io.onlink.route.ReconcileResult;
+import io.onlink.route.Outer;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Route;
 import io.onlink.route.TunnelSettings;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Checks this host after each reconcile pass, and logs what drops packets of the mesh. It also enables forwarding on
- * the tunnel and the bridge, if the settings say so.
- */
+/** Collects the facts about this host that {@link HostCheck} judges. Changes nothing. One thread at a time. */
 public final class HostWatch {
-    /** Number of peers whose routes are looked up in a check. */
-    private static final int MAX_LOOKUPS = 16;
+    /** Peers of one group. A check of the agent takes the next group, so that its cost does not grow with the mesh. */
+    static final int GROUP = 32;
 
-    private static final long MIN_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+    /** {@code rp_filter}: the route to a packet's source must lead through the same link (RFC 3704 section 2.2). */
+    private static final int STRICT = 1;
 
-    private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
+    private static final Prefix ANY = Prefix.of(Ipv4.ANY, 0);
 
     private final LinuxKernel kernel;
     private final TunnelSettings settings;
+    private final Carriers carriers;
     private final int gossipPort;
-    private final OriginalState original;
-    private final LongConsumer checkLater;
 
-    private boolean checked;
-    private long checkedAt;
-    private long extraInterval;
-    private long scheduledAt;
-    private boolean unreadable;
+    private @Nullable Firewall firewall;
+    private int nextGroup;
 
-    /** As last read. They count until the firewall can be read again. */
-    private List<BlockingRule> firewall = List.of();
+    /** The groups in which the last check found its problems. They are checked every time. */
+    private Set<Integer> troubled = Set.of();
 
-    private volatile List<HostProblem> problems = List.of();
-
-    /**
-     * A watch over this host.
-     *
-     * @param checkLater must call {@link #check} again after that many nanoseconds
-     */
-    public HostWatch(
-            LinuxKernel kernel,
-            TunnelSettings settings,
-            int gossipPort,
-            OriginalState original,
-            LongConsumer checkLater) {
+    public HostWatch(LinuxKernel kernel, TunnelSettings settings, Carriers carriers, int gossipPort) {
         this.kernel = kernel;
         this.settings = settings;
+        this.carriers = carriers;
         this.gossipPort = gossipPort;
-        this.original = original;
-        this.checkLater = checkLater;
     }
 
     /**
-     * Enables forwarding and checks the host. If the last check was less than a second ago, the next one is scheduled.
+     * The problems that this host has now.
      *
-     * @param result of the last pass
-     * @param heard peers whose packets arrive through the tunnel
-     * @param now nanoseconds of a monotonic clock
+     * @param paths says which peers' packets arrive
+     * @param all whether to check all peers, not only those whose turn it is
      */
-    public void check(ReconcileResult result, Set<NodeName> heard, long now) {
-
-        long wait = checkedAt + MIN_INTERVAL + extraInterval - now;
-        if (checked && wait > 0) {
-            if (now - scheduledAt >= 0) {
-                scheduledAt = now + wait;
-                checkLater.accept(wait);
-            }
-            return;
-        }
-        checked = true;
-        scheduledAt = now;
-        checkedAt = now;
-        List<HostProblem> found = problems(result, heard);
-        List<HostProblem> known = problems;
-        found.stream()
-                .filter(problem -> !known.contains(problem))
-                .forEach(problem ->
-                        LOG.atLevel(problem.isNote() ? Level.INFO : Level.WARN).log("host: {}", problem.text()));
-        known.stream()
-                .filter(problem -> !found.contains(problem))
-                .forEach(problem -> LOG.info("host: solved: {}", problem.text()));
-        problems = found;
-    }
-
-    /** Adds this many nanoseconds to the least time between two checks. */
-    public void slowDown(long nanos) {
-        extraInterval = nanos;
-    }
-
-    /** The problems that this host has now. Changes nothing. */
-    public List<HostProblem> problems(ReconcileResult result, Set<NodeName> heard) {
-        return HostCheck.problems(facts(result, heard));
-    }
-
-    /** Number of problems by label; thread-safe. */
-    public Map<String, Integer> counts() {
-        Map<String, Integer> counts = new HashMap<>();
-        problems.stream()
-                .filter(problem -> !problem.isNote())
-                .forEach(problem -> counts.merge(problem.kind().label(), 1, Integer::sum));
-        return counts;
-    }
-
-    /** The lines for {@code onlink status}, one for each problem; thread-safe. */
-    public String text() {
-        StringBuilder text = new StringBuilder();
-        problems.forEach(
-                problem -> text.append("host    ").append(problem.text()).append('\n'));
-        return text.toString();
-    }
-
-    /** Only the families of this node's subnets need to be forwarded. */
-    private Map<String, Integer> forwarding() {
-        Map<String, Integer> forwarding = new HashMap<>();
-        for (String link : List.of(settings.tunnel(), settings.bridge())) {
-            if (!link.isEmpty() && settings.subnet(Family.IPV4).isPresent()) {
-                ProcFiles.read("conf/" + link + "/forwarding").ifPresent(value -> forwarding.put(link, value));
+    public List<Problem> check(Dump dump, List<Hop> hops, PathFacts paths, boolean all) throws KernelException {
+        Firewall rules = firewall == null ? Firewall.read() : firewall.refreshed();
+        firewall = rules;
+        int groups = Math.max(1, (hops.size() + GROUP - 1) / GROUP);
+        int turn = nextGroup % groups;
+        nextGroup = turn + 1;
+        Map<Object, Problem> found = new LinkedHashMap<>();
+        Set<Integer> withProblems = new HashSet<>();
+        for (int group = 0; group < groups; group++) {
+            if (all || group == turn || troubled.contains(group)) {
+                List<Hop> some = hops.subList(group * GROUP, Math.min(hops.size(), (group + 1) * GROUP));
+                for (Problem problem : HostCheck.problems(facts(dump, some, paths, rules))) {
+                    // These name the first peer that they affect.
+                    boolean once =
+                            Set.of(Code.SHADOWED, Code.SOURCE, Code.RP_FILTER).contains(problem.code());
+                    if (found.putIfAbsent(once ? problem.code() : problem, problem) == null) {
+                        withProblems.add(group);
+                    }
+                }
             }
         }
-        if (settings.subnet(Family.IPV6).isPresent()) {
-            ProcFiles.read(HostFacts.IPV6_FORWARDING)
-                    .ifPresent(value -> forwarding.put(HostFacts.IPV6_FORWARDING, value));
-        }
-        return forwarding;
+        troubled = withProblems;
+        return Stream.concat(found.values().stream(), rules.unjudged().stream().map(Code.UNJUDGED::note))
+                .toList();
     }
 
-    private HostFacts facts(ReconcileResult result, Set<NodeName> heard) {
-        String underlay =
-                LinkPlan.underlay(result.dump(), settings).map(Link::name).orElse("");
-        int filter = underlay.isEmpty()
-                ? 0
-                : HostCheck.effectiveFilter(
+    private HostFacts facts(Dump dump, List<Hop> hops, PathFacts paths, Firewall rules) throws KernelException {
+        String underlay = LinkPlan.underlay(dump, settings).map(Link::name).orElse("");
+        // The higher of both values counts, so loose (2) beats strict.
+        boolean strict = STRICT
+                == Math.max(
                         ProcFiles.read("conf/all/rp_filter").orElse(0),
                         ProcFiles.read("conf/" + underlay + "/rp_filter").orElse(0));
+        // If the tunnel has no local address, as tunl0, the route to the peer determines the source of outer packets.
+        boolean anySource =
+                dump.link(settings.tunnel()).map(Link::local).orElse(Ipv4.ANY).equals(Ipv4.ANY);
         Map<Ipv4, String> detours = new HashMap<>();
         Map<Ipv4, Ipv4> sources = new HashMap<>();
-        Map<Prefix, String> shadowed = new HashMap<>();
-        try {
-            if (filter == HostCheck.STRICT) {
-                detours.putAll(detours(result, underlay));
+        Set<String> links = new HashSet<>();
+        Set<Outer> inUse = new HashSet<>();
+        List<Remote> remotes = new ArrayList<>();
+        for (Hop hop : hops) {
+            Ipv4 peer = hop.way().endpoint();
+            String link = kernel.linkTo(peer).orElse("");
+            links.add(link);
+            if (strict && !underlay.isEmpty() && !link.isEmpty() && !link.equals(underlay)) {
+                detours.put(peer, link);
             }
-            sources.putAll(sources(result));
-            shadowed.putAll(shadowed(result));
-            firewall = Firewall.read().blocking(traffic(result, underlay, heard));
-            unreadable = false;
-        } catch (KernelException e) {
-            if (!unreadable) {
-                LOG.info("cannot read this host's routes or firewall: {}", e.text());
+            if (anySource) {
+                kernel.sourceFor(peer)
+                        .filter(source -> !source.equals(settings.nodeIp()))
+                        .ifPresent(source -> sources.put(peer, source));
             }
-            unreadable = true;
+            inUse.addAll(hop.way().outers());
+            remotes.add(remote(hop, paths));
         }
+        if (hops.isEmpty()) {
+            links.add(underlay);
+            inUse.addAll(carriers.outers());
+            remotes.add(new Remote(ANY, ANY, device(settings.tunnel()), carriers.outers(), List.of()));
+        }
+        // The node IP may be on lo, and peers may be behind different links.
+        Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;
+        String workloads = workloads();
+        MeshTraffic traffic = new MeshTraffic(
+                outer, device(workloads), settings.nodeIp(), gossipPort, settings.firstSubnets(), remotes);
         return new HostFacts(
                 settings.tunnel(),
                 underlay,
-                forwarding(),
-                filter,
+                workloads,
+                notForwarding(),
                 detours,
                 sources,
-                shadowed,
-                firewall,
+                shadowed(hops),
+                rules.blocking(traffic),
+                inUse,
                 LegacyIptables.drops(),
                 ProcFiles.trackedPercent().orElse(0),
-                result.dump().links().stream()
+                dump.links().stream()
                         .flatMap(link -> link.fixedAddresses().stream())
                         .map(Link.Address::local)
                         .collect(Collectors.toSet()));
     }
 
-    private MeshTraffic traffic(ReconcileResult result, String underlay, Set<NodeName> heard) throws KernelException {
-        List<Remote> peers = new ArrayList<>();
-        Set<String> links = new HashSet<>();
-        for (Peer peer : result.view().peers().stream().limit(MAX_LOOKUPS).toList()) {
-            for (Prefix subnet : firstOfEachFamily(peer.subnets())) {
-                Device link = device(
-                        routeLink(result, subnet).orElse(subnet.family() == Family.IPV4 ? settings.tunnel() : ""));
-                peers.add(new Remote(Prefix.of(peer.nodeIp(), 32), subnet, link, heard.contains(peer.name())));
-            }
-            links.add(kernel.linkTo(peer.nodeIp()).orElse(""));
-        }
-        if (links.isEmpty()) {
-            links.add(underlay);
-        }
-        // The node IP may be on lo, and peers may be behind different links.
-        Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;
-        return new MeshTraffic(
-                outer,
-                device(settings.tunnel()),
-                device(workloads()),
-                settings.nodeIp(),
-                gossipPort,
-                settings.firstSubnets(),
-                peers);
-    }
-
-    private static List<Prefix> firstOfEachFamily(List<Prefix> subnets) {
-        return Stream.of(Family.values())
-                .flatMap(family -> family.among(subnets).stream().limit(1))
+    /** A peer needs the way in use, and would take a better one if that passed. */
+    private Remote remote(Hop hop, PathFacts paths) throws KernelException {
+        List<Outer> outers = hop.ways().subList(0, hop.ways().indexOf(hop.way()) + 1).stream()
+                .flatMap(way -> way.outers().stream())
+                .distinct()
                 .toList();
+        boolean heard = paths.inUse(hop.peer().name(), hop.family()).passes();
+        return new Remote(
+                Prefix.of(hop.way().endpoint(), 32),
+                hop.peer().subnets().get(0),
+                device(hop.way().via().linkOr(settings.tunnel())),
+                outers,
+                hop.way().outers().stream()
+                        .filter(outer -> heard && (hop.encrypted() || !outer.equals(Outer.ESP)))
+                        .toList());
     }
 
-    /** The link of our route to a subnet; empty if there is no such route. */
-    private Optional<String> routeLink(ReconcileResult result, Prefix subnet) {
-        return Stream.concat(result.desired().routes().stream(), result.dump().table().routes().stream())
-                .filter(route -> route.dst().equals(subnet))
-                .findFirst()
-                .map(route -> route.via().linkOr(settings.tunnel()));
+    /** Only the families of this node's subnets need to be forwarded. A link that does not exist yet will follow the rest. */
+    private List<String> notForwarding() {
+        boolean all = ProcFiles.read("ip_forward").orElse(1) != 0;
+        Stream<String> ipv4 = Stream.of(settings.tunnel(), settings.bridge())
+                .filter(link -> !link.isEmpty() && settings.subnet(Family.IPV4).isPresent())
+                .map(link -> "conf/" + link + "/forwarding")
+                .filter(path -> ProcFiles.read(path).orElse(all ? 1 : 0) == 0)
+                .map(path -> all ? path : "ip_forward");
+        Stream<String> ipv6 = settings.subnet(Family.IPV6).stream()
+                .map(subnet -> HostFacts.IPV6_FORWARDING)
+                .filter(path -> ProcFiles.read(path).orElse(1) == 0);
+        return Stream.concat(ipv4.distinct(), ipv6).toList();
     }
 
     /** The link with this node's subnet: the configured bridge, or one that another program manages. */
@@ -255,62 +198,27 @@ public final class HostWatch {
         return index.isPresent() ? new Device(link, index.getAsInt()) : Device.UNKNOWN;
     }
 
-    private Map<Ipv4, String> detours(ReconcileResult result, String underlay) throws KernelException {
-        Map<Ipv4, String> detours = new HashMap<>();
-        for (Peer peer : result.view().peers().stream().limit(MAX_LOOKUPS).toList()) {
-            kernel.linkTo(peer.nodeIp())
-                    .filter(link -> !link.equals(underlay))
-                    .ifPresent(link -> detours.put(peer.nodeIp(), link));
-        }
-        return detours;
-    }
-
-    /** Asks the kernel, because all routing tables and rules count. Refused routes are reported elsewhere. */
-    private Map<Prefix, String> shadowed(ReconcileResult result) throws KernelException {
-        Map<Prefix, String> shadowed = new HashMap<>();
-        if (!result.tunnelUp()) {
-            return shadowed;
-        }
-        Set<Prefix> refused = refusedRoutes(result);
-        List<Prefix> routed = result.view().peers().stream()
-                .flatMap(peer -> firstOfEachFamily(peer.subnets()).stream())
-                .filter(subnet -> !refused.contains(subnet))
-                .limit(MAX_LOOKUPS)
-                .toList();
-        for (Prefix subnet : routed) {
-            Optional<String> ours = routeLink(result, subnet);
-            kernel.linkTo(subnet.base())
-                    .filter(link -> ours.isPresent() && !link.equals(ours.get()))
-                    .ifPresent(link -> shadowed.put(subnet, link));
-        }
-        return shadowed;
-    }
-
-    private static Set<Prefix> refusedRoutes(ReconcileResult result) {
-        Set<Prefix> subnets = new HashSet<>();
-        for (Failure failure : result.failures()) {
-            if (failure.change() instanceof Change.AddRoute add) {
-                subnets.add(add.route().dst());
+    /** Asks the kernel, because all routing tables and rules count. */
+    private Map<Prefix, String> shadowed(List<Hop> hops) throws KernelException {
+        Map<Prefix, String> suspects = new HashMap<>();
+        for (Hop hop : hops) {
+            for (Prefix subnet : hop.peer().subnets()) {
+                kernel.linkTo(subnet.base())
+                        .filter(link -> !link.equals(hop.way().via().linkOr(settings.tunnel())))
+                        .ifPresent(link -> suspects.put(subnet, link));
             }
         }
-        return subnets;
-    }
-
-    /** If the tunnel has no local address, as tunl0, the route to the peer determines the source of outer packets. */
-    private Map<Ipv4, Ipv4> sources(ReconcileResult result) throws KernelException {
-        Map<Ipv4, Ipv4> sources = new HashMap<>();
-        boolean fixed = result.dump()
-                .link(settings.tunnel())
-                .filter(link -> !link.local().equals(Ipv4.ANY))
-                .isPresent();
-        if (fixed) {
-            return sources;
+        // The route may be refused, or the loop may have changed it since its last report.
+        Map<Prefix, String> shadowed = new HashMap<>();
+        for (Route route :
+                suspects.isEmpty() ? List.<Route>of() : kernel.dump().table().routes()) {
+            if (route.intact() && suspects.containsKey(route.dst())) {
+                kernel.linkTo(route.dst().base())
+                        .filter(link -> link.equals(suspects.get(route.dst()))
+                                && !link.equals(route.via().linkOr(settings.tunnel())))
+                        .ifPresent(link -> shadowed.put(route.dst(), link));
+            }
         }
-        for (Peer peer : result.view().peers().stream().limit(MAX_LOOKUPS).toList()) {
-            kernel.sourceFor(peer.nodeIp())
-                    .filter(source -> !source.equals(settings.nodeIp()))
-                    .ifPresent(source -> sources.put(peer.nodeIp(), source));
-        }
-        return sources;
+        return shadowed;
     }
 }

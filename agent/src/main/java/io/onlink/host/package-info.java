@@ -1,8 +1,8 @@
 /**
  * Finds what on this host drops packets of the mesh, such as a firewall or disabled forwarding, and says how to fix it.
  *
- * <p>{@link io.onlink.host.HostWatch} collects the facts after each reconcile pass, on the agent's thread.
- * {@link io.onlink.host.HostCheck} judges them and is pure.
+ * <p>{@link io.onlink.host.HostWatch} collects the facts, for the agent and for {@code onlink doctor}.
+ * {@code HostCheck} judges them and is pure.
  */
 @NullMarked
 package io.onlink.host;

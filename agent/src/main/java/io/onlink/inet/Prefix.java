@@ -1,5 +1,8 @@
 package io.onlink.inet;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /**
  * An IPv4 or IPv6 prefix in CIDR form (RFC 4632): a network address whose host bits are all zero, and a length.
  *
@@ -111,6 +114,11 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
     @Override
     public boolean equals(Object other) {
         return other instanceof Prefix prefix && prefix.base.equals(base) && prefix.length == length;
+    }
+
+    /** The prefixes for people, separated by commas. */
+    public static String joined(List<Prefix> prefixes) {
+        return prefixes.stream().map(Prefix::toString).collect(Collectors.joining(", "));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.onlink.route.PathFacts;
 import io.onlink.route.Plan;
 import io.onlink.route.Protection;
 import io.onlink.route.Trial;
+import io.onlink.status.PairStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import io.onlink.crypto.EphemeralKey;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.route.KernelException;
+import io.onlink.status.PairStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -10,6 +10,7 @@ import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent.What;
 import io.onlink.route.Change;
+import io.onlink.route.Hop;
 import io.onlink.route.LinkPlan;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ public final class HistoryRecorder {
     private final ChangeAttribution attribution;
     private Map<NodeName, Peer> peers = Map.of();
     private final Map<NodeName, Departure> departed = new HashMap<>();
+    private List<Hop> hops = List.of();
     private Set<Prefix> conflicts = Set.of();
     private boolean isolated;
 
@@ -45,6 +48,7 @@ public final class HistoryRecorder {
             return;
         }
         peers(report.result().view());
+        carriers(report.result().hops());
         report.news()
                 .rejections()
                 .forEach(rejection -> history.add(
@@ -59,8 +63,7 @@ public final class HistoryRecorder {
 
     private void isolation(boolean now) {
         if (now && !isolated) {
-            String text =
-                    "this host may be isolated: most hosts and all seeds are silent; keeping the routes of lost peers";
+            String text = "this host may be isolated: no other node is heard; keeping the routes of lost peers";
             history.add(What.GUARDED, "", text, Map.of());
         } else if (isolated && !now) {
             String text = "this host is connected again: a host answers; checking the lost peers once more";
@@ -80,6 +83,29 @@ public final class HistoryRecorder {
         });
         peers = now;
         departed.clear();
+    }
+
+    private void carriers(List<Hop> now) {
+        if (now.equals(hops)) {
+            return;
+        }
+        Map<List<?>, String> before = new HashMap<>();
+        hops.forEach(hop ->
+                before.put(List.of(hop.peer().name(), hop.family()), hop.way().name()));
+        for (Hop hop : now) {
+            String name = hop.peer().name().text();
+            String carrier = hop.way().name();
+            String old = before.getOrDefault(List.of(hop.peer().name(), hop.family()), carrier);
+            if (!old.equals(carrier)) {
+                String text = hop.family() + " packets to " + name + " use " + carrier + " instead of " + old;
+                history.addAndLog(
+                        What.CARRIER_CHANGED,
+                        name,
+                        text,
+                        new TreeMap<>(Map.of("carrier", carrier, "carrier_before", old)));
+            }
+        }
+        hops = now;
     }
 
     private void compare(@Nullable Peer before, Peer now) {

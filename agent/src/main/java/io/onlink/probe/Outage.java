@@ -1,5 +1,6 @@
 package io.onlink.probe;
 
+import io.onlink.status.PathVerdict;
 import java.util.concurrent.TimeUnit;
 
 /** Probes in a row that a peer has not answered, and the most likely reason. */

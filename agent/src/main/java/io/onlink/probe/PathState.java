@@ -2,6 +2,8 @@ package io.onlink.probe;
 
 import io.onlink.inet.Ip;
 import io.onlink.route.Trial;
+import io.onlink.status.PathStatus;
+import io.onlink.status.PathVerdict;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -399,9 +401,9 @@ final class PathState {
         return !target.routed() || isSilent() ? Trial.FAILS : answered ? Trial.PASSES : Trial.UNKNOWN;
     }
 
-    Path path(long now) {
+    PathStatus path(long now) {
         PathVerdict verdict = verdict(now);
-        return new Path(
+        return new PathStatus(
                 target.name(),
                 address(),
                 verdict,
@@ -437,7 +439,7 @@ final class PathState {
             case LOSSY -> "lossy: " + losses + " probes lost";
             case BLACK_HOLE -> "black hole above " + mtu + " bytes";
             case ONE_WAY, GUARD_DROPS -> outage.text(verdict, lastHeard, now);
-            case PROTOCOL_4_DROPPED ->
+            case PROTOCOL_4_DROPPED, INDIRECT_ONLY ->
                 "the agents can talk, but no tunnel packet arrives: do all firewalls allow "
                         + target.hop().needs() + "?";
             case NO_KEYS -> "waiting for keys: encryption is required, and does not work yet";

@@ -10,6 +10,8 @@ import io.onlink.linux.TunnelSocket;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.KernelException;
 import io.onlink.route.Trial;
+import io.onlink.status.PathStatus;
+import io.onlink.status.PathVerdict;
 import io.onlink.thread.InputFaults;
 import io.onlink.thread.Worker;
 import java.security.SecureRandom;
@@ -76,18 +78,20 @@ public final class ProbeThread implements AutoCloseable {
     private long guardAskedAt = System.nanoTime() - GUARD_INTERVAL;
 
     /**
-     * What the probe thread needs from the rest of the agent. It calls all but the last without the lock.
+     * What the probe thread needs from the rest of the agent. It may hold the lock for the last two.
      *
      * @param changed called when a path MTU or the result of a trial has changed, or a path is blocked
      * @param droppedSources what this host's packet guard has dropped lately
      * @param missesReplies tells a peer by gossip that its probes arrive here, because it does not receive the replies
      * @param authenticated takes the node IP of a peer whose packet has a valid MAC
+     * @param verdicts called when a path is no longer ok, or probes cannot be sent
      */
     public record Callbacks(
             Runnable changed,
             Supplier<Set<DroppedSource>> droppedSources,
             Consumer<NodeName> missesReplies,
-            Consumer<Ipv4> authenticated) {}
+            Consumer<Ipv4> authenticated,
+            Runnable verdicts) {}
 
     private ProbeThread(TunnelSocket.Place place, Keyring keys, Callbacks callbacks) {
         this.place = place;
@@ -167,7 +171,7 @@ public final class ProbeThread implements AutoCloseable {
         return fallbacks.isOpen(peer);
     }
 
-    private static boolean isBlocked(Path path) {
+    private static boolean isBlocked(PathStatus path) {
         return path.verdict() == PathVerdict.PROTOCOL_4_DROPPED || path.verdict() == PathVerdict.ONE_WAY;
     }
 
@@ -177,8 +181,8 @@ public final class ProbeThread implements AutoCloseable {
     }
 
     /** Every path. While probes cannot be sent, all are unknown. */
-    public synchronized List<Path> paths() {
-        List<Path> paths = prober.paths(System.nanoTime());
+    public synchronized List<PathStatus> paths() {
+        List<PathStatus> paths = prober.paths(System.nanoTime());
         return problem.isEmpty()
                 ? paths
                 : paths.stream().map(path -> path.unknown(problem)).toList();
@@ -193,43 +197,24 @@ public final class ProbeThread implements AutoCloseable {
         return prober.counts();
     }
 
-    /** The output of {@code onlink paths}: why probes cannot be sent, if so, and a line for each path. */
-    public synchronized String text() {
-        StringBuilder text = new StringBuilder(problemLine());
-        paths().forEach(path -> text.append(path).append('\n'));
-        return text.toString();
-    }
-
-    /** The lines for {@code onlink status}: the same, but only the paths that are not ok. */
-    public synchronized String problems() {
-        StringBuilder text = new StringBuilder(problemLine());
-        paths().stream()
-                .filter(path -> path.verdict() != PathVerdict.OK)
-                .forEach(path -> text.append("path    ").append(path).append('\n'));
-        return text.toString();
-    }
-
-    private String problemLine() {
-        return problem.isEmpty() ? "" : "trouble " + problem + "\n";
+    /** Why probes cannot be sent; empty if they can. */
+    public synchronized String problem() {
+        return problem;
     }
 
     private void run() {
-        boolean logged = false;
+
         while (!isClosed()) {
             boolean unbound = allLinks;
             TunnelSocket.Place here = unbound ? new TunnelSocket.Place("", place.address(), place.port()) : place;
             try (TunnelSocket open = TunnelSocket.open(here, Prober.MAX_SIZE)) {
                 socket(open);
-                logged = false;
                 while (!isClosed() && unbound == allLinks) {
                     open.await(untilDue());
                     step(open);
                 }
             } catch (KernelException e) {
-                if (!logged) {
-                    LOG.warn("cannot probe through the tunnel: {}; retrying every second", e.text());
-                }
-                logged = true;
+
                 waitToRetry("cannot probe through the tunnel: " + e.text());
             } finally {
                 socket(null);
@@ -248,7 +233,8 @@ public final class ProbeThread implements AutoCloseable {
 
     private synchronized void waitToRetry(String reason) {
         problem = reason;
-        prober.changes().forEach(ProbeThread::log);
+        prober.changes();
+        callbacks.verdicts().run();
         long until = System.nanoTime() + RETRY;
         try {
             for (long rest = RETRY; rest > 0 && !closed; rest = until - System.nanoTime()) {
@@ -304,8 +290,13 @@ public final class ProbeThread implements AutoCloseable {
                 send(open, host, question.port(), prober.hostQuestion(host, System.nanoTime()));
             }
             trials.due(System.nanoTime()).forEach(trial -> send(open, trial));
-            List<Path> changes = prober.changes();
-            changes.forEach(ProbeThread::log);
+            List<PathStatus> changes = prober.changes();
+            changes.stream()
+                    .filter(path -> path.verdict() == PathVerdict.OK)
+                    .forEach(path -> LOG.info("path to {}: ok", path.peer()));
+            if (changes.stream().anyMatch(path -> path.verdict() != PathVerdict.OK)) {
+                callbacks.verdicts().run();
+            }
             missingReplies = prober.missingReplies();
             changed = takeMtus();
             long now = System.nanoTime();
@@ -372,14 +363,6 @@ public final class ProbeThread implements AutoCloseable {
                 trial.to(),
                 place.port(),
                 trial.packet().encode(trialMac, new Packet.Addresses(place.address(), trial.to())));
-    }
-
-    private static void log(Path path) {
-        if (path.verdict() == PathVerdict.OK) {
-            LOG.info("path to {}: {}", path.peer(), path.text());
-        } else {
-            LOG.warn("path to {}: {}", path.peer(), path.text());
-        }
     }
 
     /** Passes what the socket receives to the prober; the caller holds the lock. */

@@ -6,6 +6,7 @@ import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.Trial;
+import io.onlink.status.PathStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -65,7 +66,7 @@ public final class Prober {
     private final List<PathState> all = new ArrayList<>();
     private final Set<PathState> busy = new LinkedHashSet<>();
     private final Map<NodeName, Integer> routeMtus = new HashMap<>();
-    private final List<Path> changes = new ArrayList<>();
+    private final List<PathStatus> changes = new ArrayList<>();
     private final Set<NodeName> missingReplies = new LinkedHashSet<>();
 
     /** Index in {@link #all} of the peer that had the last turn. */
@@ -390,7 +391,7 @@ public final class Prober {
     }
 
     /** The path to one peer. */
-    Optional<Path> path(NodeName peer, long now) {
+    Optional<PathStatus> path(NodeName peer, long now) {
         return Optional.ofNullable(byName.get(peer)).map(path -> path.path(now));
     }
 
@@ -400,7 +401,7 @@ public final class Prober {
     }
 
     /** Every path, in the order of the peers given. */
-    public List<Path> paths(long now) {
+    public List<PathStatus> paths(long now) {
         return all.stream().map(path -> path.path(now)).toList();
     }
 
@@ -417,8 +418,8 @@ public final class Prober {
     }
 
     /** The paths whose verdict has changed since the last call. */
-    public List<Path> changes() {
-        List<Path> paths = List.copyOf(changes);
+    public List<PathStatus> changes() {
+        List<PathStatus> paths = List.copyOf(changes);
         changes.clear();
         return paths;
     }

@@ -50,6 +50,18 @@ public record Carriers(
         return ways;
     }
 
+    /** What a firewall has to accept for IPv4 to and from a peer with the same settings. */
+    public List<Outer> outers() {
+        Stream<Outer> best = list.stream()
+                .filter(carrier ->
+                        !carrier.isFallback() && carrier.format().families().contains(Family.IPV4))
+                .flatMap(carrier -> carrier.format().outer().stream())
+                .limit(1);
+        return Stream.concat(best, encrypts ? Stream.of(Outer.ESP) : Stream.empty())
+                .distinct()
+                .toList();
+    }
+
     Set<GuardRule> guardRules(Plan plan) {
         Set<GuardRule> rules = new HashSet<>();
         plan.allDevices().stream()

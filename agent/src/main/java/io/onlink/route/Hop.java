@@ -21,7 +21,7 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
 
     /** The carrier for people, such as {@code ipip} or {@code gre+esp}. */
     public String carrier() {
-        return way.carrier().format().name() + (encrypted ? "+esp" : "");
+        return way.name() + (encrypted ? "+esp" : "");
     }
 
     /** What the underlay must allow, for people. */

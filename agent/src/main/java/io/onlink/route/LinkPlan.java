@@ -93,12 +93,8 @@ public final class LinkPlan {
     /** The changes, in an order that works; empty if both links are as desired. */
     public static List<Change> between(Dump dump, TunnelSettings want) {
         List<Change> changes = new ArrayList<>();
-        if (want.forwarding() && !dump.forwarding()) {
-            changes.add(new Change.EnableForwarding(""));
-        } else if (want.forwarding()) {
-            Stream.of(want.tunnel(), want.bridge())
-                    .filter(dump.notForwarding()::contains)
-                    .forEach(link -> changes.add(new Change.EnableForwarding(link)));
+        if (want.forwarding()) {
+            changes.addAll(forwarding(dump, want.tunnel(), want.bridge()));
         }
         if (want.forwarding()
                 && !dump.ipv6Forwarding()
@@ -120,6 +116,13 @@ public final class LinkPlan {
                 mtu(dump, want),
                 changes);
         return changes;
+    }
+
+    /** The changes that make the host and these links forward IPv4. The switch of the host sets those of all links. */
+    public static List<Change> forwarding(Dump dump, String... links) {
+        Stream<String> off =
+                dump.forwarding() ? Stream.of(links).filter(dump.notForwarding()::contains) : Stream.of("");
+        return off.<Change>map(Change.EnableForwarding::new).toList();
     }
 
     /** The tunnel's MTU in bytes; 0 to leave it unchanged, because the underlay does not exist. */

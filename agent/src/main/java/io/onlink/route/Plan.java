@@ -85,6 +85,12 @@ public record Plan(
         return new Plan(peers, devices, EMPTY.kept, unreachable, Set.of()).over(dump, carriers);
     }
 
+    /** Chooses among the ways whose links are ready; see {@link CarrierChoice}. */
+    public List<Hop> hops(TunnelSettings settings, PathFacts facts, Dump dump) {
+        return new CarrierChoice(settings, facts)
+                .hops(this, dump, dump.link(settings.tunnel()).map(Link::mtu).orElse(0));
+    }
+
     /** The same ways, with the leftovers of this dump and the guard rules that both need. */
     Plan over(Dump dump, Carriers carriers) {
         Plan plan = new Plan(peers, devices, Leftovers.of(dump), unreachable, Set.of());

@@ -60,11 +60,6 @@ public record ReconcileResult(
         return failures.stream().map(Failure::change).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The first problem, for people; empty if there is none. */
-    public String trouble() {
-        return failures.stream().findFirst().map(Failure::toString).orElse(tunnelUp ? "" : "the tunnel is not up");
-    }
-
     /** Number of desired routes that are in the kernel now. */
     public int installed() {
         return tunnelUp ? Math.max(0, desired.routes().size() - missing().size()) : 0;

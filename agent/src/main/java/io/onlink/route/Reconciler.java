@@ -103,7 +103,7 @@ public final class Reconciler {
             }
             dump = configureDevices(dump, plan, tunnelMtu, applied, failures);
         }
-        List<Hop> hops = new CarrierChoice(settings, facts).hops(plan, dump, tunnelMtu);
+        List<Hop> hops = plan.hops(settings, facts, dump);
         // Never back to plain routes in the same run: a mesh near the limit would rewrite all its routes repeatedly.
         largeMesh |= view.peers().size() > maxPlainPeers;
         Table desired = DesiredTable.of(hops, dump, largeMesh && dump.nexthopObjects());

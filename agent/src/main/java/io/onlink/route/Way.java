@@ -23,6 +23,11 @@ public record Way(Carrier carrier, Ipv4 endpoint, Via via, Optional<Device> devi
         return new Way(carrier, device.remote(), Via.peerLink(device.name()), Optional.of(device), false);
     }
 
+    /** The name of its carrier, such as ipip. */
+    public String name() {
+        return carrier.format().name();
+    }
+
     /** The same with ESP, if it has an outer packet that ESP can protect. */
     Way withEsp() {
         return new Way(carrier, endpoint, via, device, carrier.format().outer().isPresent());

@@ -16,21 +16,27 @@ import io.onlink.route.Dump;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.state.NodeStateFile;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** {@code subnet: auto}: which subnets this host may choose, and which one it has already. */
-public final class AutoSubnet {
+public final class AutoSubnet implements Subsystem {
     private final Config config;
     private final LinuxKernel linux;
     private final SubnetPool pool;
     private final List<Prefix> ranges;
     private final Optional<Prefix> former;
     private final Optional<Prefix> inUse;
+
+    private volatile @Nullable SubnetSearch search;
+    private volatile List<Prefix> chosen = List.of();
 
     /**
      * Reads what this host has.
@@ -114,7 +120,7 @@ public final class AutoSubnet {
 
     /** Asks the mesh for a subnet. */
     public SubnetSearch search(Advertisement self, ClaimPolicy rules, Membership membership, LongSupplier clock) {
-        return new SubnetSearch(
+        search = new SubnetSearch(
                 new SubnetChoice.Options(self, rules, pool),
                 former,
                 membership,
@@ -124,6 +130,23 @@ public final class AutoSubnet {
                     return used;
                 },
                 clock);
+        return search;
+    }
+
+    /** This host has these subnets from now on. */
+    public void settle(List<Prefix> subnets) {
+        chosen = subnets;
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        SubnetSearch running = search;
+        if (!chosen.isEmpty()) {
+            to.fact("subnet", Prefix.joined(chosen) + " (auto)");
+        } else if (running != null) {
+            to.fact("subnet", "none yet: " + running.text());
+            to.problem(Code.NO_SUBNET.error("this host has no subnet yet: " + running.text()));
+        }
     }
 
     /** Networks and routes of this host, also the mesh's. A route to more than the overlay, such as 10.0.0.0/8, is none. */

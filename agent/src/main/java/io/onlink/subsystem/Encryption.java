@@ -6,12 +6,12 @@ import io.onlink.config.Config;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.EphemeralKey;
 import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Membership;
 import io.onlink.http.Response;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
-import io.onlink.ipsec.PairStatus;
-import io.onlink.ipsec.PairStatus.Kind;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.linux.xfrm.XfrmSwitches;
 import io.onlink.mesh.Feature;
@@ -19,16 +19,22 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
+import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Plan;
 import io.onlink.route.Protection;
 import io.onlink.route.ReconcileResult;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.PairStatus;
+import io.onlink.status.PairStatus.Kind;
+import io.onlink.status.Problem;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,243 +42,257 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Connects encryption to the agent. With {@code encrypt: off} it has no thread and no socket, unless a previous run has
- * left keys: their use has to end in agreement with the peers. Any thread, except where a method names one.
+ * left keys: their use has to end in agreement with the peers. As {@link PathFacts} it knows which pairs have keys.
  */
-public final class Encryption implements AutoCloseable {
+public final class Encryption implements Subsystem, PathFacts, EncryptionThread.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Encryption.class);
 
     private final Config config;
+    private final Ipv4 nodeIp;
+    private final Support support;
     private final History history;
-
+    private final ProblemLog problems;
+    private final Loop loop;
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
-    private volatile @Nullable EncryptionThread thread;
-    private volatile EspReconciler.Result last = new EspReconciler.Result(Map.of(), 0, 0);
-    private volatile List<Peer> view = List.of();
-    private volatile Runnable mtusChanged = () -> {};
+    private final @Nullable EncryptionThread thread;
 
-    /** Why this host cannot encrypt, or empty. */
-    private volatile String unsupported = "";
+    private volatile EspReconciler.Result last = new EspReconciler.Result(Map.of(), 0, 0);
+    private volatile Plan plan = Plan.EMPTY;
 
     /** The sysctl that makes the kernel ignore the policies, or empty. */
     private volatile String bypassed = "";
 
-    private Ipv4 nodeIp = Ipv4.ANY;
-
     /** What was last logged about each peer. Belongs to the pass. */
-    private final Map<Ipv4, Kind> logged = new HashMap<>();
-
-    public Encryption(Config config, History history) {
-        this.config = config;
-        this.history = history;
-    }
+    private final Map<NodeName, Kind> logged = new HashMap<>();
 
     /**
-     * Finds out what this node can advertise. Before any other thread uses this object.
+     * What this host can do.
      *
-     * @throws StartupException if encryption is required and Java or the kernel cannot do it
+     * @param features what it advertises
+     * @param obstacle why it cannot encrypt although it should, or empty
      */
-    public void check(Kernel kernel, Ipv4 self) throws StartupException, KernelException {
-        nodeIp = self;
-        if (config.encrypt() != Config.Encrypt.OFF) {
-            unsupported = EphemeralKey.problem().or(Xfrm::problem).orElse("");
-            boolean vti = config.carriers().mode() == CarrierSettings.Mode.VTI;
-            if (unsupported.isEmpty()) {
-                features.add(Feature.ENCRYPT);
-            } else if (required() || vti) {
-                throw new StartupException(
-                        unsupported.contains("EPERM") ? StartupException.NO_PERMISSION : StartupException.UNAVAILABLE,
-                        "encrypt: " + unsupported);
-            } else {
-                LOG.warn("traffic is not encrypted: {}", unsupported);
-            }
-            if (required()) {
-                Optional<String> bypass = XfrmSwitches.problem(kernel.dump(), nodeIp);
-                if (bypass.isPresent()) {
-                    throw new StartupException(StartupException.UNAVAILABLE, "encrypt: " + bypass.get());
-                }
-                features.add(Feature.ENCRYPT_REQUIRED);
-            }
-            if (vti) {
-                features.add(Feature.VTI);
-            }
-        }
+    public record Support(Set<Feature> features, String obstacle) {}
+
+    /**
+     * The rest of the agent.
+     *
+     * @param passSoon asks for a pass, because a pair has got or lost its keys
+     * @param alive called every few seconds while the thread runs
+     * @param expelling whether a mesh key was deleted lately. Hosts without routes then lose their IPsec keys at once
+     */
+    public record Loop(Runnable passSoon, Runnable alive, BooleanSupplier expelling) {}
+
+    /** Takes over what a previous run has left, before the tunnel is set up. The settings have this host's subnets. */
+    public Encryption(Config config, Ipv4 nodeIp, Support support, Loop loop, History history)
+            throws KernelException, IOException {
+        this.config = config;
+        this.nodeIp = nodeIp;
+        this.support = support;
+        this.loop = loop;
+        this.history = history;
+        this.problems = new ProblemLog(history);
+        features.addAll(support.features);
         if (features.contains(Feature.ENCRYPT) || Xfrm.isInstalled()) {
             features.add(Feature.KEY_EXCHANGE);
         }
+        List<Outer> ipip = List.of(Outer.IPIP, Outer.FOU);
+        List<Outer> shared = config.has(Family.IPV6) ? List.of(Outer.IPIP, Outer.FOU, Outer.GRE) : ipip;
+        // The guard can close the link for IPv6 to strangers without harm to other GRE tunnels.
+        List<Outer> closed = !required(config) ? List.of() : config.guard() == Config.PacketGuard.OFF ? shared : ipip;
+        thread = features.contains(Feature.KEY_EXCHANGE)
+                ? new EncryptionThread(
+                        port -> new EspSettings(nodeIp, features(), port, shared, closed), config.tunnel(), this)
+                : null;
+    }
+
+    /** Why Java or the kernel cannot encrypt, if the settings ask for that. */
+    public static Optional<KernelException> obstacle(Config config) {
+        return config.encrypt() == Config.Encrypt.OFF
+                ? Optional.empty()
+                : EphemeralKey.problem()
+                        .map(text -> new KernelException(text, ""))
+                        .or(Xfrm::problem);
+    }
+
+    /**
+     * Finds out what this node can advertise.
+     *
+     * @throws StartupException if encryption is required and Java or the kernel cannot do it
+     */
+    public static Support check(Config config, Kernel kernel, Ipv4 nodeIp) throws StartupException, KernelException {
+        boolean vti = config.carriers().mode() == CarrierSettings.Mode.VTI;
+        Optional<KernelException> obstacle = obstacle(config);
+        if (obstacle.isEmpty() && required(config)) {
+            obstacle = XfrmSwitches.problem(kernel.dump(), nodeIp).map(text -> new KernelException(text, ""));
+        }
+        if (obstacle.isPresent() && (required(config) || vti)) {
+            throw new StartupException(
+                    StartupException.statusOf(obstacle.get().errno()),
+                    "encrypt: " + obstacle.get().text());
+        }
+        obstacle.ifPresent(why -> LOG.warn("traffic is not encrypted: {}", why.text()));
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        if (obstacle.isEmpty() && config.encrypt() != Config.Encrypt.OFF) {
+            features.add(Feature.ENCRYPT);
+            features.addAll(required(config) ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of());
+            features.addAll(vti ? Set.of(Feature.VTI) : Set.of());
+        }
+        return new Support(features, obstacle.map(KernelException::text).orElse(""));
+    }
+
+    private static boolean required(Config config) {
+        return config.encrypt() == Config.Encrypt.REQUIRE;
     }
 
     public Set<Feature> features() {
         return Set.copyOf(features);
     }
 
-    private boolean required() {
-        return config.encrypt() == Config.Encrypt.REQUIRE;
+    public List<Protection> protections() {
+        return thread == null ? List.of() : List.of(thread.protection);
     }
 
-    /**
-     * Takes over what a previous run has left, before the tunnel is set up. Returns the filter for the loop's passes.
-     *
-     * @param ipv6 whether this node has an IPv6 subnet
-     */
-    public List<Protection> open(boolean ipv6) throws KernelException, IOException {
-        if (!features.contains(Feature.KEY_EXCHANGE)) {
-            return List.of();
+    @Override
+    public void start(GossipSockets sockets, Membership membership) {
+        if (thread != null) {
+            thread.start(sockets);
         }
-        List<Outer> ipip = List.of(Outer.IPIP, Outer.FOU);
-        List<Outer> shared = ipv6 ? List.of(Outer.IPIP, Outer.FOU, Outer.GRE) : ipip;
-        // The guard can close the link for IPv6 to strangers without harm to other GRE tunnels.
-        List<Outer> closed = !required() ? List.of() : config.guard() == Config.PacketGuard.OFF ? shared : ipip;
-        EncryptionThread opened = new EncryptionThread(
-                port -> new EspSettings(nodeIp, features(), port, shared, closed),
-                config.tunnel(),
-                new EncryptionThread.Listener() {
-                    @Override
-                    public void passed(EspReconciler.Result result) {
-                        publish(result);
-                    }
-
-                    @Override
-                    public void running(String now) {
-                        if (!now.isEmpty() && !now.equals(trouble)) {
-                            LOG.warn("encrypt: {}", now);
-                        }
-                        trouble = now;
-                    }
-                });
-        thread = opened;
-        return List.of(opened.protection);
     }
 
-    private volatile String trouble = "";
-
-    /** Starts the key exchange. The callback runs when {@link #sendsEsp} changes. */
-    public void start(GossipSockets sockets, Runnable changed) {
-        mtusChanged = changed;
-        ifRunning(running -> running.start(sockets));
-    }
-
-    /**
-     * After each pass of the loop.
-     *
-     * @param expelling whether a mesh key was deleted lately. Hosts without routes then lose their IPsec keys at once
-     */
-    public void update(PassReport report, boolean expelling) {
-        view = report.status().view().peers();
+    @Override
+    public void afterPass(PassReport report) {
         ReconcileResult result = report.result();
-        EncryptionThread running = thread;
-        if (running != null && result != null) {
-            running.links(result.tunnelLinks(config.tunnel()));
+        plan = result == null ? plan : result.plan();
+        if (thread != null && result != null) {
             if (features.contains(Feature.ENCRYPT)) {
                 bypassed = XfrmSwitches.problem(result.dump(), nodeIp).orElse("");
             }
-            running.protection.observe(
-                    result.hops(), report.news().alive(), report.paths(), !expelling || !result.tunnelUp());
-            running.wake();
+            boolean linger = !loop.expelling.getAsBoolean() || !result.tunnelUp();
+            thread.protection.observe(result.hops(), report.news().alive(), report.paths(), linger);
+            thread.links(result.tunnelLinks(config.tunnel()));
+            thread.wake();
         }
     }
 
-    private void ifRunning(Consumer<EncryptionThread> action) {
-        EncryptionThread running = thread;
-        if (running != null) {
-            action.accept(running);
-        }
+    @Override
+    public void running(String trouble) {
+        loop.alive.run();
+        problems.update(trouble.isEmpty() ? List.of() : List.of(Code.ENCRYPT.error(trouble)));
     }
 
-    private void publish(EspReconciler.Result result) {
-        boolean changed = result.pairs().entrySet().stream()
-                .anyMatch(pair -> pair.getValue().sendsEsp() != sendsEsp(pair.getKey()));
+    @Override
+    public void passed(EspReconciler.Result result) {
+        Map<Ipv4, PairStatus> before = last.pairs();
         last = result;
-        if (changed) {
-            mtusChanged.run();
+        if (result.pairs().entrySet().stream()
+                .anyMatch(pair -> differ(pair.getValue(), before.getOrDefault(pair.getKey(), PairStatus.EXCHANGING)))) {
+            loop.passSoon.run();
         }
-        logged.keySet().retainAll(result.pairs().keySet());
-        for (Peer peer : view) {
-            PairStatus status = status(peer);
-            Kind kind = status.kind();
-            if (kind != Kind.NEGOTIATING && logged.put(peer.nodeIp(), kind) != kind) {
-                String text = "traffic with " + peer.name() + " is " + status.text();
-                if (kind.isProblem()) {
-                    LOG.warn("{}", text);
-                } else {
-                    LOG.info("{}", text);
-                }
+        Map<NodeName, PairStatus> pairs = pairs();
+        logged.keySet().retainAll(pairs.keySet());
+        pairs.forEach((peer, pair) -> {
+            if (pair.kind() != Kind.NEGOTIATING && logged.put(peer, pair.kind()) != pair.kind()) {
+                String text = "traffic with " + peer + " is " + pair.text();
+                (pair.kind().isProblem() ? LOG.atWarn() : LOG.atInfo()).log("{}", text);
                 history.add(
-                        HistoryEvent.What.ENCRYPTION_CHANGED, peer.name().text(), text, Map.of("state", kind.label()));
+                        HistoryEvent.What.ENCRYPTION_CHANGED,
+                        peer.text(),
+                        text,
+                        Map.of("state", pair.kind().label()));
             }
-        }
+        });
     }
 
-    /** Whether packets to this node IP leave as ESP. */
-    public boolean sendsEsp(Ipv4 peer) {
-        PairStatus status = last.pairs().get(peer);
-        return status != null && status.sendsEsp();
+    /** Whether the loop's facts differ. */
+    private static boolean differ(PairStatus one, PairStatus other) {
+        return one.sendsEsp() != other.sendsEsp() || (one.kind() == Kind.ENCRYPTED) != (other.kind() == Kind.ENCRYPTED);
     }
 
-    private PairStatus status(Peer peer) {
-        if (!unsupported.isEmpty()) {
-            return PairStatus.plain(Kind.FAILED, "this host cannot encrypt");
-        }
-        if (!bypassed.isEmpty()) {
-            return PairStatus.plain(Kind.FAILED, bypassed);
-        }
-        PairStatus unknown = features.contains(Feature.ENCRYPT)
-                ? PairStatus.EXCHANGING
-                : peer.features().contains(Feature.ENCRYPT_REQUIRED) ? PairStatus.REQUIRED_THERE : PairStatus.OFF_HERE;
-        return last.pairs().getOrDefault(peer.nodeIp(), unknown);
+    @Override
+    public boolean encrypted(Ipv4 endpoint) {
+        return last.pairs().getOrDefault(endpoint, PairStatus.EXCHANGING).sendsEsp();
     }
 
-    /** The status of each peer, in the order of their names. */
-    public Map<NodeName, PairStatus> pairs() {
+    @Override
+    public boolean lacksKeys(Peer peer, Ipv4 endpoint) {
+        return (required(config) || peer.features().contains(Feature.ENCRYPT_REQUIRED))
+                && last.pairs().getOrDefault(endpoint, PairStatus.EXCHANGING).kind() != Kind.ENCRYPTED;
+    }
+
+    private Map<NodeName, PairStatus> pairs() {
         Map<NodeName, PairStatus> pairs = new LinkedHashMap<>();
-        view.forEach(peer -> pairs.put(peer.name(), status(peer)));
+        plan.peers().forEach(to -> pairs.computeIfAbsent(to.peer().name(), name -> status(to)));
         return pairs;
     }
 
-    /** Lines for {@code onlink status} about the whole host. */
-    public String text(boolean tcGuard) {
-        if (config.encrypt() == Config.Encrypt.OFF) {
-            return "";
+    private PairStatus status(Plan.Candidates to) {
+        if (!support.obstacle.isEmpty() || !bypassed.isEmpty()) {
+            return PairStatus.plain(Kind.FAILED, bypassed.isEmpty() ? "this host cannot encrypt" : bypassed);
         }
-        Collection<PairStatus> pairs = pairs().values();
-        long encrypted =
-                pairs.stream().filter(pair -> pair.kind() == Kind.ENCRYPTED).count();
-        List<String> lines = new ArrayList<>();
-        lines.add((required() ? "require: " : "prefer: ") + encrypted + " of " + pairs.size() + " peers encrypted, "
-                + Xfrm.droppedUnencrypted() + " unencrypted packets dropped");
-        lines.add(unsupported);
-        lines.add(trouble);
-        if (tcGuard) {
-            lines.add(
-                    "tc cannot see into ESP, so encrypted peers are not limited to their own subnets; set guard to nftables");
-        }
-        if (config.carriers().mode() == CarrierSettings.Mode.SIT) {
-            lines.add("IPv6 uses gre, because a sit link would accept unencrypted packets; remove mode");
-        }
-        if (required() && (tcGuard || config.guard() == Config.PacketGuard.OFF)) {
-            lines.add(
-                    "packets from the peers' subnets that arrive without a tunnel are not dropped; set guard to nftables");
-        }
-        if (config.insecure()) {
-            lines.add("without a mesh key, any host can join and get keys; remove insecure");
-        }
-        return lines.stream()
-                .filter(line -> !line.isEmpty())
-                .map(line -> "encrypt " + line + "\n")
-                .collect(Collectors.joining());
+        PairStatus unknown = features.contains(Feature.ENCRYPT)
+                ? PairStatus.EXCHANGING
+                : to.peer().features().contains(Feature.ENCRYPT_REQUIRED)
+                        ? PairStatus.REQUIRED_THERE
+                        : PairStatus.OFF_HERE;
+        return last.pairs().getOrDefault(to.endpoints().get(0), unknown);
     }
 
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        Map<NodeName, PairStatus> pairs = pairs();
+        pairs.forEach((peer, pair) -> {
+            to.encryption(peer, pair);
+            if (pair.kind().isProblem()) {
+                Problem problem = Code.NOT_ENCRYPTED
+                        .error("traffic with " + peer + " is " + pair.text())
+                        .about(peer);
+                to.problem(
+                        pair.kind() == Kind.BLOCKED
+                                ? problem.advise("'onlink doctor' on " + peer + " checks its own firewall")
+                                : problem);
+            }
+        });
+        problems.current().forEach(to::problem);
+        if (config.encrypt() == Config.Encrypt.OFF) {
+            return;
+        }
+        long encrypted = pairs.values().stream()
+                .filter(pair -> pair.kind() == Kind.ENCRYPTED)
+                .count();
+        to.fact(
+                "encrypt",
+                (required(config) ? "require: " : "prefer: ") + encrypted + " of " + pairs.size() + " peers encrypted, "
+                        + Xfrm.droppedUnencrypted() + " unencrypted packets dropped");
+        Stream.of(support.obstacle, bypassed)
+                .filter(text -> !text.isEmpty())
+                .forEach(text -> to.problem(Code.ENCRYPT.error(text)));
+        if (config.carriers().mode() == CarrierSettings.Mode.SIT) {
+            to.problem(Code.ENCRYPT
+                    .note("IPv6 uses gre, because a sit link would accept unencrypted packets")
+                    .advise("remove mode"));
+        }
+        if (config.insecure()) {
+            to.problem(Code.ENCRYPT
+                    .note("without a mesh key, any host can join and get keys")
+                    .advise("remove insecure"));
+        }
+    }
+
+    @Override
     public void measure(Readings to) {
         pairs().forEach((peer, pair) -> measure(peer, pair, to));
         to.set(Metric.ENCRYPTION_KEY_CHANGES, (double) last.keyChanges());
-        ifRunning(running -> to.set(Metric.ENCRYPTION_DROPPED, (double) Xfrm.droppedUnencrypted()));
+        if (thread != null) {
+            to.set(Metric.ENCRYPTION_DROPPED, (double) Xfrm.droppedUnencrypted());
+        }
     }
 
     static void measure(NodeName peer, PairStatus pair, Readings to) {
@@ -282,6 +302,15 @@ public final class Encryption implements AutoCloseable {
         }
         if (to.perPeer() && pair.kind() == Kind.ENCRYPTED) {
             to.set(Metric.PEER_ENCRYPTED_SINCE, (double) pair.since(), peer.text());
+        }
+    }
+
+    /** A holder of that key may have taken part in a key exchange. */
+    @Override
+    public void keyDeleted() {
+        if (thread != null) {
+            thread.protection.rekey();
+            thread.wake();
         }
     }
 
@@ -295,18 +324,16 @@ public final class Encryption implements AutoCloseable {
                             ? "there are no keys to replace, because encrypt is off"
                             : "there are no keys to replace; 'onlink status' shows why");
         }
-        ifRunning(running -> {
-            running.protection.rekey();
-            running.wake();
-        });
+        keyDeleted();
         return Response.text(200, "replacing the keys for " + pairs + (pairs == 1 ? " peer" : " peers"));
     }
 
-    /** Removes all keys and policies, after the routes. */
-    public void withdraw() {
+    /** Removes all keys and policies, unless a route is left that needs them. */
+    @Override
+    public void leave(boolean clean) {
         try {
-            if (thread != null) {
-                close();
+            if (clean && thread != null) {
+                thread.close();
                 Xfrm.removeAll(config.tunnel());
             }
         } catch (KernelException | IOException e) {
@@ -316,9 +343,8 @@ public final class Encryption implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        EncryptionThread running = thread;
-        if (running != null) {
-            running.close();
+        if (thread != null) {
+            thread.close();
         }
     }
 }

@@ -3,15 +3,22 @@ package io.onlink.subsystem;
 import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Membership;
+import io.onlink.mesh.KeyProofs;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
 import io.onlink.thread.Worker;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * The gossip keys. Reads the key file at the start, on SIGHUP and when the file changes. If the file cannot be used, the
  * current keys stay and the problem is logged once.
  */
-public final class KeyReloader implements AutoCloseable {
+public final class KeyReloader implements Subsystem {
     private static final long CHECK_SECONDS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyReloader.class);
@@ -29,20 +36,35 @@ public final class KeyReloader implements AutoCloseable {
     private static final InstantSource CLOCK = InstantSource.system();
 
     private final @Nullable KeyFile file;
+    private final KeyProofs proofs;
+    private final List<Subsystem> others;
+    private final Runnable passSoon;
+    private final ProblemLog problems;
     private final Worker thread = new Worker("onlink-keys");
     private volatile Keyring keyring;
-    private volatile boolean fileBad;
+
     private volatile long readMillis;
 
-    /** Whether the last attempt to read the file failed. It is then read at every check. */
-    private boolean unreadable;
+    private @Nullable GossipSockets sockets;
 
-    /** Reads the file. Without a file, gossip is not protected. */
-    public KeyReloader(@Nullable KeyFile file) throws BadKeyFile {
+    /**
+     * Reads the file. Without a file, gossip is not protected.
+     *
+     * @param proofs told of the keys, so that hosts with a deleted one lose their routes
+     * @param others told of changes
+     * @param passSoon asks the loop for a pass
+     */
+    public KeyReloader(
+            @Nullable KeyFile file, KeyProofs proofs, List<Subsystem> others, Runnable passSoon, History history)
+            throws BadKeyFile {
         this.file = file;
+        this.proofs = proofs;
+        this.others = others;
+        this.passSoon = passSoon;
+        this.problems = new ProblemLog(history);
         this.keyring = file == null ? Keyring.INSECURE : file.read();
         this.readMillis = file == null ? 0 : CLOCK.millis();
-        // By default SIGHUP ends the JVM. A change before watch() is found by the first check.
+        // By default SIGHUP ends the JVM. A change before start() is found by the first check.
         onHangup(() -> {});
         if (file == null) {
             LOG.warn("INSECURE: gossip has no key. Any host that reaches the gossip port can change this host's routes."
@@ -64,44 +86,62 @@ public final class KeyReloader implements AutoCloseable {
         return keyring;
     }
 
-    /** Calls back after every change, on a thread of its own. */
-    public void watch(Consumer<Keyring> changed) {
-        onHangup(() -> thread.execute(() -> {
-            unreadable = false; // log the problem again
-            read("SIGHUP", changed);
-        }));
-        if (file != null) {
-            thread.every(Duration.ofSeconds(CHECK_SECONDS), () -> check(changed));
+    @Override
+    public synchronized void start(GossipSockets gossip, Membership membership) {
+        if (sockets == null) {
+            onHangup(() -> thread.execute(() -> read("SIGHUP")));
+            thread.every(Duration.ofSeconds(CHECK_SECONDS), this::check);
         }
+        sockets = gossip;
+        use();
     }
 
     /** Reads the file if it has changed or could not be read before. */
-    public void check(Consumer<Keyring> changed) {
+    void check() {
         if (file != null && file.changed()) {
-            read("the file changed", changed);
+            read("the file changed");
         }
     }
 
-    private void read(String reason, Consumer<Keyring> changed) {
+    private void read(String reason) {
         if (file == null) {
             return;
         }
         try {
             Keyring now = file.read();
-            fileBad = false;
-            unreadable = false;
+            problems.update(List.of());
             readMillis = CLOCK.millis();
             if (!now.keys().equals(keyring.keys())) {
                 LOG.info("{}: gossip is now encrypted with {}", reason, describe(now));
                 keyring = now;
-                changed.accept(now);
+                use();
             }
         } catch (BadKeyFile e) {
-            fileBad = true;
-            if (!unreadable || !e.unread()) {
-                LOG.error("{}; still using the keys {}", e.getMessage(), keyring);
-            }
-            unreadable = e.unread();
+            problems.update(List.of(Code.KEY_FILE.error(e.getMessage() + "; still using the keys " + keyring)));
+        }
+    }
+
+    /** Two threads call this. The one that comes last must not bring older keys. */
+    private synchronized void use() {
+        Keyring keys = keyring;
+        others.forEach(other -> other.keysChanged(keys));
+        if (sockets != null) {
+            sockets.keyring(keys);
+            // Gossip changes its keys on its own thread. A message that it accepted before that must not count as a
+            // proof.
+            sockets.execute(() -> checkForDeletion(keys));
+        }
+    }
+
+    /** Compares with the keys of the last call or, at first, of the previous run. */
+    public void checkForDeletion(Keyring keys) {
+        Set<String> deleted = proofs.keys(keys.fingerprints(), System.nanoTime());
+        if (!deleted.isEmpty()) {
+            LOG.info(
+                    "deleted from the mesh keys: {}; hosts that have no other key lose their routes",
+                    String.join(", ", deleted));
+            others.forEach(Subsystem::keyDeleted);
+            passSoon.run();
         }
     }
 
@@ -125,10 +165,11 @@ public final class KeyReloader implements AutoCloseable {
         }
     }
 
+    @Override
     public void measure(Readings to) {
         Keyring keys = keyring;
         to.set(Metric.GOSSIP_SEALED, keys.secret() ? 1 : 0);
-        to.set(Metric.GOSSIP_KEY_FILE_BAD, fileBad ? 1 : 0);
+        to.set(Metric.GOSSIP_KEY_FILE_BAD, problems.current().size());
         to.set(Metric.GOSSIP_KEY_READ, readMillis / 1e3);
         List<String> fingerprints = keys.fingerprints();
         for (int i = 0; i < fingerprints.size(); i++) {
@@ -136,13 +177,21 @@ public final class KeyReloader implements AutoCloseable {
         }
     }
 
-    /** A line for {@code onlink status}. */
-    public String text() {
-        if (!keyring.secret()) {
-            return "gossip INSECURE: no key; any host that reaches the gossip port can change this host's routes\n";
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        String open = "any host that reaches the gossip port can change this host's routes";
+        if (keyring.secret()) {
+            to.fact(
+                    "gossip",
+                    "encrypted with " + describe(keyring)
+                            + (problems.current().isEmpty() ? "" : "; the key file cannot be used now (see the log)"));
+        } else {
+            to.fact("gossip", "INSECURE: no key; " + open);
+            to.problem(Code.KEY_FILE
+                    .note("gossip has no key, so " + open)
+                    .advise("copy a key from 'onlink keygen' to every host"));
         }
-        return "gossip encrypted with " + describe(keyring)
-                + (fileBad ? "; the key file cannot be used now (see the log)" : "") + "\n";
+        problems.current().forEach(to::problem);
     }
 
     @Override

@@ -1,26 +1,38 @@
 package io.onlink.subsystem;
 
+import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Membership;
 import io.onlink.guard.DroppedSource;
 import io.onlink.guard.Guard;
 import io.onlink.guard.GuardCounts;
 import io.onlink.guard.GuardReconciler;
 import io.onlink.guard.InstalledGuard;
+import io.onlink.inet.Ipv4;
 import io.onlink.linux.GuardBackend;
+import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import io.onlink.route.KernelException;
+import io.onlink.route.Plan;
 import io.onlink.route.Protection;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,25 +41,27 @@ import org.slf4j.LoggerFactory;
  * The packet guard: the filter that decides which tunnel packets may enter. Chooses its back end (nftables or tc) at the
  * start. The filter stays in the kernel when the agent ends. Any thread.
  */
-public final class PacketGuard implements AutoCloseable {
+public final class PacketGuard implements Subsystem {
+    /** Sources of dropped packets that the status explains. */
+    private static final int MAX_SOURCES = 32;
+
     private static final Logger LOG = LoggerFactory.getLogger(PacketGuard.class);
 
     private final List<GuardBackend> others;
-    private final String tunnel;
+    private final Config config;
     private final @Nullable Guard guard;
     private final @Nullable GuardReconciler reconciler;
 
+    private Runnable changed = () -> {};
+    private Guard.Watch watch = () -> {};
+    private volatile Plan plan = Plan.EMPTY;
+
     private PacketGuard(
-            @Nullable Guard guard, @Nullable GuardReconciler reconciler, List<GuardBackend> others, String tunnel) {
+            @Nullable Guard guard, @Nullable GuardReconciler reconciler, List<GuardBackend> others, Config config) {
         this.guard = guard;
         this.reconciler = reconciler;
         this.others = List.copyOf(others);
-        this.tunnel = tunnel;
-    }
-
-    /** No filter, and none of a previous run is removed. For agents that do not change the host. */
-    public static PacketGuard none() {
-        return new PacketGuard(null, null, List.of(), "");
+        this.config = config;
     }
 
     /**
@@ -59,12 +73,11 @@ public final class PacketGuard implements AutoCloseable {
         return choose(config, GuardBackend.ALL, history);
     }
 
-    public static PacketGuard choose(Config config, List<GuardBackend> backEnds, History history)
-            throws StartupException {
+    static PacketGuard choose(Config config, List<GuardBackend> backEnds, History history) throws StartupException {
         if (config.guard() == Config.PacketGuard.OFF) {
             LOG.warn(
                     "the packet guard is off: any host that can reach this one can send IPIP packets into the overlay");
-            return new PacketGuard(null, null, backEnds, config.tunnel());
+            return new PacketGuard(null, null, backEnds, config);
         }
         Guard guard = open(config.guard().name().toLowerCase(Locale.ROOT), config.tunnel(), backEnds);
         String backend = guard.backend();
@@ -73,7 +86,7 @@ public final class PacketGuard implements AutoCloseable {
                 backEnds.stream().filter(one -> !one.name().equals(backend)).toList();
         GuardReconciler reconciler =
                 new GuardReconciler(guard, config.subnets(), found -> repaired(backend, found, history));
-        return new PacketGuard(guard, reconciler, others, config.tunnel());
+        return new PacketGuard(guard, reconciler, others, config);
     }
 
     private static void repaired(String backend, InstalledGuard.Standing found, History history) {
@@ -104,20 +117,37 @@ public final class PacketGuard implements AutoCloseable {
             }
         }
         String modules = setting.equals("tc") ? "-a sch_ingress cls_u32 act_gact" : "nf_tables";
-        boolean isModuleKnown = problems.stream().anyMatch(problem -> problem.contains("modprobe"));
+
         throw new StartupException(
                 StartupException.UNAVAILABLE,
-                "guard: this kernel cannot filter tunnel packets ("
-                        + problems.stream().collect(Collectors.joining("; "))
-                        + "); " + (isModuleKnown ? "load the module" : "run 'modprobe " + modules + "'")
-                        + ", or use --guard off if your own firewall filters IPIP");
+                "guard: this kernel cannot filter tunnel packets (" + String.join("; ", problems) + "); run 'modprobe "
+                        + modules
+                        + "' and load any module named above, or use --guard off if your own firewall filters IPIP");
+    }
+
+    /** Sets what is called when another program changes the filter. Before {@link #start}. */
+    public void onChange(Runnable callback) {
+        changed = callback;
+    }
+
+    @Override
+    public void start(GossipSockets sockets, Membership membership) throws KernelException {
+        replaceOthers();
+        if (guard != null) {
+            watch = guard.watch(changed);
+        }
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        plan = report.result() == null ? plan : report.result().plan();
     }
 
     /** Removes filters that previous runs made with other back ends. Call it when this run's filter is in place. */
-    public void replaceOthers() {
+    void replaceOthers() {
         for (GuardBackend other : others) {
             try {
-                if (other.remove(tunnel)) {
+                if (other.remove(config.tunnel())) {
                     LOG.info("removed the previous run's packet guard ({})", other.name());
                 }
             } catch (KernelException e) {
@@ -136,26 +166,59 @@ public final class PacketGuard implements AutoCloseable {
         return reconciler == null ? List.of() : List.of(reconciler);
     }
 
-    /** Calls back when another program changes the filter, until closed. */
-    public Guard.Watch watch(Runnable changed) throws KernelException {
-        return guard == null ? () -> {} : guard.watch(changed);
-    }
-
-    /** A line for {@code onlink status}. */
-    public String text() {
-        if (guard == null || reconciler == null) {
-            return "filter off\n";
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        boolean active = reconciler == null || reconciler.state().installed();
+        to.fact("filter", guard == null ? "off" : guard.backend() + (active ? "" : ", not active (see the log)"));
+        boolean tc = guard != null && !guard.coversCarriers();
+        if (tc && config.encrypt() != Config.Encrypt.OFF) {
+            to.problem(Code.ENCRYPT
+                    .note("tc cannot see into ESP, so encrypted peers are not limited to their own subnets")
+                    .advise("set guard to nftables"));
         }
-        return "filter " + guard.backend() + (reconciler.state().installed() ? "" : ", not active (see the log)")
-                + "\n";
+        if ((tc || guard == null) && config.encrypt() == Config.Encrypt.REQUIRE) {
+            to.problem(Code.ENCRYPT
+                    .note("packets from the peers' subnets that arrive without a tunnel are not dropped")
+                    .advise("set guard to nftables"));
+        }
+        if (to.isThorough()) {
+            drops(droppedSources(), plan).forEach(to::problem);
+        }
     }
 
-    /** {@code nftables} or {@code tc}; empty if there is no guard. */
-    public String backend() {
-        return guard == null ? "" : guard.backend();
+    /** One problem for each sender of packets that were dropped in the last minute, and still would be. */
+    static Collection<Problem> drops(Set<DroppedSource> dropped, Plan plan) {
+        Map<Ipv4, Problem> problems = new TreeMap<>();
+        for (DroppedSource source : dropped.stream().limit(MAX_SOURCES).toList()) {
+            Optional<NodeName> sender = peer(plan, to -> to.endpoints().contains(source.outer()));
+            Optional<NodeName> owner =
+                    peer(plan, to -> to.peer().subnets().stream().anyMatch(subnet -> subnet.contains(source.inner())));
+            String drops = "the packet guard drops packets from "
+                    + sender.map(NodeName::text).orElse(source.outer().toString());
+            if (sender.isEmpty()) {
+                // Anybody can send these, and a peer that has moved may have.
+                String claims = owner.map(name -> "; their inner source " + source.inner() + " belongs to " + name)
+                        .orElse("");
+                problems.put(source.outer(), Code.GUARD_DROPS.note(drops + ", which is no peer's node IP" + claims));
+            } else if (!sender.equals(owner)) {
+                problems.put(
+                        source.outer(),
+                        Code.GUARD_DROPS
+                                .error(drops + ": their source " + source.inner() + " is in none of its subnets")
+                                .about(sender.get())
+                                .advise("on " + sender.get()
+                                        + ", add that network to subnet, or masquerade these packets"));
+            }
+        }
+        return problems.values();
+    }
+
+    private static Optional<NodeName> peer(Plan plan, Predicate<Plan.Candidates> which) {
+        return plan.peers().stream().filter(which).map(to -> to.peer().name()).findFirst();
     }
 
     /** Reads the kernel's counters last, so that a failure there does not hide a missing guard. */
+    @Override
     public void measure(Readings to) throws KernelException {
         if (guard == null || reconciler == null) {
             return;
@@ -190,6 +253,7 @@ public final class PacketGuard implements AutoCloseable {
 
     @Override
     public void close() {
+        watch.close();
         if (guard != null) {
             guard.close();
         }

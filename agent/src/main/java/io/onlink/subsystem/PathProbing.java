@@ -6,6 +6,7 @@ import io.onlink.crypto.Keyring;
 import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.guard.DroppedSource;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -14,65 +15,105 @@ import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
-import io.onlink.probe.Path;
-import io.onlink.probe.PathVerdict;
 import io.onlink.probe.ProbeThread;
 import io.onlink.probe.Prober;
 import io.onlink.probe.Target;
+import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.PathStatus;
+import io.onlink.status.Problem;
+import io.onlink.thread.Job;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Connects the probers, one for each family, to the agent. Has none if {@code probe} is false. Any thread. */
-public final class PathProbing implements AutoCloseable {
-    private final Map<Family, ProbeThread> probers = new EnumMap<>(Family.class);
-    private final String tunnel;
-    private final boolean setsMtu;
+/** Connects the probers, one for each family, to the agent. Has none if {@code probe} is false. */
+public final class PathProbing implements Subsystem {
+    /** How often paths with a problem are looked at again. */
+    private static final Duration REVIEW = Duration.ofSeconds(2);
+
+    private final Config config;
+    private final TunnelSettings links;
+    private final Others others;
+    private final ProblemLog log;
+    private final PathProblems problems = new PathProblems();
+    private final Job review = new Job("onlink-paths", this::review);
+
+    private volatile Map<Family, ProbeThread> probers = Map.of();
     private volatile List<Advertisement> alive = List.of();
+    private volatile List<Hop> hops = List.of();
+    private volatile @Nullable Membership gossip;
 
-    private PathProbing(String tunnel, boolean setsMtu) {
-        this.tunnel = tunnel;
-        this.setsMtu = setsMtu;
+    /** The rest of the agent; {@link ProbeThread.Callbacks} explains the last three. */
+    public record Others(
+            Supplier<Keyring> keys,
+            Runnable changed,
+            Supplier<Set<DroppedSource>> dropped,
+            Consumer<Ipv4> authenticated) {}
+
+    public PathProbing(Config config, TunnelSettings links, Others others, History history) {
+        this.config = config;
+        this.links = links;
+        this.others = others;
+        this.log = new ProblemLog(history);
     }
 
-    /** Sends no probes and answers none. */
-    public static PathProbing none() {
-        return new PathProbing("", false);
-    }
-
-    /** Starts the probers if the settings ask for it. */
-    public static PathProbing start(
-            Config config, TunnelSettings links, Keyring keys, ProbeThread.Callbacks callbacks) {
-        PathProbing probing = new PathProbing(config.tunnel(), config.pathMtu());
+    /** Also lets gossip ask hosts through the tunnel, and slow the probes down under overload. */
+    @Override
+    public synchronized void start(GossipSockets sockets, Membership membership) {
+        gossip = membership;
+        ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(
+                others.changed,
+                others.dropped,
+                name -> alive.stream()
+                        .filter(peer -> peer.name().equals(name))
+                        .forEach(peer -> sockets.send(peer, FrameType.HEARD, new byte[0])),
+                others.authenticated,
+                () -> review.runWithin(log.current().isEmpty() ? REVIEW.dividedBy(4) : REVIEW));
+        Map<Family, ProbeThread> started = new EnumMap<>(Family.class);
         for (Prefix subnet : config.probe() ? links.firstSubnets() : List.<Prefix>of()) {
             String link = subnet.family() == Family.IPV4 ? config.tunnel() : "";
             TunnelSocket.Place place = new TunnelSocket.Place(link, subnet.tunnelAddress(), ProbeThread.PORT);
-            probing.probers.put(subnet.family(), ProbeThread.start(place, keys, callbacks));
+            ProbeThread prober = ProbeThread.start(place, others.keys.get(), callbacks);
+            prober.overloadDelay(membership::overloadDelay);
+            started.put(subnet.family(), prober);
         }
-        return probing;
+        probers = started;
+        sockets.tunnel(this::ask);
+        sockets.handle(FrameType.HEARD, this::heardThere);
     }
 
-    /** What the probes and the kernel know about paths. For the loop's thread. */
-    public PathFacts facts(LinuxKernel kernel, Predicate<Ipv4> encrypted) {
+    /** What the probes, the kernel and {@code keys} know about paths. */
+    public PathFacts facts(LinuxKernel kernel, PathFacts keys) {
         return new PathFacts() {
             @Override
             public OptionalInt mtu(Peer peer, Family family, String link) {
                 ProbeThread prober = probers.get(family);
-                return prober == null || !setsMtu ? OptionalInt.of(0) : prober.mtuTo(peer.name(), link);
+                return prober == null || !config.pathMtu() ? OptionalInt.of(0) : prober.mtuTo(peer.name(), link);
             }
 
             @Override
@@ -94,8 +135,13 @@ public final class PathProbing implements AutoCloseable {
             }
 
             @Override
-            public boolean encrypted(Ipv4 nodeIp) {
-                return encrypted.test(nodeIp);
+            public boolean encrypted(Ipv4 endpoint) {
+                return keys.encrypted(endpoint);
+            }
+
+            @Override
+            public boolean lacksKeys(Peer peer, Ipv4 endpoint) {
+                return keys.lacksKeys(peer, endpoint);
             }
 
             @Override
@@ -110,51 +156,37 @@ public final class PathProbing implements AutoCloseable {
         };
     }
 
-    /** The advertisement of a node that gossip considers alive. */
-    public Optional<Advertisement> alive(NodeName name) {
-        return alive.stream().filter(peer -> peer.name().equals(name)).findFirst();
-    }
-
-    /** The agent with this boot id has reported that it receives our probes. */
-    public void heardThere(long boot) {
+    /** The agent with this boot id reports that it receives our probes. The message is empty. */
+    private boolean heardThere(Ipv4 from, long boot, byte[] payload) {
         alive.stream()
-                .filter(peer -> peer.boot() == boot)
-                .findFirst()
-                .ifPresent(peer -> probers.values().forEach(prober -> prober.heardThere(peer.name())));
+                .filter(peer -> peer.boot() == boot && payload.length == 0)
+                .forEach(peer -> probers.values().forEach(prober -> prober.heardThere(peer.name())));
+        return payload.length == 0;
     }
 
     /** Asks a host for an answer through the tunnel, with the first family that both have; there is none without one. */
-    public CompletableFuture<Boolean> ask(Ipv4 nodeIp, List<Prefix> subnets) {
+    private CompletableFuture<Boolean> ask(Ipv4 nodeIp, List<Prefix> subnets) {
         return probers.values().stream()
                 .flatMap(prober -> prober.ask(nodeIp, subnets).stream())
                 .findFirst()
                 .orElseGet(CompletableFuture::new);
     }
 
-    /** Lets gossip ask hosts through the tunnel, and slow the probes down under overload. */
-    public void connect(GossipSockets sockets, Membership membership) {
-        sockets.tunnel(this::ask);
-        sockets.handle(FrameType.HEARD, (from, boot, payload) -> {
-            if (payload.length == 0) {
-                heardThere(boot);
-            }
-            return payload.length == 0;
-        });
-        probers.values().forEach(prober -> prober.overloadDelay(membership::overloadDelay));
-    }
-
-    public void keyring(Keyring keys) {
+    @Override
+    public synchronized void keysChanged(Keyring keys) {
         probers.values().forEach(prober -> prober.keyring(keys));
     }
 
-    /** Tells the probers which peers have routes after a pass. */
-    public void update(PassReport report) {
+    /** Tells the probers which peers have routes. */
+    @Override
+    public void afterPass(PassReport report) {
         alive = report.news().alive();
         ReconcileResult result = report.result();
         if (result == null) {
             return;
         }
-        int mtu = result.dump().link(tunnel).map(Link::mtu).orElse(0);
+        hops = result.hops();
+        int mtu = result.dump().link(config.tunnel()).map(Link::mtu).orElse(0);
         boolean allLinks = !result.dump().devices().isEmpty()
                 || result.desired().all().stream()
                         .anyMatch(route -> !route.via().isTunnel());
@@ -164,12 +196,66 @@ public final class PathProbing implements AutoCloseable {
         });
     }
 
+    /** Runs again as long as something is wrong. */
+    private void review() {
+        List<PathStatus> measured = probers.values().stream()
+                .flatMap(prober -> prober.paths().stream())
+                .toList();
+        problems.ping(measured, alive, Objects.requireNonNull(gossip));
+        log.update(problems(measured.stream()
+                .map(problems::judged)
+                .filter(path -> !problems.isOpen(path))
+                .toList()));
+        if (!log.current().isEmpty() || measured.stream().anyMatch(PathStatus::down)) {
+            review.runWithin(REVIEW);
+        }
+    }
+
+    /** One path for each peer and family, IPv4 first. */
+    private List<PathStatus> paths() {
+        return probers.values().stream()
+                .flatMap(prober -> prober.paths().stream())
+                .map(problems::judged)
+                .toList();
+    }
+
+    /** One path for each peer. */
+    private static Collection<PathStatus> worst(List<PathStatus> paths) {
+        Map<NodeName, PathStatus> worst = new LinkedHashMap<>();
+        paths.forEach(path -> worst.merge(path.peer(), path, PathStatus::worse));
+        return worst.values();
+    }
+
+    private List<Problem> problems(List<PathStatus> paths) {
+        List<Problem> all = new ArrayList<>();
+        probers.values().stream()
+                .map(ProbeThread::problem)
+                .filter(text -> !text.isEmpty())
+                .forEach(text -> all.add(Code.NO_PROBES.error(text)));
+        Map<NodeName, Ipv4> endpoints = new HashMap<>();
+        hops.forEach(hop -> endpoints.put(hop.peer().name(), hop.way().endpoint()));
+        for (PathStatus path : worst(paths)) {
+            Optional.ofNullable(endpoints.get(path.peer()))
+                    .flatMap(endpoint -> PathProblems.of(path, endpoint, config.pathMtu()))
+                    .ifPresent(all::add);
+        }
+        return all;
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        List<PathStatus> paths = paths();
+        to.paths(paths, !config.probe() ? "probe is set to false" : probers.isEmpty() ? "the agent is starting" : "");
+        problems(paths).forEach(to::problem);
+    }
+
+    @Override
     public void measure(Readings to) {
         if (!probers.isEmpty()) {
             to.set(Metric.PROBE_UP, probers.values().stream().allMatch(ProbeThread::isUp) ? 1 : 0);
         }
         probers.values().forEach(prober -> measure(prober.counts(), to));
-        worstPaths().forEach(path -> measure(path, to));
+        worst(paths()).forEach(path -> measure(path, to));
     }
 
     static void measure(Prober.Counts counts, Readings to) {
@@ -179,14 +265,13 @@ public final class PathProbing implements AutoCloseable {
     }
 
     /** Unknown values have no series. */
-    static void measure(Path path, Readings to) {
+    static void measure(PathStatus path, Readings to) {
         to.add(Metric.PATHS, 1, path.verdict().label());
         if (!to.perPeer()) {
             return;
         }
         String peer = path.peer().text();
-        // A peer that was not probed yet is neither up nor down.
-        if (path.up() || path.verdict() != PathVerdict.NOT_PROBED) {
+        if (path.up() || path.down()) {
             to.set(Metric.PEER_UP, path.up() ? 1 : 0, peer);
         }
         to.set(Metric.PEER_PROBE_LOSS, path.loss(), peer);
@@ -196,44 +281,13 @@ public final class PathProbing implements AutoCloseable {
         if (path.mtu() > 0) {
             to.set(Metric.PEER_PATH_MTU, path.mtu(), peer);
         }
-        // The other verdicts would add eight series with 0 for each peer.
+        // The other verdicts would add ten series with 0 for each peer.
         to.set(Metric.PEER_VERDICT, 1, peer, path.verdict().label());
-    }
-
-    /** One path for each peer: that of IPv4, unless it is ok and that of IPv6 is not. */
-    private List<Path> worstPaths() {
-        Map<NodeName, Path> paths = new LinkedHashMap<>();
-        paths().forEach(path -> paths.merge(
-                path.peer(),
-                path,
-                (first, second) ->
-                        first.verdict() == PathVerdict.OK && second.verdict() != PathVerdict.OK ? second : first));
-        return List.copyOf(paths.values());
-    }
-
-    /** The output of {@code onlink paths}: one line for each path. */
-    public String text() {
-        if (probers.isEmpty()) {
-            return "not probing: probe is set to false\n";
-        }
-        String text = probers.values().stream().map(ProbeThread::text).collect(Collectors.joining());
-        return text.isEmpty() ? "no other hosts yet\n" : text;
-    }
-
-    /** One path for each peer and family, IPv4 first. */
-    public List<Path> paths() {
-        return probers.values().stream()
-                .flatMap(prober -> prober.paths().stream())
-                .toList();
-    }
-
-    /** One line for each path that is not ok. */
-    public String troubles() {
-        return probers.values().stream().map(ProbeThread::problems).collect(Collectors.joining());
     }
 
     @Override
     public void close() {
+        review.close();
         probers.values().forEach(ProbeThread::close);
     }
 }

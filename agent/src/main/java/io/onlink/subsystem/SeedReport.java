@@ -3,24 +3,30 @@ package io.onlink.subsystem;
 import io.onlink.agent.PassReport;
 import io.onlink.config.Seed;
 import io.onlink.inet.Ipv4;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
+import io.onlink.thread.Job;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Tells the operator why this host has not joined the mesh: no seed answers. Any thread. */
-public final class SeedReport {
+/** Tells the operator why this host has not joined the mesh: no seed answers. */
+public final class SeedReport implements Subsystem {
     /** A seed that runs answers within a second. */
-    public static final int WARN_AFTER_SECONDS = 10;
+    private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
     private static final int MAX_NAMED = 3;
 
-    private static final Logger LOG = LoggerFactory.getLogger(SeedReport.class);
-
+    private final Job warning = new Job("onlink-seeds", this::warn);
     private final List<Seed> seeds;
     private final LongSupplier clock;
+    private final ProblemLog log;
     private final long startedAt;
     private volatile boolean answered;
 
@@ -30,35 +36,48 @@ public final class SeedReport {
      * @param self this node's IP, which may be among the seeds
      * @param clock monotonic, in nanoseconds
      */
-    public SeedReport(List<Seed> seeds, Ipv4 self, LongSupplier clock) {
+    public SeedReport(List<Seed> seeds, Ipv4 self, LongSupplier clock, History history) {
         this.seeds = seeds.stream()
                 .filter(seed -> seed.address().filter(self::equals).isEmpty())
                 .toList();
         this.clock = clock;
+        this.log = new ProblemLog(history);
         this.startedAt = clock.getAsLong();
+        warning.runWithin(WARN_AFTER);
     }
 
-    public void update(PassReport report) {
-        answered |= report.status().viewComplete() || report.members().alive() > 0;
-    }
-
-    /** To be called once, after {@link #WARN_AFTER_SECONDS}. */
-    public void warn() {
-        String text = text();
-        if (!text.isEmpty()) {
-            LOG.warn("{}", text);
+    @Override
+    public void afterPass(PassReport report) {
+        if (!answered && (report.status().viewComplete() || report.members().alive() > 0)) {
+            answered = true;
+            warn();
         }
     }
 
-    /** Which seeds do not answer, and what to check; empty if one has answered. */
-    public String text() {
+    synchronized void warn() {
+        log.update(problem().stream().toList());
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        problem().ifPresent(to::problem);
+    }
+
+    private Optional<Problem> problem() {
         if (answered || seeds.isEmpty()) {
-            return "";
+            return Optional.empty();
         }
         String names = seeds.stream().limit(MAX_NAMED).map(Seed::toString).collect(Collectors.joining(", "));
         String more = seeds.size() > MAX_NAMED ? " and " + (seeds.size() - MAX_NAMED) + " more" : "";
         long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.getAsLong() - startedAt);
-        return "no answer from " + names + more + " for " + seconds
-                + " s. Is an agent running there, is the port open (UDP and TCP), is the key the same?";
+        return Optional.of(Code.NO_SEED
+                .error("no answer from " + names + more + " for " + seconds
+                        + " s, so this host has not joined the mesh")
+                .advise("run 'onlink doctor' there, open the port (UDP and TCP) on the way, and compare the keys"));
+    }
+
+    @Override
+    public void close() {
+        warning.close();
     }
 }

@@ -17,6 +17,8 @@ import io.onlink.route.Route;
 import io.onlink.route.UnreachableRoutes;
 import io.onlink.state.ListFile;
 import io.onlink.state.PeerCacheFile;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +28,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,9 +36,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The prefixes that get unreachable routes on this host: with {@code encrypt: require} the subnets of all peers, and with
  * {@code overlay-unreachable} the overlay. A live peer has its route too, so that it is there before it is needed, and
- * while no agent runs. For the loop's thread, except {@link #text}.
+ * while no agent runs. For the loop's thread, except {@link #describe}.
  */
-public final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseable {
+public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private static final String ADVICE =
             "packets for addresses of overlay-cidr that no known peer has follow the default"
                     + " route unencrypted; set overlay-unreachable to true if only this mesh uses overlay-cidr, or else to false";
@@ -222,15 +223,19 @@ public final class UnreachablePrefixes implements UnreachableRoutes, AutoCloseab
     }
 
     /** Stores no subnets for the next run. */
-    public void forget() {
+    private void forget() {
         file.keep(List.of());
     }
 
-    /** Lines for {@code onlink status}. Any thread. */
-    public String text() {
-        return (needsAdvice() ? Stream.of(ADVICE) : exempt.values().stream())
-                .map(line -> "overlay " + line + "\n")
-                .collect(Collectors.joining());
+    @Override
+    public void leave(boolean clean) {
+        forget();
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        (needsAdvice() ? Stream.of(ADVICE) : exempt.values().stream())
+                .forEach(text -> to.problem(Code.OVERLAY.note(text)));
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.onlink.host.workload.Network;
 import io.onlink.host.workload.NetworkCheck;
 import io.onlink.host.workload.NetworkSetup;
 import io.onlink.host.workload.NetworkSetup.Stage;
-import io.onlink.host.workload.Problem;
 import io.onlink.http.Response;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
@@ -16,13 +15,15 @@ import io.onlink.mesh.Rejection;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.route.ReconcileResult;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * What the commands say about the network of this host's workloads. The bridge's ports are read for each answer.
@@ -36,7 +37,7 @@ import java.util.stream.Collectors;
 public record WorkloadPage(
         Config config, Network network, List<Link> links, Optional<String> conflict, NetworkSetup.Result setup) {
     /** The state after a pass, and after {@code setup} has acted on it. */
-    public static WorkloadPage after(
+    static WorkloadPage after(
             Config config,
             Status status,
             ReconcileResult result,
@@ -63,29 +64,22 @@ public record WorkloadPage(
     }
 
     /** Whether the settings {@code masquerade} and {@code cni} are in effect. */
-    public boolean ready() {
+    boolean ready() {
         return setup.masquerading() == config.masquerade()
                 && (config.cni().isEmpty()
                         || (setup.conflist() && setup.problems().stream().allMatch(Problem::isNote)));
     }
 
-    /** The lines for {@code onlink status}. */
-    public String text() {
-        List<String> lines = new ArrayList<>();
-        List<Problem> problems = check(check -> {
-            if (!network.bridge().isEmpty()) {
-                lines.add("bridge " + check.summary());
-            }
-        });
+    /** Adds facts and problems. Unless it reads the bridge, the problems are the {@code known} ones. */
+    void describe(NodeStatus.Builder to, List<Problem> known) {
+        Consumer<NetworkCheck> summary = check -> config.bridge().ifPresent(name -> to.fact("bridge", check.summary()));
+        (to.isThorough() ? check(summary) : known).forEach(to::problem);
         if (setup.masquerading()) {
-            lines.add("nat masquerading outside "
-                    + network.overlay().stream().map(Prefix::toString).collect(Collectors.joining(", ")));
+            to.fact("nat", "masquerading outside " + Prefix.joined(network.overlay()));
         }
         config.cni()
-                .ifPresent(directory -> lines.add("cni " + directory.resolve(CniFiles.CONFLIST)
-                        + (setup.conflist() ? "" : " is not written yet")));
-        problems.forEach(problem -> lines.add("workload " + problem.text()));
-        return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+                .ifPresent(directory -> to.fact(
+                        "cni", directory.resolve(CniFiles.CONFLIST) + (setup.conflist() ? "" : " is not written yet")));
     }
 
     /** Adds to the facts of {@code onlink explain}. */
@@ -102,7 +96,7 @@ public record WorkloadPage(
         }
         List<Problem> problems = check(check -> check.locate(address).ifPresent(port -> facts.put("port", port)));
         if (!problems.isEmpty()) {
-            facts.put("workload", problems.stream().map(Problem::text).toList());
+            facts.put("workload", problems.stream().map(Problem::toString).toList());
         }
     }
 
@@ -114,20 +108,16 @@ public record WorkloadPage(
                 .orElseGet(() -> Response.lines(200, runtime.text(network)));
     }
 
-    public List<Problem> problems() {
-        return check(check -> {});
-    }
-
     /** Reads the bridge, shows it to {@code reader} if that succeeds, and returns all problems. */
-    private List<Problem> check(Consumer<NetworkCheck> reader) {
+    List<Problem> check(Consumer<NetworkCheck> reader) {
         List<Problem> problems = new ArrayList<>(setup.problems());
-        conflict.map(Problem::new).ifPresent(problems::add);
+        conflict.map(Code.WORKLOAD::error).ifPresent(problems::add);
         try {
             NetworkCheck check = NetworkCheck.read(network, links);
             reader.accept(check);
             problems.addAll(check.problems());
         } catch (KernelException e) {
-            problems.add(new Problem(e.text(), true));
+            problems.add(Code.WORKLOAD.note(e.text()));
         }
         return problems;
     }

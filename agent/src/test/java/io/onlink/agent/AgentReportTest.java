@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
 import io.onlink.mesh.Claims;
 import io.onlink.observe.HistoryRecorder;
 import io.onlink.observe.PassMetrics;
@@ -124,7 +125,7 @@ class AgentReportTest {
         assertThat(kernelFigures()).isEqualTo(before);
         assertThat(shown("onlink_members{state=\"alive\"}")).containsExactly("onlink_members{state=\"alive\"} 3.0");
         assertThat(shown("onlink_reconciles_total{result=\"error\"}")).hasSize(1);
-        assertThat(driven.status().text())
+        assertThat(Statuses.text(driven.status()))
                 .contains(
                         "tunnel    up\n",
                         "routes    1 of 2\n",

@@ -29,7 +29,7 @@ class AgentRetryTest {
         driven.events.gossip(Claims.alive(B_AND_C));
         driven.step(0);
         assertThat(driven.status().ready()).isFalse();
-        assertThat(driven.status().trouble())
+        assertThat(driven.status().problems().get(0).text())
                 .matches("ip route add 10.42.2.0/24( nhid [0-9]+)? via 172.16.165.244: EINVAL, refused");
         assertThat(driven.idleSeconds()).isLessThanOrEqualTo(0.5);
         kernel.refuseNone();

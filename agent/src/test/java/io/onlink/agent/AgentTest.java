@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
@@ -145,7 +146,7 @@ class AgentTest {
         step(0.1);
         assertThat(routes()).isEqualTo(BOTH);
         assertThat(driven.lastReport().members()).isEqualTo(new PassReport.Members(1, 1, 0, 0));
-        assertThat(status().text())
+        assertThat(Statuses.text(status()))
                 .contains(
                         "b  172.16.165.244  10.42.2.0/24  (its agent is silent; its host answers through the tunnel)");
         step(2);
@@ -178,7 +179,7 @@ class AgentTest {
         step(1);
         assertThat(routes()).isEqualTo(BOTH);
         assertThat(status().ready()).isFalse();
-        assertThat(status().trouble()).isEqualTo("the dump of routes was interrupted 5 times");
+        assertThat(status().problems().get(0).text()).isEqualTo("the dump of routes was interrupted 5 times");
     }
 
     @Test
@@ -235,7 +236,7 @@ class AgentTest {
     void hostWithTakenSubnetIsToldToChange() throws InterruptedException {
         events.gossip(Claims.alive("b 172.16.165.244 10.42.1.0/24 @1"));
         step(0);
-        assertThat(status().text())
+        assertThat(Statuses.text(status()))
                 .containsPattern(
                         "refused   a: 10.42.1.0/24 overlaps .*; no host routes to this one, choose another --subnet");
     }
@@ -246,7 +247,7 @@ class AgentTest {
         step(0);
         step(10);
         assertThat(routes()).isEqualTo("");
-        assertThat(status().text()).contains("refused   a: the host at 172.16.165.99 has this host's name");
+        assertThat(Statuses.text(status())).contains("refused   a: the host at 172.16.165.99 has this host's name");
     }
 
     @Test
@@ -263,14 +264,14 @@ class AgentTest {
         answer(three, Reachability.SILENT_ALONE);
         step(2);
         assertThat(routes()).isEqualTo(routes);
-        assertThat(status().text()).contains("isolated  no other node is heard; keeping the routes of 3 peers");
+        assertThat(Statuses.text(status())).contains("isolated  no other node is heard; keeping the routes of 3 peers");
         assertThat(driven.lastReport().members()).isEqualTo(new PassReport.Members(0, 3, 3, 0));
 
         events.gossip(Claims.alive("b 172.16.165.244 10.42.2.0/24"));
         answer(three, Reachability.SILENT);
         step(1.5);
         assertThat(routes()).isEqualTo("10.42.2.0/24 via 172.16.165.244 dev tunl0 proto onlink onlink\n");
-        assertThat(status().text()).doesNotContain("isolated");
+        assertThat(Statuses.text(status())).doesNotContain("isolated");
     }
 
     private void answer(String claims, Reachability answer) {
@@ -284,7 +285,7 @@ class AgentTest {
                 c.alive(), Set.of(), List.of(new MembershipSnapshot.Malformed("x~1", "truncated message")), true));
         step(0);
         assertThat(routes()).isEqualTo(ONLY_C);
-        assertThat(status().text()).contains("refused   x~1: truncated message");
+        assertThat(Statuses.text(status())).contains("refused   x~1: truncated message");
     }
 
     @ParameterizedTest
@@ -383,7 +384,7 @@ class AgentTest {
         events.kernelChanged();
         step(1);
         assertThat(routes()).isEqualTo(ONLY_C);
-        assertThat(status().text())
+        assertThat(Statuses.text(status()))
                 .contains("refused   b: 10.42.2.0/24 overlaps 10.42.2.8/30, which this host is connected to");
     }
 }

@@ -1,5 +1,6 @@
 package io.onlink.agent;
 
+import io.onlink.control.Statuses;
 import io.onlink.daemon.Node;
 import io.onlink.gossip.Membership;
 import io.onlink.inet.Prefix;
@@ -175,7 +176,7 @@ public final class BareAgent {
     /** The text of {@code onlink status}. */
     public String text() {
         PassReport report = last;
-        return report == null ? "" : report.status().text();
+        return report == null ? "" : Statuses.text(report.status());
     }
 
     /** Destinations for which another program has a route. */

@@ -52,47 +52,4 @@ class ChangeLogTest {
         changes.pass("event", result(many, List.of()), 0);
         assertThat(log.taken()).hasSize(51).endsWith("INFO and 3 more changes (event)");
     }
-
-    @Test
-    void aLastingProblemIsLoggedOnce() {
-        ReconcileResult foreign = result(List.of(), List.of(new Failure(add(2), "EEXIST", "refused")));
-        String line = "ip route add 10.42.2.0/24 via 172.16.165.244: another program has a route to this destination;"
-                + " delete that route or choose another subnet";
-        changes.pass("event", foreign, 0);
-        assertThat(log.taken()).containsExactly("WARN " + line);
-        changes.pass("timer", foreign, 0);
-        assertThat(log.taken()).isEmpty();
-        changes.pass("timer", result(List.of(), List.of()), 0);
-        assertThat(log.taken()).containsExactly("INFO resolved: " + line);
-    }
-
-    @Test
-    void kernelErrorsAreLoggedWithTheirReason() {
-        changes.pass("event", result(List.of(), List.of(new Failure(add(2), "EPERM", "run it as root"))), 0);
-        assertThat(log.taken())
-                .containsExactly("WARN ip route add 10.42.2.0/24 via 172.16.165.244: EPERM, run it as root");
-    }
-
-    @Test
-    void anUnreadableKernelResolvesNothing() {
-        ReconcileResult refused = result(List.of(), List.of(new Failure(add(2), "EPERM", "run it as root")));
-        changes.pass("event", refused, 0);
-        log.taken();
-        changes.broken("the dump was interrupted");
-        changes.broken("the dump was interrupted");
-        assertThat(log.taken()).containsExactly("WARN the dump was interrupted");
-        changes.pass("timer", refused, 0);
-        assertThat(log.taken()).containsExactly("INFO resolved: the dump was interrupted");
-    }
-
-    @Test
-    void aNewKernelProblemReplacesTheOldOne() {
-        changes.broken("the dump was interrupted");
-        changes.broken("no netlink socket");
-        assertThat(log.taken())
-                .containsExactly(
-                        "WARN the dump was interrupted",
-                        "WARN no netlink socket",
-                        "INFO resolved: the dump was interrupted");
-    }
 }

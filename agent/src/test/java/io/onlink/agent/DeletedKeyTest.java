@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.KeyProofs;
@@ -54,7 +55,7 @@ class DeletedKeyTest {
         a.keys("new");
         run(22, B, C);
         assertRoutesTo(B, C);
-        assertThat(a.status().trouble()).isEmpty();
+        assertThat(a.status().problems()).isEmpty();
     }
 
     @Test
@@ -111,14 +112,14 @@ class DeletedKeyTest {
         a.keys("wrong");
         run(200);
         assertRoutesTo(B, C, D);
-        assertThat(a.status().text()).contains("keeping the routes of 3 peers", "may have the wrong key");
+        assertThat(Statuses.text(a.status())).contains("keeping the routes of 3 peers", "may have the wrong key");
 
         alive(B);
         run(10, B);
         assertRoutesTo(B, C, D);
         run(12, B, C);
         assertRoutesTo(B, C);
-        assertThat(a.status().text()).doesNotContain("isolated", "wrong key");
+        assertThat(Statuses.text(a.status())).doesNotContain("isolated", "wrong key");
     }
 
     @Test
@@ -128,7 +129,7 @@ class DeletedKeyTest {
         run(22);
         assertRoutesTo();
         assertThat(a.storedPeers).last().isEqualTo(List.of());
-        assertThat(a.status().text()).contains("may have the wrong key");
+        assertThat(Statuses.text(a.status())).contains("may have the wrong key");
     }
 
     @Test
@@ -151,7 +152,7 @@ class DeletedKeyTest {
         assertThat(kernel.toString()).contains("10.42.4.0/24");
         run(7);
         assertRoutesTo();
-        assertThat(a.status().text()).contains("may have the wrong key");
+        assertThat(Statuses.text(a.status())).contains("may have the wrong key");
     }
 
     @Test
@@ -161,12 +162,12 @@ class DeletedKeyTest {
         a.keys("wrong");
         run(200);
         assertRoutesTo(B, C, D);
-        assertThat(a.status().text()).contains("may have the wrong key");
+        assertThat(Statuses.text(a.status())).contains("may have the wrong key");
 
         alive(B, C);
         run(22, B, C);
         assertRoutesTo(B, C);
-        assertThat(a.status().trouble()).isEmpty();
+        assertThat(a.status().problems()).isEmpty();
     }
 
     /** Only B is there during the deletion. Then B, which still has the old key, tells of D. */
@@ -204,7 +205,7 @@ class DeletedKeyTest {
             a.step(1);
         }
         assertRoutesTo(B, C, D);
-        assertThat(a.status().text()).contains("isolated").doesNotContain("wrong key");
+        assertThat(Statuses.text(a.status())).contains("isolated").doesNotContain("wrong key");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
 import io.onlink.mesh.Claims;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,7 @@ class LocalGatewayTest {
         driven.kernel.refuse("10.42.9.0/24"); // Linux says "Nexthop has invalid gateway"
         driven.events.gossip(Claims.alive("b 172.16.165.244 10.42.2.0/24 @1\nm 172.17.0.1 10.42.9.0/24 @2"));
         driven.step(0.1);
-        assertThat(driven.status().ready()).as(driven.status().text()).isTrue();
+        assertThat(driven.status().ready()).as(Statuses.text(driven.status())).isTrue();
         assertThat(driven.status().view().rejections()).hasSize(1);
     }
 }

@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
@@ -47,7 +48,7 @@ class PreviousPeersTest {
         assertThat(kernel.toString()).isEqualTo(BOTH);
         assertThat(driven.status().ready()).isFalse();
         assertThat(driven.status().cachedPeers()).isEqualTo(2);
-        assertThat(driven.status().text())
+        assertThat(Statuses.text(driven.status()))
                 .contains("cached    2 of the peers are from the previous run and not confirmed yet\n");
     }
 
@@ -56,7 +57,7 @@ class PreviousPeersTest {
         DrivenAgent driven = started();
         kernel.breakDumps(1);
         driven.step(30);
-        assertThat(driven.status().trouble()).isEqualTo("the dump of routes was interrupted 5 times");
+        assertThat(driven.status().problems().get(0).text()).isEqualTo("the dump of routes was interrupted 5 times");
         assertThat(driven.status().cachedPeers()).isEqualTo(2);
     }
 
@@ -125,7 +126,7 @@ class PreviousPeersTest {
                 d 172.16.168.114 10.42.4.0/24
                 """);
         assertThat(kernel.toString()).isEqualTo("10.42.4.0/24 via 172.16.168.114 dev tunl0 proto onlink onlink\n");
-        assertThat(driven.status().text())
+        assertThat(Statuses.text(driven.status()))
                 .contains("refused   b: 10.99.2.0/24 is not inside [10.42.0.0/16]")
                 .doesNotContain("refused   a", "refused   c");
     }

@@ -2,10 +2,13 @@ package io.onlink.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.PeerState;
 import io.onlink.mesh.PeerView;
+import io.onlink.status.Code;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +24,8 @@ class StatusTest {
         "true,  false, 3, 3, false",
     })
     void readyNeedsTunnelViewAndRoutes(boolean tunnel, boolean view, int desired, int installed, boolean ready) {
-        Status status = new Status(tunnel, view, desired, installed, 0, PeerView.EMPTY, 0, "", "", 0, true, Map.of());
+        Status status =
+                new Status(tunnel, view, desired, installed, 0, PeerView.EMPTY, 0, List.of(), 0, true, Map.of());
         assertThat(status.ready()).isEqualTo(ready);
     }
 
@@ -29,9 +33,19 @@ class StatusTest {
     void statusShowsPeersAndProblems() {
         PeerView view = PeerView.of(
                 Claims.atA(), Claims.of("b 172.16.165.244 10.42.2.0/24 10.42.22.0/24\nc 127.0.0.1 10.42.3.0/24"));
-        Status status =
-                new Status(true, true, 2, 1, 0, view, 0, "", "ip route add 10.42.2.0/24: EEXIST", 0, true, Map.of());
-        assertThat(status.text()).isEqualTo("""
+        Status status = new Status(
+                true,
+                true,
+                2,
+                1,
+                0,
+                view,
+                0,
+                List.of(Code.KERNEL.error("ip route add 10.42.2.0/24: EEXIST")),
+                0,
+                true,
+                Map.of());
+        assertThat(Statuses.text(status)).isEqualTo("""
                 tunnel    up
                 view      complete
                 routes    1 of 2
@@ -54,12 +68,11 @@ class StatusTest {
                 0,
                 view,
                 0,
-                "",
-                "",
+                List.of(),
                 0,
                 true,
                 Map.of(new NodeName("c"), PeerState.REACHABLE, new NodeName("d"), PeerState.ASKED));
-        assertThat(status.text()).endsWith("""
+        assertThat(Statuses.text(status)).endsWith("""
                 peer      b  172.16.165.244  10.42.2.0/24
                 peer      c  172.16.165.9    10.42.3.0/24  (its agent is silent; its host answers through the tunnel)
                 peer      d  172.16.165.7    10.42.4.0/24  (its agent is silent; asking its host)
@@ -69,11 +82,11 @@ class StatusTest {
     @Test
     void notReadyBeforeTheFirstPass() {
         assertThat(Status.STARTING.ready()).isFalse();
-        assertThat(Status.STARTING.text()).isEqualTo("""
+        assertThat(Statuses.text(Status.STARTING)).isEqualTo("""
                 tunnel    down
                 view      incomplete: waiting for a seed
                 routes    0 of 0
-                trouble   starting
+                trouble   starting; ask again in a few seconds
                 """);
     }
 }

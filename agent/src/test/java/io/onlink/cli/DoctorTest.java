@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.http.Endpoint;
+import io.onlink.http.HttpServer;
+import io.onlink.http.Response;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.ProcFiles;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -16,6 +21,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,8 +50,12 @@ class DoctorTest {
         });
     }
 
-    /** The exit status and the output. */
+    /** The exit status and the findings. */
     private String doctor(boolean fix, boolean json, String... flags) throws Exception {
+        return output(fix, json, flags).replaceAll("(?m)^(checked|not judged): .*\n", "");
+    }
+
+    private String output(boolean fix, boolean json, String... flags) throws Exception {
         List<String> all = new ArrayList<>(List.of(flags));
         all.addAll(List.of(
                 "--node-name=a", "--subnet=10.42.1.0/24", "--run-dir=" + directory, "--state-dir=" + directory));
@@ -60,6 +72,71 @@ class DoctorTest {
             assertThat(doctor(false, true)).isEqualTo("0: []\n");
             assertThat(ProcFiles.read("ip_forward")).hasValue(0);
         });
+    }
+
+    @Test
+    void saysWhatItHasCheckedAndWhatNot() throws Exception {
+        onAHost(() -> {
+            String set = IntStream.range(0, 5000)
+                    .mapToObj(i -> "198.18." + i / 250 + "." + i % 250)
+                    .collect(Collectors.joining(","));
+            Namespace.feed(
+                    "nft -f -",
+                    "add table ip f; add set ip f bad { type ipv4_addr; elements = {" + set + "}; };"
+                            + " add chain ip f i { type filter hook input priority 0; }; add rule ip f i ip saddr @bad drop");
+            assertThat(output(false, false)).isEqualTo(NOTHING + """
+        not judged: the firewall set ip f bad has more than 4,096 elements, so rules that use it were not judged
+        not judged: other hosts and the paths to them, because no agent of this version is running here
+        checked: kernel modules, network managers, packet guard, settings, MTU, forwarding, firewall, \
+        connection tracking, routes to 0 peers, workloads, gossip port
+        """);
+            assertThat(output(false, true)).isEqualTo("0: []\n");
+        });
+    }
+
+    @Test
+    void everyPeerIsChecked() throws Exception {
+        onAHost(() -> {
+            run("ip link set tunl0 up");
+            Namespace.feed(
+                    "ip -batch -",
+                    IntStream.range(2, 100)
+                            .mapToObj(i -> "route add 10.42." + i + ".0/24 via 172.16.165." + (100 + i)
+                                    + " dev tunl0 onlink proto 114\n")
+                            .collect(Collectors.joining()));
+            run("ip route add 10.42.99.0/25 dev far");
+            assertThat(doctor(false, false)).startsWith("1: shadowed: packets to the peer's subnet 10.42.99.0/24");
+        });
+    }
+
+    @Test
+    void problemsOfTheAgentAreIncluded() throws Exception {
+        Problem elsewhere = Code.NO_TUNNEL.error("b: no tunnel packet arrives").about("b");
+        Problem here = Code.NAME_IN_USE.error("the name a is in use");
+        onAHost(() -> {
+            assertThat(withAgent(Code.KEY_FILE.note("no key"))).isEqualTo(NOTHING);
+            assertThat(withAgent(elsewhere))
+                    .isEqualTo("0: note: b: no tunnel packet arrives\nnothing on this host blocks the mesh\n");
+            assertThat(withAgent(elsewhere, here))
+                    .isEqualTo("1: name_in_use: the name a is in use\nnote: b: no tunnel packet arrives\n");
+            run("iptables -A INPUT -p 4 -j DROP");
+            assertThat(withAgent(elsewhere)).startsWith("1: firewall_input: ").hasLineCount(1);
+        });
+    }
+
+    private String withAgent(Problem... problems) throws Exception {
+        String page = Stream.of(problems).map(Problem::encode).collect(Collectors.joining());
+        try (HttpServer agent =
+                new HttpServer(List.of(new Endpoint("GET", "/v1/problems", false, () -> Response.lines(200, page))))) {
+            agent.bindUnix(directory.resolve("onlink.sock"));
+            return doctor(false, false);
+        }
+    }
+
+    @Test
+    void fixSaysThatItHasDoneNothing() throws Exception {
+        onAHost(() -> assertThat(doctor(true, false, "--mtu=1500"))
+                .endsWith("\n--fix has no safe repair for this; it has changed nothing\n"));
     }
 
     @Test
@@ -118,8 +195,10 @@ class DoctorTest {
             run("iptables -A INPUT -m conntrack --ctstate ESTABLISHED -j ACCEPT");
             assertThat(doctor(false, false))
                     .startsWith("0: note: new hosts cannot join through this one: port 5114 is open only for ")
-                    .contains("\nnote: the policy of the firewall chain ip filter INPUT accepts IPIP from a peer only ")
-                    .hasLineCount(2);
+                    .contains(
+                            "\nnote: the policy of the firewall chain ip filter INPUT accepts IP protocol 4 (IPIP) from a peer only ")
+                    .endsWith("\nnothing on this host blocks the mesh\n")
+                    .hasLineCount(3);
         });
     }
 
@@ -146,10 +225,11 @@ class DoctorTest {
     void forwardingIsEnabledOnRequest() throws Exception {
         onAHost(() -> {
             String problem = "net.ipv4.ip_forward is 0, so packets between the mesh and this node's subnet are dropped;"
-                    + " run 'sysctl -w net.ipv4.ip_forward=1'";
+                    + " run: sysctl -w net.ipv4.ip_forward=1";
             assertThat(doctor(false, false, "--ip-forward=false")).isEqualTo("1: forwarding: " + problem + "\n");
             assertThat(doctor(true, true, "--ip-forward=false"))
-                    .isEqualTo("0: [{\"check\":\"forwarding\",\"text\":\"" + problem + "\",\"fixed\":true}]\n");
+                    .isEqualTo("0: [{\"check\":\"forwarding\",\"text\":\"" + problem + "\",\"fixed\":true,"
+                            + "\"code\":\"forwarding\",\"command\":\"sysctl -w net.ipv4.ip_forward=1\"}]\n");
             assertThat(doctor(true, false, "--ip-forward=false")).isEqualTo(NOTHING);
         });
     }

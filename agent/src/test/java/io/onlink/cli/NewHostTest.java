@@ -169,12 +169,6 @@ class NewHostTest {
     }
 
     @Test
-    void resultNamesTheSubnetsOfBothFamilies() {
-        assertThat(AgentStarter.connected("subnet    10.50.25.0/24, fd42:0:0:1900::/64 (auto)\npeer      a\n"))
-                .isEqualTo("connected to 1 other host; this host has the subnet 10.50.25.0/24, fd42:0:0:1900::/64");
-    }
-
-    @Test
     void joiningTwiceChangesNothing() throws Exception {
         String invitation = invite(MESH);
         assertThat(join("b", invitation)).isZero();

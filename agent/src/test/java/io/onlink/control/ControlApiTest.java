@@ -2,22 +2,27 @@ package io.onlink.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.agent.PassReport;
+import io.onlink.agent.Reports;
 import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.Version;
+import io.onlink.daemon.Daemon;
+import io.onlink.daemon.Platform;
 import io.onlink.http.Response;
 import io.onlink.mesh.PeerView;
-import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
+import io.onlink.subsystem.Subsystem;
+import io.onlink.subsystem.Subsystems;
+import io.onlink.thread.Resources;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ControlApiTest {
-    private static final Status GOOD = new Status(true, true, 2, 2, 0, PeerView.EMPTY, 0, "", "", 0, true, Map.of());
+    private static final Status GOOD = new Status(true, true, 2, 2, 0, PeerView.EMPTY, 0, List.of(), 0, true, Map.of());
 
     private final LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(1));
 
@@ -25,19 +30,22 @@ class ControlApiTest {
     void aHangingLoopFailsBothHealthPages() throws Exception {
         Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
         AgentMetrics metrics = new AgentMetrics("0", "0", 0);
-        History history = new History(InstantSource.system());
-        try (ControlApi api = new ControlApi(
-                config, metrics, watchdog, new StatusPage(), history, CompletableFuture::new, CompletableFuture::new)) {
+        Subsystems subsystems = new Subsystems(new Resources(), metrics);
+        Subsystem loop = subsystems.add(Statuses.loop(Status.STARTING, null));
+        Daemon agent = new Daemon(config, new Version("0", "0"), Platform.HOST, false);
+        try (ControlApi api = new ControlApi(config, agent, subsystems, watchdog, metrics, Statuses.history())) {
             assertThat(api.live()).isEqualTo(Response.text(200, "alive"));
-            assertThat(api.ready(GOOD)).isEqualTo(Response.text(200, "ready"));
-            assertThat(api.ready(Status.STARTING).status()).isEqualTo(503);
-            while (watchdog.problem().isEmpty()) {
+            assertThat(api.ready().status()).isEqualTo(503);
+            loop.afterPass(Reports.of("event", 0, null, GOOD, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+            assertThat(api.ready()).isEqualTo(Response.text(200, "ready"));
+            while (watchdog.problems().isEmpty()) {
                 watchdog.check();
             }
-            assertThat(api.live()).isEqualTo(Response.text(503, watchdog.problem()));
-            assertThat(api.ready(GOOD))
-                    .isEqualTo(Response.lines(503, "not ready\nloop      " + watchdog.problem() + "\n" + GOOD.text()));
-            watchdog.passed();
+            String hang = watchdog.problems().get(0).toString();
+            assertThat(api.live()).isEqualTo(Response.text(503, hang));
+            assertThat(api.ready())
+                    .isEqualTo(Response.lines(503, "not ready\nloop      " + hang + "\n" + Statuses.text(GOOD)));
+            watchdog.passed(LoopWatchdog.ROUTES);
             assertThat(api.live().status()).isEqualTo(200);
         }
     }

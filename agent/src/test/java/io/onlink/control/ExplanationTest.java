@@ -15,18 +15,25 @@ import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
-import io.onlink.probe.Path;
-import io.onlink.probe.PathVerdict;
 import io.onlink.route.Carrier;
 import io.onlink.route.Change;
 import io.onlink.route.Failure;
 import io.onlink.route.Hop;
 import io.onlink.route.PathFacts;
+import io.onlink.route.Plan;
+import io.onlink.route.ReconcileResult;
 import io.onlink.route.Route;
 import io.onlink.route.SharedIpip;
+import io.onlink.route.Table;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.Way;
 import io.onlink.route.carrier.Selection;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.PathStatus;
+import io.onlink.status.PathVerdict;
+import io.onlink.status.Problem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,8 +44,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ExplanationTest {
-    private final StatusPage page = new StatusPage();
-    private Explanation explanation;
+    private final List<Problem> problems = new ArrayList<>();
+    private List<Prefix> overlay;
+    private PeerView view;
+    private List<Hop> hops;
 
     @BeforeEach
     void joinMesh() throws Exception {
@@ -50,21 +59,41 @@ class ExplanationTest {
                 Set.of(Prefix.parse("10.42.6.0/24")),
                 Set.of(),
                 Set.of());
-        PeerView view = PeerView.of(here, Claims.of("""
+        view = PeerView.of(here, Claims.of("""
                 b 172.16.165.11 10.42.2.0/24 10.42.3.0/24 10.42.4.0/24 fd42:2::/64 @2
                 c 172.16.165.12 10.42.2.0/25 10.42.6.0/24 10.99.1.0/24 @3
                 d 172.16.165.11 10.42.7.0/24 @4
                 """));
-        page.status = new Status(true, true, 3, 2, 0, view, 0, "", "", 0, true, Map.of());
-        page.ownSubnets = config.subnets();
-        page.hops = List.of(hopToB(new SharedIpip(), Family.IPV4, 1480));
+        overlay = config.overlay();
+        hops = List.of(hopToB(new SharedIpip(), Family.IPV4, 1480));
+    }
+
+    private Explanation explanation() {
         Route taken = Route.plain(Prefix.parse("10.42.3.0/24"), Ipv4.parse("172.16.165.11"));
-        page.failures = List.of(new Failure(new Change.AddRoute(taken), "EEXIST", "a conflicting object exists"));
-        page.measured = () -> List.of(
-                new Path(new NodeName("b"), Ipv4.parse("10.42.2.0"), PathVerdict.OK, "ok", true, 412_345, 0, 1480));
-        explanation = new Explanation(
-                config,
-                page,
+        List<Failure> failures =
+                List.of(new Failure(new Change.AddRoute(taken), "EEXIST", "a conflicting object exists"));
+        ReconcileResult result =
+                new ReconcileResult(view, Plan.EMPTY, null, Table.EMPTY, List.of(), failures, true, hops, 1480);
+        NodeStatus.Builder status = new NodeStatus.Builder(Statuses.A, false);
+        Statuses.loop(new Status(true, true, 3, 2, 0, view, 0, List.of(), 0, true, Map.of()), result)
+                .describe(status);
+        status.paths(
+                List.of(new PathStatus(
+                        new NodeName("b"),
+                        Ipv4.parse("10.42.2.0"),
+                        PathVerdict.OK,
+                        "ok",
+                        true,
+                        412_345,
+                        0,
+                        1480,
+                        "ipip")),
+                "");
+        problems.forEach(status::problem);
+        return new Explanation(
+                status.build(),
+                overlay,
+                Optional.empty(),
                 address -> Optional.of(
                         address.family() == Family.IPV6
                                 ? "ol-gre6"
@@ -72,7 +101,7 @@ class ExplanationTest {
     }
 
     private Hop hopToB(Carrier carrier, Family family, int mtu) {
-        Peer b = page.status.view().peers().get(0);
+        Peer b = view.peers().get(0);
         Way way = carrier.to(b, PathFacts.NONE, Set.of()).orElseThrow();
         return new Hop(b.withSubnets(family.among(b.subnets())), way, List.of(way), false, mtu);
     }
@@ -84,8 +113,8 @@ class ExplanationTest {
         Carrier carrier = Selection.of(config.carriers(), config.encrypt(), links, false)
                 .list()
                 .get(0);
-        page.hops = List.of(page.hops.get(0), hopToB(carrier, Family.IPV6, 1476));
-        assertThat(explanation.response("fd42:2::5", false).body()).endsWith("""
+        hops = List.of(hops.get(0), hopToB(carrier, Family.IPV6, 1476));
+        assertThat(explanation().response("fd42:2::5", false).body()).endsWith("""
                 route     fd42:2::/64 encap ip src 172.16.165.33 dst 172.16.165.11 dev ol-gre6
                 carrier   gre6
                 mtu       1476
@@ -94,7 +123,7 @@ class ExplanationTest {
 
     @Test
     void anAddressWithARoute() {
-        assertThat(explanation.response("10.42.2.7", false)).isEqualTo(Response.lines(200, """
+        assertThat(explanation().response("10.42.2.7", false)).isEqualTo(Response.lines(200, """
                 address   10.42.2.7
                 owner     b
                 node_ip   172.16.165.11
@@ -104,7 +133,7 @@ class ExplanationTest {
                 mtu       1480
                 path      ok
                 """));
-        assertThat(explanation.response("10.42.2.7", true).body())
+        assertThat(explanation().response("10.42.2.7", true).body())
                 .isEqualTo("{\"address\":\"10.42.2.7\",\"owner\":\"b\",\"node_ip\":\"172.16.165.11\","
                         + "\"subnet\":\"10.42.2.0/24\",\"route\":\"10.42.2.0/24 via 172.16.165.11 dev tunl0\","
                         + "\"carrier\":\"ipip\",\"mtu\":1480,\"path\":\"ok\"}\n");
@@ -125,27 +154,28 @@ class ExplanationTest {
             172.16.165.11 | the node IP of b: packets to it do not use the tunnel
             """)
     void anAddressWithoutARoute(String address, String reason) {
-        assertThat(explanation.response(address, false).body())
+        assertThat(explanation().response(address, false).body())
                 .endsWith("\nreason    " + reason + "\n")
                 .doesNotContain("\nroute ");
     }
 
     @Test
     void refusedClaimsAreListed() {
-        assertThat(explanation.response("10.42.6.9", false).body()).isEqualTo("""
+        assertThat(explanation().response("10.42.6.9", false).body()).isEqualTo("""
                 address   10.42.6.9
                 refused   c: 10.42.6.0/24 overlaps 10.42.6.0/24, which this host is connected to
                 reason    no claim to this address is accepted
                 """);
-        assertThat(explanation.response("10.42.7.9", true).body())
+        assertThat(explanation().response("10.42.7.9", true).body())
                 .contains("\"refused\":[\"d: node IP 172.16.165.11 belongs to b\"]");
     }
 
     @ParameterizedTest
     @CsvSource({"10.42.1.9, true", "10.42.2.7, true", "10.42.5.9, false"})
     void localProblemsAreListedForLocalTraffic(String address, boolean listed) {
-        page.host = () -> "host    a firewall drops packets\nhost    forwarding is off\n";
-        assertThat(explanation.response(address, false).body().contains("""
+        problems.add(Code.FIREWALL_INPUT.error("a firewall drops packets"));
+        problems.add(Code.FORWARDING.error("forwarding is off"));
+        assertThat(explanation().response(address, false).body().contains("""
                 host      a firewall drops packets
                 host      forwarding is off
                 """)).isEqualTo(listed);
@@ -153,6 +183,6 @@ class ExplanationTest {
 
     @Test
     void otherTextIsRefused() {
-        assertThat(explanation.response("b", false).status()).isEqualTo(400);
+        assertThat(explanation().response("b", false).status()).isEqualTo(400);
     }
 }

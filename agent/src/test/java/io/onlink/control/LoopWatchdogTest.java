@@ -3,6 +3,7 @@ package io.onlink.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -12,13 +13,24 @@ class LoopWatchdogTest {
     void onlyAHangingLoopIsReported(int resync) {
         LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(resync));
         pass(watchdog, 3 * resync + 115);
-        assertThat(watchdog.problem()).isEmpty();
+        assertThat(watchdog.problems()).isEmpty();
         pass(watchdog, 10);
-        assertThat(watchdog.problem())
+        assertThat(watchdog.problems())
+                .singleElement()
+                .asString()
                 .startsWith("the route loop hangs: no pass for ")
-                .endsWith(" s; restart the agent (a restart changes no route)");
-        watchdog.passed();
-        assertThat(watchdog.problem()).isEmpty();
+                .endsWith(" s; restart the agent (a restart changes no route): systemctl restart onlink");
+        watchdog.passed(LoopWatchdog.ROUTES);
+        assertThat(watchdog.problems()).isEmpty();
+    }
+
+    @Test
+    void anotherThreadIsWatchedOnceItHasRun() {
+        LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(30));
+        watchdog.passed("the encryption thread");
+        pass(watchdog, 215);
+        watchdog.passed(LoopWatchdog.ROUTES);
+        assertThat(watchdog.problems()).singleElement().asString().startsWith("the encryption thread hangs");
     }
 
     private static void pass(LoopWatchdog watchdog, int seconds) {

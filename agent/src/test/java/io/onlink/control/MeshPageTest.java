@@ -10,6 +10,7 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerState;
 import io.onlink.mesh.PeerView;
+import io.onlink.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,11 +78,12 @@ class MeshPageTest {
                 0,
                 new PeerView(others, List.of()),
                 0,
-                "",
-                "",
+                List.of(),
                 0,
                 true,
                 Map.of(new NodeName("h2"), PeerState.UNDERLAY));
-        return MeshPage.text(new ConfigReader().read(flags, environment), SELF, status);
+        NodeStatus.Builder node = new NodeStatus.Builder(new NodeStatus.Self("a", SELF, List.of(), "", "off"), false);
+        Statuses.loop(status, null).describe(node);
+        return MeshPage.text(new ConfigReader().read(flags, environment), node.build());
     }
 }

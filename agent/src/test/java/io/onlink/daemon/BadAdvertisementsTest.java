@@ -6,6 +6,7 @@ import io.onlink.Seeded;
 import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.control.Statuses;
 import io.onlink.gossip.GeneratedMembers;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -111,7 +112,7 @@ class BadAdvertisementsTest {
                 .as("refused for another reason than a missing kind of link")
                 .allMatch(failure -> failure.errno().matches("EOPNOTSUPP|ENODEV"));
         assertThat(Namespace.run("ip route show 10.42.2.0/24 proto 114"))
-                .as(report.status()::text)
+                .as(() -> Statuses.text(report.status()))
                 .matches("10.42.2.0/24 (via 172.16.165.244 dev tunl1|dev ol-i-b).*");
     }
 }

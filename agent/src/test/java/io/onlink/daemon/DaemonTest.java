@@ -15,7 +15,7 @@ class DaemonTest {
     @Test
     void leaveIsRefusedWhileStopping() throws Exception {
         Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
-        Daemon daemon = new Daemon(config, new Version("0", "0"));
+        Daemon daemon = new Daemon(config, new Version("0", "0"), Platform.HOST, false);
         CompletionStage<Response> asked = daemon.requestLeave();
         daemon.refuseLeave();
         Response stopping = Response.text(

@@ -11,11 +11,10 @@ import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
 import io.onlink.control.MeshPage;
 import io.onlink.control.StatusJson;
-import io.onlink.control.StatusPage;
+import io.onlink.control.Statuses;
 import io.onlink.gossip.AdvertisementCodec;
 import io.onlink.gossip.Membership;
 import io.onlink.host.HostWatch;
-import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -23,7 +22,6 @@ import io.onlink.ipsec.EspProtection;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.KeyMessage;
-import io.onlink.ipsec.PairStatus;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.mesh.Advertisement;
@@ -54,14 +52,17 @@ import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.carrier.Selection;
 import io.onlink.state.PeerCacheFile;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.PairStatus;
+import io.onlink.subsystem.LoopStatus;
 import io.onlink.subsystem.PacketGuard;
+import io.onlink.subsystem.Subsystem;
 import io.onlink.thread.Resources;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -79,7 +80,7 @@ final class WiredAgent implements AutoCloseable {
     private final Resources resources = new Resources();
     private final EventQueue events = new EventQueue();
     private final History history = new History(InstantSource.system());
-    private final StatusPage page = new StatusPage();
+    private final List<Subsystem> subsystems = new ArrayList<>();
     private final Random random;
     private final Config config;
     private final LinuxKernel kernel;
@@ -97,7 +98,7 @@ final class WiredAgent implements AutoCloseable {
         kernel = resources.add(LinuxKernel.open(config.tunnel()));
         metrics = new AgentMetrics("test", "test", Integer.MAX_VALUE);
         PacketGuard guard = resources.add(PacketGuard.choose(config, history));
-        metrics.add(guard::measure);
+        metrics.add(guard);
         TunnelSettings links = new TunnelSettings(config.tunnel(), config.subnets(), NODE_IP, 0, "", true);
         Carriers carriers = Selection.of(config.carriers(), config.encrypt(), links, guard.coversCarriers());
         ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority);
@@ -123,14 +124,21 @@ final class WiredAgent implements AutoCloseable {
                 ChoiceOptions.of(self, rules, List.of(Prefix.parse("10.0.0.0/8")), 24), Optional.empty(), now);
 
         HistoryRecorder recorder = new HistoryRecorder(history, new ChangeAttribution());
-        HostWatch host = new HostWatch(kernel, links, 5114, OriginalState.in(config.stateDir()), nanos -> {});
-        observers.add(page::update);
+        HostWatch host = new HostWatch(kernel, links, carriers, 5114);
+        subsystems.addAll(List.of(new LoopStatus("a", config.tunnel(), history), guard));
+        subsystems.forEach(subsystem -> observers.add(subsystem::afterPass));
         PassMetrics passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
         metrics.add(passMetrics);
         observers.add(passMetrics::count);
         observers.add(new ConvergenceTimer(metrics::converged)::record);
         observers.add(report -> recorder.record(report, now));
-        observers.add(report -> host.problems(report.result(), Set.of()));
+        observers.add(report -> {
+            try {
+                host.check(report.result().dump(), report.result().hops(), report.paths(), true);
+            } catch (KernelException e) {
+                throw new AssertionError(e);
+            }
+        });
         links.firstSubnets().forEach(subnet -> probe(subnet.family()));
     }
 
@@ -139,7 +147,12 @@ final class WiredAgent implements AutoCloseable {
         observers.add(report -> {
             prober.peers(Target.after(report.result(), heard.alive(), report.paths(), family), 1480, now);
             prober.tick(now);
-            assertThat(StatusJson.paths(prober.paths(now), Map.of())).startsWith("[");
+        });
+        subsystems.add(new Subsystem() {
+            @Override
+            public void describe(NodeStatus.Builder to) {
+                to.paths(prober.paths(now), "");
+            }
         });
     }
 
@@ -182,11 +195,13 @@ final class WiredAgent implements AutoCloseable {
         now += TimeUnit.SECONDS.toNanos(11);
         events.pathsChanged();
         DrivenAgent.handle(agent, events);
-        assertThat(last.result()).as(last.status().trouble()).isNotNull();
+        assertThat(last.result()).as(last.status().problems()::toString).isNotNull();
         observers.forEach(observer -> observer.accept(last));
+        NodeStatus status = Statuses.of(subsystems.toArray(Subsystem[]::new));
         assertThat(List.of(
-                        StatusJson.status(true, page.status, page.text(), Map.of()),
-                        MeshPage.text(config, NODE_IP, page.status),
+                        StatusJson.status(status),
+                        StatusJson.paths(status),
+                        MeshPage.text(config, status),
                         history.json(),
                         metrics.scrape("")))
                 .noneMatch(String::isEmpty);

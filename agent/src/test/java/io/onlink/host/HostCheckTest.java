@@ -7,6 +7,9 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.firewall.BlockingRule;
 import io.onlink.linux.firewall.BlockingRule.Owner;
 import io.onlink.linux.firewall.BlockingRule.Way;
+import io.onlink.route.Outer;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,57 +19,65 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HostCheckTest {
-    private static final Map<String, Integer> ON = Map.of("tunl0", 1, "mybr0", 1);
-    private static final Map<Ipv4, String> DETOUR = Map.of(Ipv4.parse("172.16.168.113"), "eth1");
+    private static final Ipv4 PEER = Ipv4.parse("172.16.168.113");
 
-    private static List<String> texts(Map<String, Integer> forwarding, int filter, BlockingRule... rules) {
-        return texts(new HostFacts(
-                "tunl0", "eth0", forwarding, filter, DETOUR, Map.of(), Map.of(), List.of(rules), false, 0, Set.of()));
+    private List<String> notForwarding = List.of();
+    private Map<Ipv4, String> detours = Map.of();
+    private Map<Ipv4, Ipv4> sources = Map.of();
+    private Map<Prefix, String> shadowed = Map.of();
+    private Set<Ipv4> fixed = Set.of();
+    private boolean legacy;
+    private int tracked = 94;
+
+    private List<Problem> problems(BlockingRule... rules) {
+        return HostCheck.problems(new HostFacts(
+                "tunl0",
+                "eth0",
+                "br0",
+                notForwarding,
+                detours,
+                sources,
+                shadowed,
+                List.of(rules),
+                Set.of(Outer.IPIP, Outer.ESP),
+                legacy,
+                tracked,
+                fixed));
     }
 
-    private static List<String> texts(HostFacts facts) {
-        return HostCheck.problems(facts).stream()
-                .map(problem -> problem.kind().label() + ": " + problem.text())
+    private List<String> texts(BlockingRule... rules) {
+        return problems(rules).stream()
+                .map(problem -> problem.code().label() + ": " + problem)
                 .toList();
     }
 
     @Test
     void healthyHostHasNoProblems() {
-        assertThat(texts(ON, 0)).isEmpty();
-    }
-
-    @Test
-    void disabledForwardingIsReported() {
-        assertThat(texts(Map.of("tunl0", 0, "mybr0", 1), 0))
-                .containsExactly("forwarding: net.ipv4.conf.tunl0.forwarding is 0: packets that arrive on tunl0 are not"
-                        + " forwarded; set it to 1, or ip-forward to true");
+        assertThat(texts()).isEmpty();
     }
 
     /** sysctl(8) wants a slash for the dot in the name of a link. */
-    @Test
-    void sysctlNameOfVlanLinkIsCorrect() {
-        assertThat(texts(Map.of("br0.7", 0), 0))
-                .singleElement()
-                .asString()
-                .startsWith("forwarding: net.ipv4.conf.br0/7.forwarding is 0: packets that arrive on br0.7 ");
-    }
-
     @ParameterizedTest
-    @CsvSource({"0, 0, 0", "0, 1, 1", "1, 0, 1", "1, 2, 2", "2, 1, 2", "2, 0, 2"})
-    void looseFilterOverridesStrictFilter(int all, int own, int effective) {
-        assertThat(HostCheck.effectiveFilter(all, own)).isEqualTo(effective);
+    @CsvSource({
+        "conf/tunl0/forwarding, net.ipv4.conf.tunl0.forwarding",
+        "conf/br0.7/forwarding, net.ipv4.conf.br0/7.forwarding"
+    })
+    void disabledForwardingIsReported(String path, String name) {
+        notForwarding = List.of(path);
+        assertThat(texts())
+                .containsExactly("forwarding: " + name
+                        + " is 0, so packets between the mesh and this node's subnet are dropped; run: sysctl -w "
+                        + name + "=1");
     }
 
     @Test
     void strictFilterIsReportedForAsymmetricRoutes() {
-        assertThat(texts(ON, 2)).isEmpty();
-        assertThat(texts(ON, 1))
-                .containsExactly("rp_filter: rp_filter is strict on eth0 (1, the higher value of net.ipv4.conf.all and"
-                        + " net.ipv4.conf.eth0), but the route to the peer 172.16.168.113 leads through eth1: its packets"
-                        + " that arrive on eth0 are dropped; set net.ipv4.conf.eth0.rp_filter to 2");
-        assertThat(HostCheck.problems(new HostFacts(
-                        "tunl0", "eth0", ON, 1, Map.of(), Map.of(), Map.of(), List.of(), false, 94, Set.of())))
-                .isEmpty();
+        detours = Map.of(PEER, "eth1");
+        assertThat(texts())
+                .containsExactly(
+                        "rp_filter: rp_filter is strict on eth0 (1, the higher value of net.ipv4.conf.all and"
+                                + " net.ipv4.conf.eth0), but the route to the peer 172.16.168.113 leads through eth1: its packets"
+                                + " that arrive on eth0 are dropped; to make it loose: sysctl -w net.ipv4.conf.eth0.rp_filter=2");
     }
 
     private static BlockingRule rule(Owner owner, String base, String chain, long handle, Way way) {
@@ -76,15 +87,21 @@ class HostCheckTest {
     private static BlockingRule rule(
             Owner owner, String base, String chain, long handle, Way way, boolean passesReplies) {
         return new BlockingRule(
-                owner, base, chain, handle, way, "tunl0", way.isGossip() ? 5114 : 0, Optional.empty(), passesReplies);
+                owner,
+                base,
+                chain,
+                handle,
+                way,
+                "tunl0",
+                way == Way.GOSSIP_IN ? new Outer(17, 5114) : Outer.IPIP,
+                Optional.empty(),
+                passesReplies);
     }
 
     /** Each program has a command of its own, because it overwrites or rejects rules of others. */
     @Test
     void droppingFirewallIsReportedWithRemedy() {
         assertThat(texts(
-                        ON,
-                        0,
                         rule(Owner.UFW, "ip filter INPUT", "ip filter INPUT", 0, Way.FROM_PEER),
                         rule(
                                 Owner.FIREWALLD,
@@ -96,52 +113,63 @@ class HostCheckTest {
                         rule(Owner.DOCKER, "ip filter FORWARD", "ip filter FORWARD", 0, Way.FROM_SUBNET),
                         rule(Owner.NFTABLES, "inet fw out", "inet fw out", 0, Way.TO_PEER)))
                 .containsExactly(
-                        "firewall_input: the policy of the firewall chain ip filter INPUT drops IPIP (protocol 4) from"
-                                + " peers; to allow this: ufw allow from PEER, for each peer",
+                        "firewall_input: the policy of the firewall chain ip filter INPUT drops IP protocol 4 (IPIP) from peers; to allow this:"
+                                + " sed -i '/^# End required lines/a -A ufw-before-input -p 4 -j ACCEPT' /etc/ufw/before.rules; ufw reload",
                         "firewall_input: a rule of the firewall chain inet firewalld filter_INPUT ('nft -a list chain"
-                                + " inet firewalld filter_INPUT', handle 7) drops IPIP (protocol 4) from peers; to"
+                                + " inet firewalld filter_INPUT', handle 7) drops IP protocol 4 (IPIP) from peers; to"
                                 + " allow this: firewall-cmd --permanent --add-protocol=ipencap; firewall-cmd --reload",
                         "firewall_forward: a rule of the firewall chain ip filter DOCKER ('nft -a list chain ip filter"
-                                + " DOCKER', handle 4) drops packets from tunl0 to this node's subnet; to allow this:"
-                                + " iptables -I DOCKER-USER -i tunl0 -j ACCEPT; iptables -I DOCKER-USER -o tunl0 -j"
-                                + " ACCEPT  # repeat for ol-+",
-                        "firewall_input: the policy of the firewall chain inet fw out drops IPIP (protocol 4) to peers;"
+                                + " DOCKER', handle 4) drops packets from tunl0 to this node's subnet; to allow this: for link in tunl0 ol-+; do"
+                                + " iptables -I DOCKER-USER -i $link -j ACCEPT; iptables -I DOCKER-USER -o $link -j ACCEPT; done",
+                        "firewall_input: the policy of the firewall chain inet fw out drops IP protocol 4 (IPIP) to peers;"
                                 + " to allow this: nft insert rule inet fw out ip protocol 4 accept");
+    }
+
+    @Test
+    void droppedCarrierThatNoPeerUsesIsANote() {
+        BlockingRule rule = new BlockingRule(
+                Owner.UFW,
+                "ip filter INPUT",
+                "ip filter ufw-user-input",
+                3,
+                Way.FROM_PEER,
+                "eth0",
+                Outer.FOU,
+                Optional.empty(),
+                true);
+        assertThat(problems(rule))
+                .singleElement()
+                .returns(true, Problem::isNote)
+                .returns("ufw prepend allow 5117/udp", Problem::command);
     }
 
     /** Probes and gossip in both directions keep the connections open, and packets with another source arrive. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            FROM_PEER | the policy of the firewall chain ip filter INPUT accepts IPIP from a peer only while this host\
+            FROM_PEER | the policy of the firewall chain ip filter INPUT accepts IP protocol 4 (IPIP) from a peer only while this host\
              sends to it; to accept it always: iptables -I INPUT -p 4 -j ACCEPT
             GOSSIP_IN | new hosts cannot join through this one: port 5114 is open only for hosts that this one contacts;\
              to open it: iptables -I INPUT -p tcp --dport 5114 -j ACCEPT; iptables -I INPUT -p udp --dport 5114 -j ACCEPT
             SUBNET_SOURCE | peers do not see the addresses of this node's workloads: the policy of the firewall chain ip\
-             filter INPUT replaces them; to keep them: iptables -I INPUT -o tunl0 -j ACCEPT
+             filter INPUT replaces them; to keep them: for link in tunl0 ol-+; do iptables -I INPUT -o $link -j ACCEPT; done
             """)
     void harmlessRulesAreOnlyNoted(Way way, String text) {
         BlockingRule rule = rule(Owner.IPTABLES, "ip filter INPUT", "ip filter INPUT", 0, way, true);
-        assertThat(HostCheck.problems(new HostFacts(
-                        "tunl0", "eth0", ON, 0, Map.of(), Map.of(), Map.of(), List.of(rule), false, 0, Set.of())))
-                .singleElement()
-                .matches(HostProblem::isNote)
-                .extracting(HostProblem::text)
-                .isEqualTo(text);
+        assertThat(problems(rule)).singleElement().matches(Problem::isNote).hasToString(text);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            DOCKER   | ip6 filter FORWARD | ol-gre6 | ip6tables -I DOCKER-USER -i ol-+ -j ACCEPT;
-            UFW      | ip filter FORWARD  | ol-u-b  | ufw route allow in on ol-+;
-            NFTABLES | inet fw forward    | ol-u-b  | nft insert rule inet fw forward iifname 'ol-*' accept;
+            DOCKER   | ip6 filter FORWARD | ol-gre6 | for link in tunl0 ol-+; do ip6tables -I DOCKER-USER -i $link -j ACCEPT;
+            UFW      | ip filter FORWARD  | ol-u-b  | for link in tunl0 ol-+; do ufw route allow in on $link; ufw route allow out on $link; done
+            NFTABLES | inet fw forward    | ol-u-b  | for link in tunl0 'ol-*'; do nft insert rule inet fw forward iifname "$link" accept;
+            FIREWALLD | inet firewalld f  | tunl0   | firewall-cmd --permanent --zone=trusted --add-interface=tunl0 --add-interface=ol-+ --add-interface=br0;
             UFW      | ip filter FORWARD  | eth0    | accept packets between the mesh's subnets on eth0, or set direct to off
             """)
     void adviceFitsTheLinkOfTheRoute(Owner owner, String base, String link, String advice) {
-        BlockingRule rule = new BlockingRule(owner, base, base, 0, Way.TO_SUBNET, link, 0, Optional.empty(), false);
-        assertThat(texts(ON, 0, rule))
-                .singleElement()
-                .asString()
-                .contains("drops packets from " + link, "to allow this: " + advice);
+        BlockingRule rule =
+                new BlockingRule(owner, base, base, 0, Way.TO_SUBNET, link, new Outer(6, 0), Optional.empty(), false);
+        assertThat(texts(rule)).singleElement().asString().contains("drops packets from " + link, advice);
     }
 
     @Test
@@ -153,10 +181,10 @@ class HostCheckTest {
                 2,
                 Way.TO_SUBNET,
                 "tunl0",
-                0,
+                new Outer(6, 0),
                 Optional.of(Ipv4.parse("10.42.1.2")),
                 false);
-        assertThat(texts(ON, 0, rule))
+        assertThat(texts(rule))
                 .singleElement()
                 .asString()
                 .contains("drops packets from tunl0 to 10.42.1.2;", "\"allow-direct-routing\": true");
@@ -164,29 +192,17 @@ class HostCheckTest {
 
     @Test
     void legacyIptablesIsReported() {
-        assertThat(HostCheck.problems(new HostFacts(
-                        "tunl0", "eth0", ON, 0, Map.of(), Map.of(), Map.of(), List.of(), true, 0, Set.of())))
-                .extracting(HostProblem::kind)
-                .containsExactly(HostProblem.Kind.FIREWALL_FORWARD);
+        legacy = true;
+        assertThat(problems()).extracting(Problem::code).containsExactly(Code.FIREWALL_FORWARD);
     }
 
     /** An address that keepalived moves between hosts cannot be the node IP. */
     @ParameterizedTest
     @CsvSource({"192.0.2.7, 'set node-ip to 192.0.2.7, or set'", "192.0.2.8, set"})
-    void wrongSourceAddressIsReported(String fixed, String advice) {
-        Map<Ipv4, Ipv4> sources = Map.of(Ipv4.parse("172.16.168.113"), Ipv4.parse("192.0.2.7"));
-        assertThat(texts(new HostFacts(
-                        "tunl0",
-                        "eth0",
-                        ON,
-                        0,
-                        Map.of(),
-                        sources,
-                        Map.of(),
-                        List.of(),
-                        false,
-                        0,
-                        Set.of(Ipv4.parse(fixed)))))
+    void wrongSourceAddressIsReported(String address, String advice) {
+        sources = Map.of(PEER, Ipv4.parse("192.0.2.7"));
+        fixed = Set.of(Ipv4.parse(address));
+        assertThat(texts())
                 .containsExactly(
                         "source: packets from tunl0 to the peer 172.16.168.113 have the source 192.0.2.7, not the"
                                 + " node IP: the peer's packet guard drops them; " + advice
@@ -195,17 +211,17 @@ class HostCheckTest {
 
     @Test
     void fullConnectionTrackingIsReported() {
-        assertThat(texts(new HostFacts(
-                        "tunl0", "eth0", ON, 0, Map.of(), Map.of(), Map.of(), List.of(), false, 95, Set.of())))
+        tracked = 95;
+        assertThat(texts())
                 .containsExactly("conntrack: the connection tracking table is at least 95% full; when it is full, new"
-                        + " connections are dropped; raise net.netfilter.nf_conntrack_max");
+                        + " connections are dropped; to double it: sysctl -w net.netfilter.nf_conntrack_max="
+                        + "$((2 * $(sysctl -n net.netfilter.nf_conntrack_max)))");
     }
 
     @Test
     void routeWithPriorityOverOursIsReported() {
-        Map<Prefix, String> shadowed = Map.of(Prefix.parse("10.42.2.0/24"), "eth0");
-        assertThat(texts(new HostFacts(
-                        "tunl0", "eth0", ON, 0, Map.of(), Map.of(), shadowed, List.of(), false, 0, Set.of())))
+        shadowed = Map.of(Prefix.parse("10.42.2.0/24"), "eth0");
+        assertThat(texts())
                 .containsExactly(
                         "shadowed: packets to the peer's subnet 10.42.2.0/24 leave through eth0, not through tunl0:"
                                 + " another route or rule has priority; see 'ip rule' and 'ip route get 10.42.2.0'");

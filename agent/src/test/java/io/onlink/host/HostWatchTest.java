@@ -3,60 +3,63 @@ package io.onlink.host;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
+import io.onlink.route.Carriers;
+import io.onlink.route.Change;
 import io.onlink.route.KernelException;
+import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
 import io.onlink.route.TunnelSettings;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
+import io.onlink.status.Problem;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("netns")
 class HostWatchTest {
-    private static final TunnelSettings LINKS = new TunnelSettings(
-            Namespace.TUNNEL, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+    private static final TunnelSettings LINKS = links("10.42.1.0/24", false);
     private static final PeerView B_AND_C =
             PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.2.0/24\nc 172.16.165.245 10.42.3.0/24"));
 
-    @TempDir
-    private Path directory;
+    private LinuxKernel kernel;
+    private HostWatch watch;
+    private ReconcileResult result;
 
-    private final List<Duration> scheduled = new ArrayList<>();
-
-    private interface Body {
-        void run(LinuxKernel kernel, HostWatch watch) throws Exception;
+    private static TunnelSettings links(String subnet, boolean forwarding) {
+        return new TunnelSettings(
+                Namespace.TUNNEL, List.of(Prefix.parse(subnet)), Ipv4.parse("172.16.165.33"), 0, "", forwarding);
     }
 
-    private void onAHost(Body body) throws Exception {
+    private void onAHost(Namespace.Body body) throws Exception {
         Namespace.inside(() -> {
             run("ip address add 172.16.165.33/24 dev far");
-            try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
-                body.run(
-                        kernel,
-                        new HostWatch(
-                                kernel,
-                                LINKS,
-                                5114,
-                                OriginalState.in(directory),
-                                nanos -> scheduled.add(Duration.ofNanos(nanos))));
+            run("sysctl -w net.ipv4.ip_forward=1");
+            try (LinuxKernel opened = LinuxKernel.open(Namespace.TUNNEL)) {
+                kernel = opened;
+                body.run();
             }
         });
     }
 
-    private static ReconcileResult pass(LinuxKernel kernel) throws KernelException {
-        return new Reconciler(kernel, LINKS, Integer.MAX_VALUE, List.of()).reconcile(dump -> B_AND_C, dst -> true);
+    private void pass(TunnelSettings links, PeerView view) throws KernelException {
+        result = new Reconciler(kernel, links, Integer.MAX_VALUE, List.of()).reconcile(dump -> view, dst -> true);
+        watch = new HostWatch(kernel, links, Carriers.PLAIN, 5114);
+    }
+
+    private List<String> check(boolean all) throws KernelException {
+        return watch.check(result.dump(), result.hops(), PathFacts.NONE, all).stream()
+                .map(Problem::text)
+                .toList();
     }
 
     /** Adds a rule that has priority over the route to a peer. */
@@ -67,50 +70,83 @@ class HostWatchTest {
 
     @Test
     void refusedRouteDoesNotHideOtherProblems() throws Exception {
-        onAHost((kernel, watch) -> {
+        onAHost(() -> {
             run("ip route add 10.42.2.0/24 dev far proto static");
             shadow("10.42.3.0/24");
-            ReconcileResult result = pass(kernel);
+            pass(LINKS, B_AND_C);
             assertThat(result.failures()).singleElement().asString().contains("ip route add 10.42.2.0/24");
-            watch.check(result, Set.of(), 0);
-            assertThat(watch.text())
-                    .contains("to the peer's subnet 10.42.3.0/24 leave through far")
-                    .doesNotContain("10.42.2.0");
+            assertThat(check(false))
+                    .singleElement()
+                    .asString()
+                    .contains("to the peer's subnet 10.42.3.0/24 leave through far");
+        });
+    }
+
+    @Test
+    void routeThatTheLoopHasRemovedIsNotShadowed() throws Exception {
+        onAHost(() -> {
+            run("ip route add default via 172.16.165.1");
+            pass(LINKS, B_AND_C);
+            run("ip route del 10.42.2.0/24");
+            assertThat(check(false)).isEmpty();
+        });
+    }
+
+    @Test
+    void allPeersAreCheckedInTurn() throws Exception {
+        String claims = IntStream.range(2, 2 + 3 * HostWatch.GROUP)
+                .mapToObj(i -> "h" + (100 + i) + " 172.16.165." + (100 + i) + " 10.42." + i + ".0/24")
+                .collect(Collectors.joining("\n"));
+        onAHost(() -> {
+            pass(LINKS, PeerView.of(Claims.atA(), Claims.of(claims)));
+            shadow("10.42.97.0/24");
+            assertThat(List.of(check(false), check(false))).allMatch(List::isEmpty);
+            // Once it is found, it stays while the other peers have their turn.
+            assertThat(List.of(check(false), check(false), check(false))).allMatch(found -> found.size() == 1);
+            run("ip rule del to 10.42.97.0/24 table 77");
+            assertThat(check(false)).isEmpty();
+            shadow("10.42.50.0/24");
+            assertThat(check(true)).singleElement().asString().contains("10.42.50.0/24");
+        });
+    }
+
+    /** The higher value counts, so loose (2) beats strict (1). */
+    @ParameterizedTest
+    @CsvSource({"0, 0, 0", "0, 1, 1", "1, 0, 1", "1, 2, 0", "2, 1, 0", "2, 0, 0"})
+    void looseFilterOverridesStrictFilter(int all, int own, int problems) throws Exception {
+        onAHost(() -> {
+            pass(LINKS, B_AND_C);
+            run("ip route add 172.16.165.244 dev " + Namespace.TUNNEL + " src 172.16.165.33");
+            run("sysctl -w net.ipv4.conf.all.rp_filter=" + all + " net.ipv4.conf.far.rp_filter=" + own);
+            assertThat(check(false)).hasSize(problems);
+        });
+    }
+
+    @Test
+    void passEnablesForwardingOnTheTunnel() throws Exception {
+        onAHost(() -> {
+            run("sysctl -w net.ipv4.conf." + Namespace.TUNNEL + ".forwarding=0");
+            pass(LINKS, B_AND_C);
+            assertThat(check(false))
+                    .singleElement()
+                    .asString()
+                    .startsWith("net.ipv4.conf." + Namespace.TUNNEL + ".forwarding is 0");
+            pass(links("10.42.1.0/24", true), B_AND_C);
+            assertThat(result.applied())
+                    .map(Change::toString)
+                    .containsExactly("sysctl -w net.ipv4.conf." + Namespace.TUNNEL + ".forwarding=1");
+            assertThat(check(false)).isEmpty();
         });
     }
 
     @Test
     void ipv6OnlyNodeNeedsOnlyIpv6Forwarding() throws Exception {
-        TunnelSettings links =
-                new TunnelSettings(Namespace.TUNNEL, Prefix.parse("fd42:1::/64"), LINKS.nodeIp(), 0, "", false);
-        onAHost((kernel, other) -> {
-            HostWatch watch = new HostWatch(kernel, links, 5114, OriginalState.in(directory), nanos -> {});
-            ReconcileResult result =
-                    new Reconciler(kernel, links, Integer.MAX_VALUE, List.of()).reconcile(dump -> B_AND_C, dst -> true);
+        onAHost(() -> {
+            pass(links("fd42:1::/64", false), B_AND_C);
             run("sysctl -w net.ipv4.ip_forward=0 net.ipv6.conf.all.forwarding=0");
-            assertThat(watch.problems(result, Set.of()))
-                    .singleElement()
-                    .asString()
-                    .contains("net.ipv6.conf.all.forwarding is 0");
+            assertThat(check(false)).singleElement().asString().contains("net.ipv6.conf.all.forwarding is 0");
             run("sysctl -w net.ipv6.conf.all.forwarding=1");
-            assertThat(watch.problems(result, Set.of())).isEmpty();
-        });
-    }
-
-    @Test
-    void frequentChecksAreCombined() throws Exception {
-        onAHost((kernel, watch) -> {
-            ReconcileResult result = pass(kernel);
-            watch.check(result, Set.of(), 0);
-            shadow("10.42.3.0/24");
-            watch.check(result, Set.of(), Duration.ofMillis(300).toNanos());
-            watch.check(result, Set.of(), Duration.ofMillis(400).toNanos());
-            assertThat(scheduled).containsExactly(Duration.ofMillis(700));
-            assertThat(watch.counts()).doesNotContainKey("shadowed");
-            watch.check(result, Set.of(), Duration.ofSeconds(1).toNanos());
-            assertThat(watch.counts()).containsEntry("shadowed", 1);
-            watch.check(result, Set.of(), Duration.ofMillis(1900).toNanos());
-            assertThat(scheduled).containsExactly(Duration.ofMillis(700), Duration.ofMillis(100));
+            assertThat(check(false)).isEmpty();
         });
     }
 }

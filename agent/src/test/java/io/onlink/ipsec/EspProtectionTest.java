@@ -6,6 +6,7 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
@@ -38,7 +39,7 @@ class EspProtectionTest {
             result -> {});
 
     private static Advertisement run(long generation, Ipv4 nodeIp) {
-        return new Advertisement(B.name(), generation, generation, nodeIp, 5114, B.subnets(), 1, "test");
+        return Advertisements.of(B.name(), generation, generation, nodeIp, 5114, B.subnets(), 1, "test");
     }
 
     @Test

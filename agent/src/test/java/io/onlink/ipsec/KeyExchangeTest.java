@@ -6,10 +6,10 @@ import static io.onlink.ipsec.TwoNodes.REQUIRE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.onlink.ipsec.PairStatus.Kind;
 import io.onlink.ipsec.TwoNodes.Host;
 import io.onlink.mesh.Feature;
 import io.onlink.route.Outer;
+import io.onlink.status.PairStatus.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -9,6 +9,7 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
+import io.onlink.status.PairStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

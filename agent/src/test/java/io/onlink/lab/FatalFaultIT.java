@@ -69,7 +69,7 @@ class FatalFaultIT {
             Netns.run("prlimit", pid, "--nofile=3:");
             net.awaitLog(1, "this host may be isolated");
             Netns.run("prlimit", pid, "--nofile=1024:");
-            net.awaitLog(1, "hears other nodes again");
+            net.awaitLog(1, "resolved: this host may be isolated");
             assertThat(net.routes(1)).isEqualTo(net.routesTo(2));
         }
     }

@@ -137,7 +137,7 @@ class ForeignIT {
         net.agent(2);
         net.awaitRoutes(1, net.routesTo(2));
         net.ip(1, "route prepend 10.42.2.0/24 via 172.31.7.2 dev eth0 proto static");
-        net.awaitLog(1, "WARN  host: packets to the peer's subnet 10.42.2.0/24 leave through eth0");
+        net.awaitLog(1, "WARN  packets to the peer's subnet 10.42.2.0/24 leave through eth0");
         awaitMetric(1, "onlink_host_obstacles{kind=\"shadowed\"} 1.0");
         assertThat(net.routes(1)).isEqualTo(net.routesTo(2));
         net.ip(1, "route del 10.42.2.0/24 proto static");

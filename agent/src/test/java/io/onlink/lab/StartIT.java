@@ -107,7 +107,7 @@ class StartIT extends OnHosts {
         assertThat(net.log(1)).contains("WARN  " + trouble);
         assertThat(net.onlink(1, "status")).contains("tunnel    up").contains("http      " + trouble);
         other.destroyForcibly().waitFor();
-        net.awaitLog(1, "serving health and metrics at 127.0.0.1:5115");
+        net.awaitLog(1, "resolved: " + trouble);
         assertThat(net.metrics(1)).contains("onlink_tunnel_up 1");
         assertThat(net.onlink(1, "status")).doesNotContain("http      ");
         assertThat(net.logged(1, trouble)).as("logged once").isOne();

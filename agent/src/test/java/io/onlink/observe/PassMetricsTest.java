@@ -22,19 +22,11 @@ import io.onlink.route.Failure;
 import io.onlink.route.FakeKernel;
 import io.onlink.route.Hops;
 import io.onlink.route.KernelException;
-import io.onlink.route.LinkCounters;
 import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
 import io.onlink.route.TunnelSettings;
-import io.onlink.route.ReconcileResult;
-import io.onlink.route.Reconciler;
-import io.onlink.route.Route;
-import io.onlink.route.SharedIpip;
-import io.onlink.route.Table;
-import io.onlink.route.TunnelSettings;
-import io.onlink.route.Via;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -75,7 +67,7 @@ class PassMetricsTest {
             String trigger, PeerView view, @Nullable ReconcileResult result, boolean unexplained) {
         int desired = result == null ? 0 : result.desired().routes().size();
         int installed = result == null ? 0 : result.installed();
-        Status status = new Status(result != null, true, desired, installed, 0, view, 0, "", "", 0, true, Map.of());
+        Status status = new Status(result != null, true, desired, installed, 0, view, 0, List.of(), 0, true, Map.of());
         List<Change> repairs = result != null && unexplained ? result.applied() : List.of();
         return Reports.of(trigger, 1000, result, status, new PassReport.Members(2, 0, 0, 0), false, repairs);
     }
@@ -94,7 +86,7 @@ class PassMetricsTest {
         pass("startup", B_AND_C);
         assertThat(shown("onlink_reconciles_total")).containsExactly("{result=\"ok\"} 1.0");
         assertThat(shown("onlink_reconcile_last_success_timestamp_seconds")).containsExactly(" 1.76732304525E9");
-        passMetrics.count(new PassReport(
+        passMetrics.count(Reports.of(
                 "event", 20_000_000, null, Status.STARTING, new PassReport.Members(0, 0, 0, 0), true, List.of()));
         assertThat(Scrapes.lines(metrics))
                 .contains(
@@ -108,8 +100,7 @@ class PassMetricsTest {
     void refusedChangesAreCountedByError() throws KernelException {
         Failure up = new Failure(new Change.SetUp("tunl0"), "EPERM", "the agent lacks CAP_NET_ADMIN");
         Failure mtu = new Failure(new Change.SetMtu("tunl0", 1480), "E2BIG", "strange");
-        ReconcileResult result = new ReconcileResult(
-                PeerView.EMPTY, kernel.dump(), Table.EMPTY, List.of(), List.of(up, mtu), false, true);
+        ReconcileResult result = Hops.result(PeerView.EMPTY, List.of(), List.of(up, mtu), true);
         passMetrics.count(report("timer", PeerView.EMPTY, result, false));
         assertThat(shown("onlink_reconciles_total")).containsExactly("{result=\"error\"} 1.0");
         assertThat(shown("onlink_route_errors_total"))
@@ -121,9 +112,8 @@ class PassMetricsTest {
     void gaugesAreReplacedTogether() {
         assertThat(shown("onlink_membership_view_info")).containsExactly("{hash=\"0000000000000000\"} 1");
         PeerView view = PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.1.0/25"));
-        Status status = new Status(true, true, 5, 4, 0, view, 0xbeefL, "", "", 0, true, Map.of());
-        passMetrics.count(
-                new PassReport("event", 1, null, status, new PassReport.Members(4, 1, 3, 2), false, List.of()));
+        Status status = new Status(true, true, 5, 4, 0, view, 0xbeefL, List.of(), 0, true, Map.of());
+        passMetrics.count(Reports.of("event", 1, null, status, new PassReport.Members(4, 1, 3, 2), false, List.of()));
         assertThat(Scrapes.lines(metrics))
                 .contains(
                         "onlink_members{state=\"alive\"} 4.0",

@@ -3,6 +3,7 @@ package io.onlink.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.PassReport;
+import io.onlink.agent.Reports;
 import io.onlink.agent.Status;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
@@ -21,10 +22,12 @@ import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.LinkCounters;
 import io.onlink.route.PathFacts;
+import io.onlink.route.Plan;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.Table;
 import io.onlink.route.Via;
+import io.onlink.route.Way;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +39,9 @@ class TrafficMetricsTest {
     private static final List<Peer> PEERS = Scrapes.peers("b", "c");
     private static final Device LINK =
             new Device("ol-u-b", "ipip", Ipv4.ANY, PEERS.get(0).nodeIp(), 0, 5117, OuterHeader.DEFAULT);
-    private static final Carrier.Way IPIP = new Carrier.Way(new SharedIpip(), Via.TUNNEL, Optional.empty());
-    private static final Carrier.Way UDP = Carrier.Way.through(new Named("udp", 28), LINK);
-    private static final Carrier.Way DIRECT =
-            new Carrier.Way(new Named("direct", 0), Via.gateway("eth0", Ipv4.ANY), Optional.empty());
+    private static final Way IPIP = Way.of(new SharedIpip(), Ipv4.ANY, Via.TUNNEL);
+    private static final Way UDP = Way.through(new Named("udp", 28), LINK);
+    private static final Way DIRECT = Way.of(new Named("direct", 0), Ipv4.ANY, Via.gateway("eth0", Ipv4.ANY));
     private static final List<Change> CREATE = List.of(new Change.WriteDevice(LINK, false));
     private static final List<Change> DELETE = List.of(new Change.DeleteLink(LINK.name()));
 
@@ -53,7 +55,7 @@ class TrafficMetricsTest {
     private record Named(String name, int overhead) implements Carrier {
         @Override
         public Format format() {
-            return new Format(9, name, overhead, Set.of(), "");
+            return new Format(9, name, overhead, Set.of(), Optional.empty());
         }
 
         @Override
@@ -102,16 +104,16 @@ class TrafficMetricsTest {
         return new LinkCounters(received, 100 * received, 0, 0, sent, 100 * sent, 0, 0, 0, 0);
     }
 
-    private static Hop hop(int peer, Carrier.Way... ways) {
+    private static Hop hop(int peer, Way... ways) {
         return new Hop(PEERS.get(peer), ways[0], List.of(ways), false, 1480);
     }
 
     private void pass(List<Change> changes, Hop... hops) throws KernelException {
         List<Failure> failures = kernel.apply(changes);
         ReconcileResult result = new ReconcileResult(
-                PeerView.EMPTY, kernel.dump(), Table.EMPTY, changes, failures, true, true, List.of(hops), 1480);
-        traffic.update(new PassReport(
-                "event", 1, result, Status.STARTING, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+                PeerView.EMPTY, Plan.EMPTY, kernel.dump(), Table.EMPTY, changes, failures, true, List.of(hops), 1480);
+        traffic.update(
+                Reports.of("event", 1, result, Status.STARTING, new PassReport.Members(0, 0, 0, 0), false, List.of()));
     }
 
     private List<String> shown() {

@@ -3,6 +3,7 @@ package io.onlink.probe;
 import io.onlink.guard.DroppedSource;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
+import io.onlink.status.PathStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -252,7 +253,7 @@ final class FakeNetwork {
         return path(node, peer).text();
     }
 
-    Path path(int node, int peer) {
+    PathStatus path(int node, int peer) {
         return probers[node].paths(now).stream()
                 .filter(path -> path.peer().text().equals("h" + peer))
                 .findFirst()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.guard.DroppedSource;
 import io.onlink.inet.Ipv4;
+import io.onlink.status.PathVerdict;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

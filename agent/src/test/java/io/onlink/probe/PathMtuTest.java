@@ -2,6 +2,7 @@ package io.onlink.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.status.PathVerdict;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,14 +37,22 @@ class ProbeThreadTest {
             "^trouble cannot probe through the tunnel: .*\nh2 .*: not measured: cannot probe through the tunnel";
 
     private static ProbeThread start(Supplier<Set<DroppedSource>> dropped) {
-        ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(() -> {}, dropped, peer -> {}, nodeIp -> {});
+        ProbeThread.Callbacks callbacks =
+                new ProbeThread.Callbacks(() -> {}, dropped, peer -> {}, nodeIp -> {}, () -> {});
         ProbeThread probing = ProbeThread.start(PLACE, Keyring.INSECURE, callbacks);
         probing.peers(List.of(H2), 1480);
         return probing;
     }
 
+    /** Why it cannot probe, if so, and a line for each path. */
+    private static String text(ProbeThread probing) {
+        String problem = probing.problem();
+        return (problem.isEmpty() ? "" : "trouble " + problem + "\n")
+                + probing.paths().stream().map(path -> path + "\n").collect(Collectors.joining());
+    }
+
     private static void awaitText(ProbeThread probing, String pattern) {
-        await().atMost(SOON).untilAsserted(() -> assertThat(probing.text()).containsPattern(pattern));
+        await().atMost(SOON).untilAsserted(() -> assertThat(text(probing)).containsPattern(pattern));
     }
 
     private static void addRoute() throws Exception {
@@ -59,7 +68,7 @@ class ProbeThreadTest {
 
                 Namespace.run("ip link delete " + Namespace.TUNNEL);
                 awaitText(probing, CANNOT_PROBE);
-                assertThat(probing.problems()).doesNotContain("protocol 4");
+                assertThat(text(probing)).doesNotContain("protocol 4");
                 assertThat(probing.isUp()).isFalse();
 
                 Namespace.run("ip link add " + Namespace.TUNNEL + " type veth peer name far");
@@ -80,7 +89,7 @@ class ProbeThreadTest {
             try (other;
                     ProbeThread probing = start(Set::of)) {
                 awaitText(probing, CANNOT_PROBE);
-                assertThat(probing.text()).contains("5116");
+                assertThat(text(probing)).contains("5116");
                 assertThat(probing.isUp()).isFalse();
 
                 other.close();
@@ -109,9 +118,14 @@ class ProbeThreadTest {
         Namespace.inside(() -> {
             Namespace.run("ip address add 10.42.2.0/32 dev lo");
             // Only a received probe is reported as authenticated.
-            ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(() -> {}, Set::of, peer -> {}, nodeIp -> {
-                throw new IllegalStateException("thrown by the test");
-            });
+            ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(
+                    () -> {},
+                    Set::of,
+                    peer -> {},
+                    nodeIp -> {
+                        throw new IllegalStateException("thrown by the test");
+                    },
+                    () -> {});
             byte[] probe = new Packet(false, Packet.SMALL, 2, 0, 1)
                     .encode(
                             new ProbeMac(Keyring.INSECURE, "probe"),
@@ -133,7 +147,8 @@ class ProbeThreadTest {
     @Test
     void emptyMeshHasNoPaths() throws Exception {
         Namespace.inside(() -> {
-            ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(() -> {}, Set::of, peer -> {}, nodeIp -> {});
+            ProbeThread.Callbacks callbacks =
+                    new ProbeThread.Callbacks(() -> {}, Set::of, peer -> {}, nodeIp -> {}, () -> {});
             try (ProbeThread probing = ProbeThread.start(PLACE, Keyring.INSECURE, callbacks)) {
                 awaitText(probing, "^$");
             }

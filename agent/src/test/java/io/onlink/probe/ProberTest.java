@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
+import io.onlink.status.PathVerdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -99,7 +99,8 @@ class CarrierChoiceTest {
             try (CarrierHost a = new CarrierHost(Namespace.TUNNEL).start("--direct auto")) {
                 run("ip link add ol-i-b type bridge");
                 String before = run("ip address show ol-i-b");
-                assertThat(a.start("--links per-peer").pass().trouble()).contains("another link has this name");
+                assertThat(a.start("--links per-peer").pass().failures().get(0).toString())
+                        .contains("another link has this name");
                 assertThat(run("ip route show proto 114")).isEqualTo(TUNNEL);
                 assertThat(run("ip address show ol-i-b")).isEqualTo(before);
             }

@@ -2,10 +2,14 @@ package io.onlink.subsystem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
+import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
 import io.onlink.log.LogLines;
+import io.onlink.mesh.KeyProofs;
+import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Scrapes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +25,18 @@ class KeyReloaderTest {
     @TempDir
     private Path directory;
 
+    private final List<Keyring> changes = new ArrayList<>();
+
+    private KeyReloader reloader(KeyFile file) throws BadKeyFile {
+        Subsystem other = new Subsystem() {
+            @Override
+            public void keysChanged(Keyring keys) {
+                changes.add(keys);
+            }
+        };
+        return new KeyReloader(file, KeyProofs.none(), List.of(other), () -> {}, Statuses.history());
+    }
+
     private void link(Path link, Path to) throws IOException {
         Files.deleteIfExists(link);
         Files.createSymbolicLink(link, to);
@@ -33,19 +49,18 @@ class KeyReloaderTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         Path place = directory.resolve("place");
         link(place, directory);
-        List<Keyring> changes = new ArrayList<>();
-        try (KeyReloader keys = new KeyReloader(new KeyFile(place.resolve("mem"), null));
-                LogLines log = new LogLines(KeyReloader.class)) {
+        try (KeyReloader keys = reloader(new KeyFile(place.resolve("mem"), null));
+                LogLines log = new LogLines(ProblemLog.class)) {
             link(place, Path.of("/proc/self"));
-            keys.check(changes::add);
-            keys.check(changes::add);
+            keys.check();
+            keys.check();
             assertThat(log.taken()).singleElement().asString().contains("cannot be read (Input/output error)");
-            assertThat(Scrapes.lines(keys::measure)).contains("onlink_gossip_key_file_bad 1.0");
+            assertThat(Scrapes.lines(keys)).contains("onlink_gossip_key_file_bad 1.0");
             Files.writeString(file, Key.newText(new SecureRandom()));
             link(place, directory);
-            keys.check(changes::add);
+            keys.check();
             assertThat(changes).containsExactly(keys.keyring());
-            assertThat(Scrapes.lines(keys::measure)).contains("onlink_gossip_key_file_bad 0.0");
+            assertThat(Scrapes.lines(keys)).contains("onlink_gossip_key_file_bad 0.0");
         }
     }
 
@@ -55,15 +70,15 @@ class KeyReloaderTest {
         Path file =
                 Files.writeString(directory.resolve("keys"), Key.newText(random).strip() + "\n" + Key.newText(random));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        try (KeyReloader keys = new KeyReloader(new KeyFile(file, null));
-                KeyReloader none = new KeyReloader(null)) {
+        try (KeyReloader keys = reloader(new KeyFile(file, null));
+                KeyReloader none = reloader(null)) {
             List<String> fingerprints = keys.keyring().fingerprints();
-            assertThat(Scrapes.lines(keys::measure))
+            assertThat(Scrapes.lines(keys))
                     .contains(
                             "onlink_gossip_sealed 1.0",
                             "onlink_gossip_key_info{fingerprint=\"" + fingerprints.get(0) + "\",index=\"0\"} 1",
                             "onlink_gossip_key_info{fingerprint=\"" + fingerprints.get(1) + "\",index=\"1\"} 1");
-            assertThat(Scrapes.lines(none::measure)).contains("onlink_gossip_sealed 0.0");
+            assertThat(Scrapes.lines(none)).contains("onlink_gossip_sealed 0.0");
         }
     }
 }

@@ -5,22 +5,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.control.Statuses;
+import io.onlink.guard.DroppedSource;
 import io.onlink.guard.FakeGuard;
 import io.onlink.guard.GuardChange;
 import io.onlink.guard.Tables;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.GuardBackend;
+import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
 import io.onlink.observe.history.History;
 import io.onlink.route.FakeKernel;
+import io.onlink.route.Hops;
 import io.onlink.route.KernelException;
+import io.onlink.route.Plan;
 import io.onlink.route.Reconciler;
 import io.onlink.route.TunnelSettings;
+import io.onlink.status.Problem;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,7 +65,7 @@ class PacketGuardTest {
             pass(guard);
             guard.replaceOthers();
             assertThat(log).containsExactly("guard = []", "tc guard removed");
-            assertThat(guard.text()).isEqualTo("filter nftables\n");
+            assertThat(Statuses.text(guard)).isEqualTo("filter    nftables\n");
         }
     }
 
@@ -84,7 +92,7 @@ class PacketGuardTest {
             pass(guard);
             guard.replaceOthers();
             assertThat(log).containsExactly("nftables guard removed");
-            assertThat(guard.text()).isEqualTo("filter off\n");
+            assertThat(Statuses.text(guard)).isEqualTo("filter    off\n");
         }
     }
 
@@ -105,6 +113,29 @@ class PacketGuardTest {
         List<GuardBackend> none = List.of(lacking("nftables", "ENOENT"), lacking("tc", "ENOENT"));
         assertThatThrownBy(() -> PacketGuard.choose(config(setting), none, history))
                 .hasMessageContaining("run 'modprobe " + modules + "'");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        172.16.165.244 | 192.168.7.5 | false | the packet guard drops packets from b: their source 192.168.7.5 is in none of its subnets
+        172.16.165.9   | 10.42.2.7   | true  | the packet guard drops packets from 172.16.165.9, which is no peer's node IP; their inner source 10.42.2.7 belongs to b
+        198.51.100.1   | 192.168.7.5 | true  | the packet guard drops packets from 198.51.100.1, which is no peer's node IP
+        """)
+    void dropsNamePeerAndReason(String outer, String inner, boolean note, String text) {
+        assertThat(drops(outer, inner))
+                .singleElement()
+                .returns(text, Problem::text)
+                .returns(note, Problem::isNote);
+    }
+
+    @Test
+    void packetsThatCameBeforeThePeerJoinedAreNoProblem() {
+        assertThat(drops("172.16.165.244", "10.42.2.7")).isEmpty();
+    }
+
+    private static Collection<Problem> drops(String outer, String inner) {
+        Plan plan = Hops.plan(PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.2.0/24")));
+        return PacketGuard.drops(Set.of(new DroppedSource(Ipv4.parse(outer), Ipv4.parse(inner))), plan);
     }
 
     private static GuardBackend lacking(String errno) {

@@ -2,25 +2,34 @@ package io.onlink.subsystem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
 import io.onlink.inet.Ipv4;
-import io.onlink.ipsec.PairStatus;
 import io.onlink.mesh.NodeName;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Readings;
 import io.onlink.observe.metrics.Scrapes;
 import io.onlink.observe.metrics.Source;
-import io.onlink.probe.Path;
-import io.onlink.probe.PathVerdict;
 import io.onlink.probe.Prober;
+import io.onlink.status.PairStatus;
+import io.onlink.status.PathStatus;
+import io.onlink.status.PathVerdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The metrics of probes and of encryption. */
 class PeerMetricsTest {
-    private static Path path(int node, PathVerdict verdict) {
+    private static PathStatus path(int node, PathVerdict verdict) {
         Ipv4 address = Ipv4.parse("10.42." + node + ".0");
-        return new Path(
-                new NodeName("h" + node), address, verdict, "", verdict == PathVerdict.OK, 1_500_000, 0.25, 1480);
+        return new PathStatus(
+                new NodeName("h" + node),
+                address,
+                verdict,
+                "",
+                verdict == PathVerdict.OK,
+                1_500_000,
+                0.25,
+                1480,
+                "ipip");
     }
 
     private static void twoPaths(Readings to) {
@@ -72,7 +81,8 @@ class PeerMetricsTest {
 
     @Test
     void withoutAProberItHasNoSeries() {
-        assertThat(Scrapes.lines(PathProbing.none()::measure)).noneMatch(line -> line.startsWith("onlink_probe_up"));
+        assertThat(Scrapes.lines(new PathProbing(null, null, null, Statuses.history())))
+                .noneMatch(line -> line.startsWith("onlink_probe_up"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.control.Statuses;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -68,7 +69,7 @@ class UnreachablePrefixesTest {
                 assertThat(reconciler.reconcile(dump -> view, dst -> true).applied())
                         .isEmpty();
             }
-            return prefixes.text();
+            return Statuses.text(prefixes);
         }
     }
 
@@ -176,7 +177,7 @@ class UnreachablePrefixesTest {
             run("ip route add default via 10.52.0.1 dev far onlink");
             assertThat(agent(
                             "--seed=10.55.0.1 --overlay-unreachable=true --overlay-cidr=10.42.0.0/16," + prefix, B, ""))
-                    .startsWith("overlay " + prefix + " gets no unreachable route, because it contains the " + reason
+                    .startsWith("overlay   " + prefix + " gets no unreachable route, because it contains the " + reason
                             + ";");
             assertThat(routes()).isEqualTo("unreachable 10.42.0.0/16 metric 4294967295");
         });

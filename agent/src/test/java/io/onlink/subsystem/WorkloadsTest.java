@@ -8,6 +8,7 @@ import io.onlink.agent.Reports;
 import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.control.Statuses;
 import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("netns")
 class WorkloadsTest {
-    private final Workloads workloads = new Workloads();
+    private Workloads workloads;
 
     @TempDir
     private Path directory;
@@ -48,8 +49,8 @@ class WorkloadsTest {
 
     private void running(Namespace.Body body) throws Exception {
         Namespace.inside(() -> {
-            try (workloads) {
-                workloads.start(config());
+            try (Workloads started = new Workloads(config(), Statuses.history())) {
+                workloads = started;
                 body.run();
             }
         });
@@ -61,8 +62,9 @@ class WorkloadsTest {
         Dump dump = new Dump(List.of(), Table.EMPTY, Set.of(), false, true);
         ReconcileResult result =
                 new ReconcileResult(view, Plan.EMPTY, dump, Table.EMPTY, List.of(), List.of(), true, List.of(), mtu);
-        Status status = new Status(true, complete, 0, 0, 0, view, 0, "", "", 0, true, Map.of());
-        workloads.update(Reports.of("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+        Status status = new Status(true, complete, 0, 0, 0, view, 0, List.of(), 0, true, Map.of());
+        workloads.afterPass(
+                Reports.of("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
         return await().until(
                         workloads::page,
                         page -> page.isPresent() && page.get().network().mtu() == mtu)
@@ -77,11 +79,11 @@ class WorkloadsTest {
     void filesExistFromReadinessUntilLeave() throws Exception {
         running(() -> {
             assertThat(pass(1480, false).ready()).isFalse();
-            assertThat(workloads.text()).contains("is not written yet");
+            assertThat(Statuses.text(workloads)).contains("is not written yet");
             assertThat(pass(1446, true).ready()).isTrue();
             workloads.close();
             assertThat(directory.toFile().list()).contains("10-onlink.conflist", "subnet.env");
-            workloads.withdraw(config());
+            workloads.leave(true);
             assertThat(directory).isEmptyDirectory();
         });
     }
@@ -103,7 +105,7 @@ class WorkloadsTest {
                             .connect(ContainerRuntime.DOCKER)
                             .status())
                     .isEqualTo(409);
-            assertThat(workloads.text()).contains("workload peers do not route 10.42.1.0/24");
+            assertThat(Statuses.text(workloads)).contains("workload  peers do not route 10.42.1.0/24");
             assertThat(directory.resolve("10-onlink.conflist")).doesNotExist();
         });
     }

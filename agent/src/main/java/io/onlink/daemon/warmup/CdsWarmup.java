@@ -5,9 +5,14 @@ import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
+import io.onlink.daemon.Platform;
+import io.onlink.daemon.Startup;
+import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.LibC;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.route.Kernel;
 import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -152,14 +157,31 @@ public final class CdsWarmup {
             "--run-dir=" + own,
             "--state-dir=" + own
         };
-        OnlinkCommand command = new OnlinkCommand(config -> new Daemon(
-                        config,
-                        build,
-                        linux -> new DryRunKernel(linux, Ipv4.parse(nodeIp), Prefix.parse(subnet), routed::countDown))
-                .run());
+        OnlinkCommand command = new OnlinkCommand(
+                config -> new Daemon(config, build, dryRun(Ipv4.parse(nodeIp), Prefix.parse(subnet)), false).run());
         Thread thread = Worker.thread("warmup-" + number, () -> command.run(arguments, Map.of()));
         thread.start();
         return thread;
+    }
+
+    /** Takes no lock, writes nothing to the kernel, and has no guard, encryption, probes, workloads or host checks. */
+    private Platform dryRun(Ipv4 nodeIp, Prefix subnet) {
+        return new Platform() {
+            @Override
+            public AutoCloseable lock() {
+                return () -> {};
+            }
+
+            @Override
+            public Kernel kernel(LinuxKernel linux, OriginalState original) {
+                return new DryRunKernel(linux, nodeIp, subnet, routed::countDown);
+            }
+
+            @Override
+            public Routing addSubsystems(Startup startup, Daemon.Shared shared) {
+                return Routing.PLAIN;
+            }
+        };
     }
 
     private static void clear(Path directory) throws IOException {

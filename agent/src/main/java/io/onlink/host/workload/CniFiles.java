@@ -1,6 +1,8 @@
 package io.onlink.host.workload;
 
 import io.onlink.inet.Ip;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,12 +29,14 @@ public final class CniFiles {
                 // Multus comes first on purpose, and passes the work to the next file.
                 .filter(name -> !name.contains("multus"))
                 .map(name -> name.compareTo(CONFLIST) < 0
-                        ? new Problem(directory.resolve(name) + " sorts before " + CONFLIST
-                                + ", so new pods use that network; uninstall it and delete the file")
-                        : new Problem(
-                                directory.resolve(name) + " is used for new pods whenever " + CONFLIST
-                                        + " is missing; delete it if it is a leftover",
-                                true))
+                        ? Code.WORKLOAD
+                                .error(directory.resolve(name) + " sorts before " + CONFLIST
+                                        + ", so new pods use that network")
+                                .advise("uninstall it and delete the file")
+                        : Code.WORKLOAD
+                                .note(directory.resolve(name) + " is used for new pods whenever " + CONFLIST
+                                        + " is missing")
+                                .advise("delete it if it is a leftover"))
                 .toList();
     }
 

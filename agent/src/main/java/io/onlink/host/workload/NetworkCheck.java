@@ -6,6 +6,8 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.BridgePort;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -108,16 +110,18 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                     .forEach(address -> wrong.add(address + " at " + port.name()));
         }
         return named(wrong)
-                .map(names -> new Problem("peers cannot reach workloads outside this node's subnet: " + names
-                        + "; create their network again with 'onlink network', and restart them"));
+                .map(names -> Code.WORKLOAD
+                        .error("peers cannot reach workloads outside this node's subnet: " + names)
+                        .advise("create their network again with 'onlink network', and restart them"));
     }
 
     private Stream<Problem> fullPools() {
         return network.pools().stream()
                 .filter(pool -> !network.bridge().isEmpty())
                 .filter(pool -> size(pool).filter(size -> used(pool) >= size).isPresent())
-                .map(pool -> new Problem("all addresses of " + pool + " are in use, so no more containers can start; "
-                        + named(abandoned(pool))
+                .map(pool -> Code.WORKLOAD
+                        .error("all addresses of " + pool + " are in use, so no more containers can start")
+                        .advise(named(abandoned(pool))
                                 .map(names ->
                                         "no container has " + names + ": delete these files in " + CniFiles.RESERVED)
                                 .findFirst()
@@ -130,11 +134,10 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                 .map(port -> port.name() + " has " + port.mtu())
                 .toList();
         return named(large)
-                .map(names -> new Problem(
-                        "the MTU for workloads is " + network.mtu() + ", but " + names
-                                + ", so large packets depend on path MTU discovery; update their network ('onlink network') and restart"
-                                + " them",
-                        true));
+                .map(names -> Code.WORKLOAD
+                        .note("the MTU for workloads is " + network.mtu() + ", but " + names
+                                + ", so large packets depend on path MTU discovery")
+                        .advise("update their network ('onlink network') and restart them"));
     }
 
     private Stream<Prefix> otherNetworksOfBridge() {
@@ -148,11 +151,13 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
     private Stream<Problem> sharedBridge() {
         return otherNetworksOfBridge()
                 .map(prefix -> new Problem(
-                        "another program uses " + network.bridge() + " for " + prefix
-                                + ", which peers cannot reach; if that was this"
-                                + " node's subnet, create the network again with 'onlink network' and delete the old address, otherwise set"
-                                + " another name as bridge",
-                        !contains(network.overlay(), prefix.base())));
+                        Code.WORKLOAD,
+                        !contains(network.overlay(), prefix.base()),
+                        "",
+                        "another program uses " + network.bridge() + " for " + prefix + ", which peers cannot reach",
+                        "if that was this node's subnet, create the network again with 'onlink network' and delete the old address,"
+                                + " otherwise set another name as bridge",
+                        ""));
     }
 
     private Stream<Problem> localNetworksInOverlay() {
@@ -161,11 +166,10 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                 .flatMap(link -> networks(link)
                         .filter(prefix -> contains(network.overlay(), prefix.base())
                                 && !contains(network.subnets(), prefix.base()))
-                        .map(prefix -> new Problem(
-                                "overlay-cidr contains " + prefix + " of " + link.name()
-                                        + ", so packets to it are not masqueraded and may get no reply; limit overlay-cidr to the"
-                                        + " subnets of the mesh",
-                                true)));
+                        .map(prefix -> Code.WORKLOAD
+                                .note("overlay-cidr contains " + prefix + " of " + link.name()
+                                        + ", so packets to it are not masqueraded and may get no reply")
+                                .advise("limit overlay-cidr to the subnets of the mesh")));
     }
 
     /** Addresses for workloads: all but those of network and gateway, and IPv4's broadcast. Empty if there are plenty. */

@@ -5,6 +5,8 @@ import io.onlink.config.IoErrors;
 import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.rtnetlink.BridgeAddress;
 import io.onlink.route.KernelException;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,30 +60,30 @@ public final class NetworkSetup implements AutoCloseable {
             masquerade(network);
             masquerading = network.masquerade();
         } catch (KernelException e) {
-            problems.add(new Problem("masquerade: " + e.text()));
+            problems.add(Code.WORKLOAD.error("masquerade: " + e.text()));
         }
         try {
             NetworkFiles.write(files.environment(), network.environment());
         } catch (IOException e) {
-            problems.add(new Problem("cannot write " + files.environment() + ": " + IoErrors.text(e)));
+            problems.add(Code.WORKLOAD.error("cannot write " + files.environment() + ": " + IoErrors.text(e)));
         }
         Optional<Path> file = cni.map(directory -> directory.resolve(CniFiles.CONFLIST));
         try {
             files.moveConflist(file);
         } catch (IOException e) {
-            problems.add(new Problem(
-                    "cannot keep track of " + CniFiles.CONFLIST + ": " + IoErrors.text(e)
-                            + "; delete it by hand where it is no longer needed",
-                    true));
+            problems.add(Code.WORKLOAD
+                    .note("cannot keep track of " + CniFiles.CONFLIST + ": " + IoErrors.text(e))
+                    .advise("delete it by hand where it is no longer needed"));
         }
         boolean conflist = false;
         boolean natMissing = stage == Stage.READY && network.masquerade() && !masquerading;
         try {
             conflist = file.isPresent() && conflist(file.get(), network, natMissing ? Stage.WAITING : stage);
         } catch (IOException e) {
-            problems.add(new Problem("cannot write " + file.orElseThrow() + ": " + IoErrors.text(e)
-                    + "; the agent needs write access to the directory; for the systemd service see"
-                    + " 'CNI directory' in docs/install.md"));
+            problems.add(Code.WORKLOAD
+                    .error("cannot write " + file.orElseThrow() + ": " + IoErrors.text(e))
+                    .advise("the agent needs write access to the directory; for the systemd service see"
+                            + " 'CNI directory' in docs/install.md"));
         }
         pinBridge(network, problems);
         cni.map(CniFiles::others).ifPresent(problems::addAll);
@@ -95,7 +97,7 @@ public final class NetworkSetup implements AutoCloseable {
                 BridgeAddress.pin(network.bridge());
                 bridgePinned = true;
             } catch (KernelException e) {
-                problems.add(new Problem(e.text(), true));
+                problems.add(Code.WORKLOAD.note(e.text()));
             }
         }
     }
@@ -130,6 +132,7 @@ public final class NetworkSetup implements AutoCloseable {
     public void close() {
         if (nat != null) {
             nat.close();
+            nat = null;
         }
     }
 }

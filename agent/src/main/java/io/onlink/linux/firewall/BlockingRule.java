@@ -2,6 +2,7 @@ package io.onlink.linux.firewall;
 
 import io.onlink.inet.Ip;
 import io.onlink.linux.nft.NftUapi;
+import io.onlink.route.Outer;
 import java.util.Optional;
 
 /**
@@ -13,7 +14,7 @@ import java.util.Optional;
  * @param handle the rule's number in {@code nft -a list}; 0 for the policy of the base chain
  * @param way the packets that it drops
  * @param link the link that carries them from or to the peer; empty if it is not known
- * @param port the gossip port, if these packets have it, otherwise 0
+ * @param outer their protocol and port. Gossip counts as UDP, also if the rule drops its TCP
  * @param destination the only address for which it drops them, if it is not the whole subnet
  * @param passesReplies whether it accepts these packets once connection tracking has seen both directions
  */
@@ -24,7 +25,7 @@ public record BlockingRule(
         long handle,
         Way way,
         String link,
-        int port,
+        Outer outer,
         Optional<Ip> destination,
         boolean passesReplies) {
     /** How the packets pass this host. */
@@ -33,9 +34,9 @@ public record BlockingRule(
         GOSSIP_IN,
         /** Gossip to other hosts. */
         GOSSIP_OUT,
-        /** IPIP packets from a peer. */
+        /** Outer packets from a peer. */
         FROM_PEER,
-        /** IPIP packets to a peer. */
+        /** Outer packets to a peer. */
         TO_PEER,
         /** Packets that leave the tunnel and are forwarded to the node's subnet. */
         TO_SUBNET,
@@ -46,10 +47,6 @@ public record BlockingRule(
 
         public boolean isForwarded() {
             return this == TO_SUBNET || this == FROM_SUBNET || this == SUBNET_SOURCE;
-        }
-
-        public boolean isGossip() {
-            return this == GOSSIP_IN || this == GOSSIP_OUT;
         }
 
         /** Whether the packets pass a hook ({@code NF_INET_*}). */

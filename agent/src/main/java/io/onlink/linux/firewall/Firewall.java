@@ -10,14 +10,15 @@ import io.onlink.linux.firewall.FirewallRules.Table;
 import io.onlink.linux.netlink.Datagrams;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageWriter;
-import io.onlink.linux.netlink.NetlinkConnection.Answer;
 import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.netlink.NetlinkConnection.Answer;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.nft.NftUapi;
 import io.onlink.route.KernelException;
+import io.onlink.route.Outer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -196,7 +197,7 @@ public final class Firewall {
                 rule.handle,
                 packet.way(),
                 packet.peerLink().name(),
-                packet.port(),
+                new Outer(packet.port() == 0 ? packet.protocol() : MeshPacket.UDP, packet.port()),
                 destination,
                 passesReplies);
     }

@@ -90,7 +90,9 @@ final class FirewallRules {
     }
 
     List<BaseChain> baseChains() {
-        return baseChains.stream().filter(chain -> !isTooLarge(chain.name().table())).toList();
+        return baseChains.stream()
+                .filter(chain -> !isTooLarge(chain.name().table()))
+                .toList();
     }
 
     private boolean isTooLarge(Table table) {
@@ -109,7 +111,10 @@ final class FirewallRules {
             Table table = base.name().table();
             if (isTooLarge(table) && !table.name().equals(NatTable.NAME)) {
                 sentences.add(String.format(
-                        Locale.ROOT, "the firewall table %s has more than %,d rules, so it was not judged", table, MAX_RULES));
+                        Locale.ROOT,
+                        "the firewall table %s has more than %,d rules, so it was not judged",
+                        table,
+                        MAX_RULES));
             }
         }
         sets.forEach((name, set) -> {
@@ -117,7 +122,9 @@ final class FirewallRules {
                 sentences.add(String.format(
                         Locale.ROOT,
                         "the firewall set %s %s has more than %,d elements, so rules that use it were not judged",
-                        name.table(), name.name(), FirewallSet.MAX_ELEMENTS));
+                        name.table(),
+                        name.name(),
+                        FirewallSet.MAX_ELEMENTS));
             }
         });
         return List.copyOf(sentences);

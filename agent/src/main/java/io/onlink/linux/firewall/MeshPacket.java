@@ -28,7 +28,7 @@ record MeshPacket(
         Prefix destination,
         boolean heard,
         boolean reply) {
-    static final int IPIP = 4;
+
     static final int TCP = 6;
     static final int UDP = 17;
 

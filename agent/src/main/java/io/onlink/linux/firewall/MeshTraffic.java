@@ -3,6 +3,7 @@ package io.onlink.linux.firewall;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.firewall.BlockingRule.Way;
+import io.onlink.route.Outer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,22 +12,14 @@ import java.util.Optional;
  * What the mesh sends and receives on this host. The firewall must let it pass.
  *
  * @param underlay the link to the peers
- * @param tunnel the tunnel
  * @param workloads the link with the workloads of the node's subnet
  * @param nodeIp this node's IP
  * @param gossipPort this node's gossip port; the peers usually have the same
  * @param subnets this node's subnets; the first of each family is checked
- * @param peers some peers; may be empty
+ * @param peers some peers
  */
 public record MeshTraffic(
-        Device underlay,
-        Device tunnel,
-        Device workloads,
-        Ipv4 nodeIp,
-        int gossipPort,
-        List<Prefix> subnets,
-        List<Remote> peers) {
-    private static final Prefix ANY = Prefix.of(Ipv4.ANY, 0);
+        Device underlay, Device workloads, Ipv4 nodeIp, int gossipPort, List<Prefix> subnets, List<Remote> peers) {
 
     /** The name and index of a link. */
     public record Device(String name, int index) {
@@ -43,9 +36,10 @@ public record MeshTraffic(
      * @param node its node IP, as a /32
      * @param subnet one of its subnets
      * @param link the link of the route to that subnet
-     * @param heard whether its packets arrive through the tunnel
+     * @param outers the packets that it exchanges with this host in the underlay
+     * @param heard those of them that are known to arrive
      */
-    public record Remote(Prefix node, Prefix subnet, Device link, boolean heard) {}
+    public record Remote(Prefix node, Prefix subnet, Device link, List<Outer> outers, List<Outer> heard) {}
 
     public MeshTraffic {
         subnets = List.copyOf(subnets);
@@ -56,7 +50,7 @@ public record MeshTraffic(
     List<MeshPacket> packets() {
         Prefix own = Prefix.of(nodeIp, 32);
         List<MeshPacket> packets = new ArrayList<>();
-        for (Remote peer : peers.isEmpty() ? List.of(new Remote(ANY, ANY, tunnel, false)) : peers) {
+        for (Remote peer : peers) {
             for (int protocol : List.of(MeshPacket.UDP, MeshPacket.TCP)) {
                 packets.add(in(Way.GOSSIP_IN, protocol, gossipPort, peer.node, own, false));
                 packets.add(out(Way.GOSSIP_OUT, protocol, gossipPort, own, peer.node));
@@ -66,10 +60,10 @@ public record MeshTraffic(
             if (local.isEmpty()) {
                 continue;
             }
-            // The outer packets of other links are left to the probes.
-            if (peer.link.equals(tunnel)) {
-                packets.add(in(Way.FROM_PEER, MeshPacket.IPIP, 0, peer.node, own, peer.heard));
-                packets.add(out(Way.TO_PEER, MeshPacket.IPIP, 0, own, peer.node));
+            for (Outer outer : peer.outers) {
+                packets.add(
+                        in(Way.FROM_PEER, outer.protocol(), outer.port(), peer.node, own, peer.heard.contains(outer)));
+                packets.add(out(Way.TO_PEER, outer.protocol(), outer.port(), own, peer.node));
             }
             packets.add(forwarded(Way.TO_SUBNET, peer.link, workloads, peer.subnet, local.get()));
             packets.add(forwarded(Way.FROM_SUBNET, workloads, peer.link, local.get(), peer.subnet));

@@ -77,7 +77,8 @@ public final class NatTable implements AutoCloseable {
         // A pod that reaches itself through IPVS needs the masquerading of kube-proxy, but has no DNAT status.
         subnets.forEach(subnet -> add.accept(BASE, to(from(subnet), subnet).accept()));
         subnets.forEach(subnet -> add.accept(BASE, from(subnet).then(new Jump(FROM_SUBNET, NftUapi.NFT_GOTO))));
-        overlay.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).then(new Jump(TO_OVERLAY, NftUapi.NFT_GOTO))));
+        overlay.forEach(prefix ->
+                add.accept(FROM_SUBNET, to(ANY, prefix).then(new Jump(TO_OVERLAY, NftUapi.NFT_GOTO))));
         NOT_ROUTED.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).accept()));
         add.accept(FROM_SUBNET, ANY.then(new Masquerade()));
         // Published ports and Kubernetes services need their own masquerading when a container connects to itself.
@@ -102,7 +103,10 @@ public final class NatTable implements AutoCloseable {
     private static NftMatch within(NftMatch match, NftExpression address, Prefix prefix) {
         byte[] netmask = prefix.base().highest(0).lowest(prefix.length()).bytes();
         return match.of(prefix.family())
-                .then(address, new Mask(HexFormat.of().formatHex(netmask)), Compare.address(Comparison.EQ, prefix.base()));
+                .then(
+                        address,
+                        new Mask(HexFormat.of().formatHex(netmask)),
+                        Compare.address(Comparison.EQ, prefix.base()));
     }
 
     /**

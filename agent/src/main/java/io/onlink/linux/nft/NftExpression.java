@@ -133,9 +133,7 @@ sealed interface NftExpression {
             message.be32(NftUapi.NFTA_BITWISE_SREG, NftUapi.NFT_REG_1)
                     .be32(NftUapi.NFTA_BITWISE_DREG, NftUapi.NFT_REG_1)
                     .be32(NftUapi.NFTA_BITWISE_LEN, bits.length)
-                    .nest(
-                            NftUapi.NFTA_BITWISE_MASK,
-                            mask -> mask.bytes(NftUapi.NFTA_DATA_VALUE, bits))
+                    .nest(NftUapi.NFTA_BITWISE_MASK, mask -> mask.bytes(NftUapi.NFTA_DATA_VALUE, bits))
                     .nest(NftUapi.NFTA_BITWISE_XOR, xor -> xor.bytes(NftUapi.NFTA_DATA_VALUE, new byte[bits.length]));
         }
 

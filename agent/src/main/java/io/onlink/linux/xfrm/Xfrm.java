@@ -36,7 +36,7 @@ public final class Xfrm implements EspKernel, AutoCloseable {
     }
 
     /** Why this kernel cannot encrypt, and what to do; empty if it can. Adds and deletes a state that no packet uses. */
-    public static Optional<String> problem() {
+    public static Optional<KernelException> problem() {
         EspKey key = EspKey.random(new SecureRandom());
         EspState trial = new EspState(Ipv4.ANY, Ipv4.parse("127.0.0.1"), key.spi(), false);
         try (Xfrm xfrm = open()) {
@@ -46,9 +46,11 @@ public final class Xfrm implements EspKernel, AutoCloseable {
         } catch (KernelException e) {
             return Optional.of(
                     e.errno().equals(Errno.name(Errno.EPERM))
-                            ? e.text()
-                            : "this kernel has no ESP with AES-GCM (" + e.errno()
-                                    + "); run 'modprobe -a xfrm_user esp4 gcm seqiv', or set encrypt to off");
+                            ? e
+                            : new KernelException(
+                                    "this kernel has no ESP with AES-GCM (" + e.errno()
+                                            + "); run 'modprobe -a xfrm_user esp4 gcm seqiv', or set encrypt to off",
+                                    e.errno()));
         }
     }
 

@@ -48,6 +48,12 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
         GUARD_REPAIRED,
         /** Traffic with a peer is now encrypted, or is not. */
         ENCRYPTION_CHANGED,
+        /** Packets to a peer take another carrier. */
+        CARRIER_CHANGED,
+        /** A problem that has no kind of its own here has begun. */
+        PROBLEM,
+        /** Such a problem has ended. */
+        RESOLVED,
         /** Another program's route has the destination of one of ours. */
         BLOCKED,
         /** That route is gone. */

@@ -1,8 +1,8 @@
 package io.onlink.observe.metrics;
 
 import io.onlink.gossip.swim.Message;
-import io.onlink.ipsec.PairStatus;
-import io.onlink.probe.PathVerdict;
+import io.onlink.status.PairStatus;
+import io.onlink.status.PathVerdict;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

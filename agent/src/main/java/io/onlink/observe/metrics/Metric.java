@@ -2,8 +2,8 @@ package io.onlink.observe.metrics;
 
 import io.onlink.crypto.RejectReason;
 import io.onlink.guard.DropReason;
-import io.onlink.host.HostProblem;
 import io.onlink.mesh.Rejection;
+import io.onlink.status.Code;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -90,7 +90,12 @@ public enum Metric {
             Type.GAUGE,
             "onlink_host_obstacles",
             "Problems of this host that may block mesh traffic; 'onlink status' names each",
-            new Label("kind", HostProblem.Kind.labels())),
+            new Label(
+                    "kind",
+                    Arrays.stream(Code.values())
+                            .filter(Code::isObstacle)
+                            .map(Code::label)
+                            .toList())),
     RECONCILE_DURATION(
             Type.HISTOGRAM,
             "onlink_reconcile_duration_seconds",

@@ -7,6 +7,7 @@ import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.linux.rtnetlink.BridgePort;
 import io.onlink.route.Link;
+import io.onlink.status.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -31,7 +32,7 @@ class NetworkCheckTest {
     private static String onlyProblem(NetworkCheck check) {
         assertThat(check.problems()).hasSize(1);
         Problem problem = check.problems().get(0);
-        return (problem.isNote() ? "note: " : "") + problem.text();
+        return (problem.isNote() ? "note: " : "") + problem.toString();
     }
 
     @Test
@@ -58,7 +59,7 @@ class NetworkCheckTest {
         List<BridgePort> ports = withContainer(NETWORK, 1446, "10.42.7.2").ports();
         assertThat(new NetworkCheck(NETWORK, link("mybr0", "10.42.7.1", 24), ports, List.of()).problems())
                 .hasSize(2)
-                .allMatch(problem -> !problem.isNote() && problem.text().contains("'onlink network'"));
+                .allMatch(problem -> !problem.isNote() && problem.toString().contains("'onlink network'"));
     }
 
     @Test

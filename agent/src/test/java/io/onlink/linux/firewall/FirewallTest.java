@@ -10,6 +10,7 @@ import io.onlink.linux.Namespace;
 import io.onlink.linux.firewall.MeshTraffic.Device;
 import io.onlink.linux.firewall.MeshTraffic.Remote;
 import io.onlink.linux.nft.NftGuard;
+import io.onlink.route.Outer;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,12 +22,11 @@ class FirewallTest {
     private static final Device TUNNEL = new Device("tunl0", 1);
     private static final Prefix PEER = Prefix.parse("172.31.7.2/32");
     private static final Remote IPV6_PEER =
-            new Remote(PEER, Prefix.parse("fd42:2::/64"), new Device("ol-gre6", 2), false);
+            new Remote(PEER, Prefix.parse("fd42:2::/64"), new Device("ol-gre6", 2), List.of(), List.of());
 
     private static MeshTraffic traffic(Remote peer) {
         return new MeshTraffic(
                 new Device("eth0", 99),
-                TUNNEL,
                 new Device("br0", 98),
                 Ipv4.parse("172.31.7.1"),
                 5114,
@@ -35,7 +35,14 @@ class FirewallTest {
     }
 
     private static List<String> blocking(Firewall firewall, boolean heard) throws Exception {
-        return blocking(firewall, new Remote(PEER, Prefix.parse("10.42.2.0/24"), TUNNEL, heard));
+        return blocking(
+                firewall,
+                new Remote(
+                        PEER,
+                        Prefix.parse("10.42.2.0/24"),
+                        TUNNEL,
+                        List.of(Outer.IPIP),
+                        heard ? List.of(Outer.IPIP) : List.of()));
     }
 
     private static List<String> blocking(Firewall firewall, Remote peer) throws Exception {
@@ -130,11 +137,32 @@ class FirewallTest {
 
     @Test
     void rulesForTheTunnelDoNotCoverOtherLinks() throws Exception {
-        Remote overUdp = new Remote(PEER, Prefix.parse("10.42.2.0/24"), new Device("ol-u-b", 2), false);
+        Remote overUdp = new Remote(PEER, Prefix.parse("10.42.2.0/24"), new Device("ol-u-b", 2), List.of(), List.of());
         assertThat(blocking(FirewallRecording.load("docker27-allowed.gz"), overUdp))
                 .containsExactly("TO_SUBNET except replies by DOCKER in ip filter FORWARD");
         assertThat(blocking(FirewallRecording.load("iptables-blocked.gz"), overUdp))
                 .noneMatch(rule -> rule.startsWith("FROM_PEER"));
+    }
+
+    @ParameterizedTest
+    @Tag("netns")
+    @CsvSource({"ip protocol 50, 50, 0", "udp dport 5117, 17, 5117", "ip protocol 47, 47, 0"})
+    void outerPacketsOfEveryCarrierAreJudged(String match, int protocol, int port) throws Exception {
+        Namespace.inside(() -> {
+            Namespace.feed(
+                    "nft -f -",
+                    "add table ip f; add chain ip f i { type filter hook input priority 0; }; add rule ip f i " + match
+                            + " drop");
+            Remote peer = new Remote(
+                    PEER,
+                    Prefix.parse("10.42.2.0/24"),
+                    TUNNEL,
+                    List.of(Outer.IPIP, Outer.ESP, Outer.FOU, Outer.GRE),
+                    List.of());
+            assertThat(Firewall.read().blocking(traffic(peer)))
+                    .extracting(BlockingRule::outer)
+                    .containsExactly(new Outer(protocol, port));
+        });
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.onlink.probe;
+package io.onlink.status;
 
 import java.util.Locale;
 
@@ -14,6 +14,8 @@ public enum PathVerdict {
     ONE_WAY,
     /** Gossip considers the peer alive, but no packet passes through the tunnel. */
     PROTOCOL_4_DROPPED,
+    /** No packet passes between the two hosts, and gossip hears of the peer only through other hosts. */
+    INDIRECT_ONLY,
     /** One of the two hosts requires encryption, and they have no keys that work. */
     NO_KEYS,
     /** The packet guard of one of the two hosts drops the other's packets. */

@@ -1,10 +1,8 @@
-package io.onlink.probe;
+package io.onlink.status;
 
 import io.onlink.inet.Ip;
 import io.onlink.mesh.NodeName;
-import io.onlink.route.SharedIpip;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The measured path to a peer.
@@ -15,11 +13,11 @@ import java.util.concurrent.TimeUnit;
  * @param text the verdict for people, with details
  * @param up whether small packets are answered
  * @param roundTripNanos smoothed round-trip time; 0 before the first measurement
- * @param loss share of the last {@value LossWindow#SIZE} probes that were lost, 0 to 1
+ * @param loss share of the last 40 probes that were lost, 0 to 1
  * @param mtu size of the largest packet that passes to the peer, in bytes; 0 before the first measurement
- * @param carrier such as ipip or gre+esp; empty if it is unknown
+ * @param carrier such as ipip or gre+esp
  */
-public record Path(
+public record PathStatus(
         NodeName peer,
         Ip address,
         PathVerdict verdict,
@@ -29,40 +27,47 @@ public record Path(
         double loss,
         int mtu,
         String carrier) {
-    /** With an unknown carrier. */
-    public Path(
-            NodeName peer,
-            Ip address,
-            PathVerdict verdict,
-            String text,
-            boolean up,
-            long roundTripNanos,
-            double loss,
-            int mtu) {
-        this(peer, address, verdict, text, up, roundTripNanos, loss, mtu, "");
-    }
 
     /** The same path without measurements, because nothing can be measured now. */
-    public Path unknown(String reason) {
-        return new Path(peer, address, PathVerdict.NOT_PROBED, "not measured: " + reason, false, 0, 0, 0, carrier);
+    public PathStatus unknown(String reason) {
+        return new PathStatus(
+                peer, address, PathVerdict.NOT_PROBED, "not measured: " + reason, false, 0, 0, 0, carrier);
+    }
+
+    /** The same path with another verdict. */
+    public PathStatus with(PathVerdict other, String words) {
+        return new PathStatus(peer, address, other, words, up, roundTripNanos, loss, mtu, carrier);
+    }
+
+    /** This path, unless it is ok and the other one is not. */
+    public PathStatus worse(PathStatus other) {
+        return verdict == PathVerdict.OK && other.verdict != PathVerdict.OK ? other : this;
+    }
+
+    /** Whether probes have shown that no packet passes. */
+    public boolean down() {
+        return !up && verdict != PathVerdict.NOT_PROBED;
+    }
+
+    /** Such as "0.4 ms"; a dash before the first measurement. */
+    public String roundTrip() {
+        return roundTripNanos == 0 ? "-" : String.format(Locale.ROOT, "%.1f ms", roundTripNanos / 1e6);
     }
 
     /** One line: peer, round-trip time, loss, MTU, the carrier unless it is plain IPIP, verdict. */
     @Override
     public String toString() {
-        String by = carrier.isEmpty() || carrier.equals(SharedIpip.FORMAT.name()) ? "" : " by " + carrier;
+        String by = carrier.equals("ipip") ? "" : " by " + carrier;
         if (verdict == PathVerdict.NOT_PROBED && roundTripNanos == 0) {
             return peer + " " + address + by + ": " + text;
         }
-        String roundTrip = roundTripNanos == 0
-                ? "-"
-                : String.format(Locale.ROOT, "%.1f ms", roundTripNanos / (double) TimeUnit.MILLISECONDS.toNanos(1));
+
         return String.format(
                 Locale.ROOT,
                 "%s %s rtt %s loss %.0f%% mtu %s%s: %s",
                 peer,
                 address,
-                roundTrip,
+                roundTrip(),
                 loss * 100,
                 mtu == 0 ? "-" : Integer.toString(mtu),
                 by,

@@ -1,4 +1,4 @@
-package io.onlink.ipsec;
+package io.onlink.status;
 
 import java.time.Instant;
 import java.util.Locale;

@@ -1,0 +1,321 @@
+package io.onlink.cli;
+
+import io.onlink.config.Config;
+import io.onlink.config.StartupException;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.MembershipException;
+import io.onlink.host.HostWatch;
+import io.onlink.host.NetworkdFiles;
+import io.onlink.host.preflight.HostSetup;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.host.workload.CniFiles;
+import io.onlink.host.workload.Network;
+import io.onlink.host.workload.NetworkCheck;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.nft.NatTable;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.PeerView;
+import io.onlink.observe.history.History;
+import io.onlink.route.Carriers;
+import io.onlink.route.Device;
+import io.onlink.route.Dump;
+import io.onlink.route.Hop;
+import io.onlink.route.KernelException;
+import io.onlink.route.Link;
+import io.onlink.route.LinkPlan;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Plan;
+import io.onlink.route.TunnelSettings;
+import io.onlink.route.Via;
+import io.onlink.state.PeerCacheFile;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
+import io.onlink.subsystem.AutoSubnet;
+import io.onlink.subsystem.Encryption;
+import io.onlink.subsystem.PacketGuard;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** One run of the checks of {@code onlink doctor}: those of the agent, for all peers, and those that it makes at its start. */
+final class DoctorChecks {
+    /** An address for documentation (RFC 5737). Only the kernel is asked for the route to it. */
+    private static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.1");
+
+    private static final Path FORWARD = Path.of("/proc/sys/net/ipv4/ip_forward");
+
+    /** The program that the kernel loads modules with. */
+    private static final Path MODPROBE = Path.of("/proc/sys/kernel/modprobe");
+
+    final List<Problem> problems = new ArrayList<>();
+
+    /** What was checked, for people. */
+    final List<String> checked = new ArrayList<>(List.of("kernel modules", "network managers"));
+
+    private final Config config;
+    private final LinuxKernel kernel;
+    private final Dump dump;
+    private final Optional<Ipv4> nodeIp;
+
+    /** Runs the checks. */
+    DoctorChecks(Config config, LinuxKernel kernel) throws KernelException, StartupException {
+        this.config = config;
+        this.kernel = kernel;
+        this.dump = kernel.dump();
+        // The node IP that the agent would detect. Names of seeds are not resolved.
+        Ipv4 target = config.seeds().stream()
+                .flatMap(seed -> seed.address().stream())
+                .findFirst()
+                .orElse(ELSEWHERE);
+        this.nodeIp = config.nodeIp().isPresent() ? config.nodeIp() : HostSetup.sourceFor(target, dump, kernel);
+
+        if (dump.link(config.tunnel()).isEmpty() && lacksModule("ipip")) {
+            problems.add(Code.MODULE
+                    .error("the kernel cannot load the module ipip, so the agent cannot create the tunnel")
+                    .run("install the kernel's extra modules, or run", "modprobe ipip"));
+        }
+        checkGuard();
+        Encryption.obstacle(config).ifPresent(why -> problems.add(Code.ENCRYPT.error(why.text())));
+        checkManagers(config.tunnel(), config.tunnel());
+        config.bridge().ifPresent(bridge -> checkManagers(bridge, bridge));
+        dump.devices().stream().findFirst().ifPresent(link -> checkManagers(link.name(), Device.PREFIX + "*"));
+        if (nodeIp.isEmpty()) {
+            problems.add(
+                    Code.NODE_IP.error("this host has no route to other hosts").advise("connect it, or set --node-ip"));
+        } else {
+            try {
+                checkSettings(nodeIp.get());
+                return;
+            } catch (StartupException e) {
+                problems.add(Code.SETTINGS.error(e.text()));
+            }
+        }
+        unjudged("forwarding, firewall, routes and workloads, because they depend on the node IP and the settings");
+    }
+
+    void unjudged(String text) {
+        problems.add(Code.UNJUDGED.note(text));
+    }
+
+    private void checkSettings(Ipv4 self) throws KernelException, StartupException {
+        Config resolved = AutoSubnet.resolve(config, kernel);
+        HostSetup host = new HostSetup(config, kernel, kernel, OriginalState.in(config.stateDir()));
+        TunnelSettings links = host.links(self, resolved.subnets());
+        Carriers carriers = host.carriers(links, true);
+        Set<String> kinds = new TreeSet<>(Set.of(config.carriers().mode().name().toLowerCase(Locale.ROOT)));
+        carriers.list()
+                .forEach(carrier -> carrier.sharedDevice().map(Device::kind).ifPresent(kinds::add));
+        kinds.remove("ipip"); // checked with the tunnel
+        kinds.stream()
+                .filter(this::lacksModule)
+                .forEach(kind -> problems.add(Code.MODULE
+                        .error("the kernel cannot load the module for " + kind + " links, which these settings need")
+                        .advise("install the kernel's extra modules")));
+
+        int most = LinkPlan.underlay(dump, links).map(Link::mtu).orElse(Integer.MAX_VALUE) - LinkPlan.OVERHEAD;
+        if (links.mtu() > most) {
+            problems.add(Code.MTU
+                    .error("the setting mtu is " + links.mtu() + ", but the underlay carries " + most
+                            + " bytes in the tunnel, so larger packets are fragmented or lost")
+                    .advise("remove the setting"));
+        }
+        checkTraffic(links, carriers);
+        checkWorkloads(Network.of(
+                resolved,
+                dump.link(links.tunnel())
+                        .map(tunnel -> carriers.smallestMtu(tunnel.mtu()))
+                        .orElse(Integer.MAX_VALUE)));
+    }
+
+    /** The kernel loads a module for the first link of its kind, unless it is missing or on a blacklist. Each one creates such a link. */
+    private boolean lacksModule(String kind) {
+        return dump.links().stream().noneMatch(link -> link.kind().equals(kind))
+                && !modprobe("-n", "-q", "rtnl-link-" + kind);
+    }
+
+    private static boolean modprobe(String... arguments) {
+        try {
+            List<String> command =
+                    new ArrayList<>(List.of(Files.readString(MODPROBE).strip()));
+            command.addAll(List.of(arguments));
+            return output(command).isPresent();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Runs a command. Empty if it fails or does not exist. */
+    private static Optional<String> output(List<String> command) {
+        try {
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return process.waitFor() == 0 ? Optional.of(output) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    private void checkGuard() throws StartupException {
+        if (config.guard() == Config.PacketGuard.OFF) {
+            return;
+        }
+        checked.add("packet guard");
+        try {
+            PacketGuard.choose(config, new History(InstantSource.system())).close();
+        } catch (StartupException e) {
+            if (e.status() == StartupException.NO_PERMISSION) {
+                throw e;
+            }
+            problems.add(Code.GUARD.error(e.text().replaceFirst("^guard: ", "")));
+        }
+    }
+
+    /** Checks one link. The repair covers all links that match the pattern. */
+    private void checkManagers(String link, String pattern) {
+        String name = pattern.replace("-*", "");
+        NetworkdFiles.managing(link)
+                .ifPresent(file -> problems.add(Code.NETWORKD
+                        .error(file + " matches " + link
+                                + ", so systemd-networkd removes the mesh's addresses and routes when it starts")
+                        .run(
+                                "run",
+                                "printf '[Match]\\nName=" + pattern
+                                        + "\\n[Link]\\nUnmanaged=yes\\n' > /etc/systemd/network/00-onlink-" + name
+                                        + ".network; networkctl reload")));
+        // It leaves links alone that it calls unmanaged, unavailable or connected (externally).
+        output(List.of("nmcli", "-g", "GENERAL.STATE", "device", "show", link))
+                .filter(state -> state.matches("(?s)[0-9]+ \\((?!unmanaged|unavailable|.*externally).*"))
+                .ifPresent(state -> problems.add(Code.NETWORKMANAGER
+                        .error("NetworkManager manages " + link + ", so it may remove the mesh's addresses and routes")
+                        .run(
+                                "run",
+                                "printf '[device-onlink-" + name + "]\\nmatch-device=interface-name:" + pattern
+                                        + "\\nmanaged=0\\n' > /etc/NetworkManager/conf.d/onlink-" + name
+                                        + ".conf; nmcli general reload; nmcli device set " + Problem.word(link)
+                                        + " managed no")));
+    }
+
+    /** The checks of a running agent, for the peers that have routes now. */
+    private void checkTraffic(TunnelSettings links, Carriers carriers) throws KernelException {
+        Map<Ipv4, List<Prefix>> subnets = new TreeMap<>();
+        dump.table()
+                .routes()
+                .forEach(route -> subnets.computeIfAbsent(route.gateway(), any -> new ArrayList<>())
+                        .add(route.dst()));
+        Map<Ipv4, Advertisement> stored = new HashMap<>();
+        PeerCacheFile.read(config.stateDir()).forEach(peer -> stored.put(peer.nodeIp(), peer));
+        List<Peer> peers = new ArrayList<>();
+        subnets.forEach((gateway, routes) -> {
+            Advertisement peer = stored.get(gateway);
+            peers.add(
+                    peer == null
+                            ? new Peer(new NodeName(gateway.toString()), gateway, routes, 0, Set.of(Feature.ENCRYPT))
+                            : new Peer(peer.name(), gateway, routes, 0, peer.features()));
+        });
+        Map<Ipv4, String> neighbours = new HashMap<>();
+        dump.table().all().stream()
+                .filter(route -> route.via().form() == Via.Form.GATEWAY)
+                .forEach(route -> neighbours.put(route.gateway(), route.via().link()));
+        PathFacts facts = new PathFacts() {
+            @Override
+            public Optional<String> neighbourOn(Ipv4 address) {
+                return Optional.ofNullable(neighbours.get(address));
+            }
+        };
+        List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
+                .hops(links, facts, dump);
+        for (Problem problem :
+                new HostWatch(kernel, links, carriers, config.gossipPort()).check(dump, hops, facts, true)) {
+            // The agent enables forwarding itself if it may.
+            if (problem.code() != Code.FORWARDING || !config.ipForward() || !Files.isWritable(FORWARD)) {
+                // A firewall that accepts replies is open only as long as the agents probe each other.
+                boolean counts = problem.code() == Code.FIREWALL_INPUT && !config.probe();
+                problems.add(
+                        counts
+                                ? problem.code().error(problem.text()).run(problem.advice(), problem.command())
+                                : problem);
+            }
+        }
+        checked.addAll(List.of("settings", "MTU", "forwarding", "firewall", "connection tracking"));
+        checked.add("routes to " + peers.size() + (peers.size() == 1 ? " peer" : " peers"));
+    }
+
+    private void checkWorkloads(Network network) throws KernelException {
+        checked.add("workloads");
+        NetworkCheck.subnetInUse(network, dump.links())
+                .map(Code.WORKLOAD::error)
+                .ifPresent(problems::add);
+        problems.addAll(NetworkCheck.read(network, dump.links()).problems());
+        config.cni().map(CniFiles::others).ifPresent(problems::addAll);
+        if (config.masquerade()) {
+            try (NatTable nat = new NatTable(network.subnets(), network.overlay())) {
+                nat.probe();
+            } catch (KernelException e) {
+                problems.add(Code.MASQUERADE.error(e.text()));
+            }
+        }
+    }
+
+    /** A running agent uses the port itself. */
+    void checkPort() {
+        boolean usable = problems.stream().noneMatch(problem -> problem.code() == Code.SETTINGS);
+        if (usable && nodeIp.isPresent() && ask(config, "/livez").isEmpty()) {
+            checked.add("gossip port");
+            try {
+                GossipSockets.checkPort(config.bind().orElse(nodeIp.get()), config.gossipPort());
+            } catch (MembershipException e) {
+                problems.add(Code.PORT.error(String.valueOf(e.getMessage())));
+            }
+        }
+    }
+
+    /** A page of the agent; empty if none answers. */
+    static Optional<ControlClient.Reply> ask(Config config, String page) {
+        try {
+            return Optional.of(new ControlClient(config.runDir().resolve("onlink.sock")).request("GET", page));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Applies the safe repairs, and returns whether there was one. What fails is found again by the next run. */
+    boolean repair() throws KernelException {
+        List<Problem> safe = problems.stream()
+                .filter(one -> EnumSet.of(Code.MODULE, Code.FORWARDING, Code.NETWORKD, Code.NETWORKMANAGER)
+                        .contains(one.code()))
+                .filter(one -> !one.command().isEmpty())
+                .toList();
+        for (Problem problem : safe) {
+            // A container image may lack the programs sysctl and modprobe.
+            switch (problem.code()) {
+                case MODULE -> modprobe("-q", "ipip");
+                case FORWARDING ->
+                    kernel.apply(LinkPlan.forwarding(
+                            dump, config.tunnel(), config.bridge().orElse("")));
+                default -> output(List.of("/bin/sh", "-c", problem.command()));
+            }
+        }
+        return !safe.isEmpty();
+    }
+}

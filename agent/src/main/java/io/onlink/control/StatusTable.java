@@ -1,0 +1,113 @@
+package io.onlink.control;
+
+import io.onlink.inet.Prefix;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.NodeStatus.Line;
+import io.onlink.status.PathStatus;
+import io.onlink.status.PathVerdict;
+import io.onlink.status.PeerStatus;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The output of {@code onlink status} on a terminal, with the colour codes of ECMA-48 section 8.3.117. */
+final class StatusTable {
+    /** With more peers than this, the table has only the first of those that are not ok. */
+    private static final int MAX_ROWS = 20;
+
+    private static final String BOLD = "1";
+    private static final String RED = "1;31";
+    private static final String GREEN = "32";
+    private static final String YELLOW = "33";
+
+    /** Verdict and problems say the same. */
+    private static final Set<String> HIDDEN = Set.of("tunnel", "view", "subnet", "isolated");
+
+    private StatusTable() {}
+
+    static String text(NodeStatus status) {
+        StringBuilder text = new StringBuilder();
+        text.append(colour(status.errors() == 0 ? GREEN : RED, StatusPage.verdict(status)));
+        text.append(": ").append(StatusPage.summary(status)).append('\n');
+        for (Line line : StatusPage.causes(status)) {
+            String colour = line.label().equals("problem") ? RED : line.label().equals("note") ? YELLOW : BOLD;
+            text.append(colour(colour, StatusPage.pad(line.label(), 10)))
+                    .append(line.text())
+                    .append('\n');
+        }
+        if (!status.peers().isEmpty()) {
+            peers(status.peers(), text.append('\n'));
+        }
+        Stream<Line> facts = status.facts().stream()
+                .filter(line -> !HIDDEN.contains(line.label()))
+                .map(line -> line.label().equals("filter") ? new Line("guard", line.text()) : line);
+        return text + "\n" + StatusPage.aligned(facts);
+    }
+
+    private static void peers(List<PeerStatus> peers, StringBuilder text) {
+        boolean all = peers.size() <= MAX_ROWS;
+        List<PeerStatus> shown = peers.stream()
+                .filter(peer -> all || !isWell(peer))
+                .limit(MAX_ROWS)
+                .toList();
+        List<List<String>> rows =
+                new ArrayList<>(List.of(List.of("PEER", "ADDRESS", "SUBNETS", "CARRIER", "ROUND TRIP")));
+        shown.forEach(one -> rows.add(List.of(
+                one.peer().name().text(),
+                one.peer().nodeIp().toString(),
+                Prefix.joined(one.peer().subnets()),
+                one.carrier(),
+                StatusPage.roundTrip(one))));
+        for (int row = 0; !shown.isEmpty() && row < rows.size(); row++) {
+            StringBuilder cells = new StringBuilder();
+            for (int i = 0; i < rows.get(row).size(); i++) {
+                int column = i;
+                int width = rows.stream()
+                        .mapToInt(one -> one.get(column).length())
+                        .max()
+                        .orElse(0);
+                cells.append(StatusPage.pad(rows.get(row).get(i), width + 2));
+            }
+            text.append(row == 0 ? colour(BOLD, cells + "STATE") : cells + state(shown.get(row - 1)))
+                    .append('\n');
+        }
+        if (!all) {
+            Map<String, Long> rest = new TreeMap<>();
+            Set<PeerStatus> listed = new HashSet<>(shown);
+            peers.stream()
+                    .filter(peer -> !listed.contains(peer))
+                    .forEach(peer -> rest.merge(state(peer) + " by " + peer.carrier(), 1L, Long::sum));
+            rest.forEach((kind, count) -> text.append(StatusPage.count(count, shown.isEmpty() ? "peer" : "more peer"))
+                    .append(": ")
+                    .append(kind)
+                    .append('\n'));
+            text.append("'onlink paths' lists all\n");
+        }
+    }
+
+    private static boolean isWell(PeerStatus peer) {
+        return peer.lost().isEmpty()
+                && peer.paths().stream()
+                        .allMatch(path -> path.verdict() == PathVerdict.OK || path.verdict() == PathVerdict.NOT_PROBED);
+    }
+
+    private static String state(PeerStatus peer) {
+        PathVerdict verdict = peer.lost().isPresent()
+                ? PathVerdict.AGENT_SILENT
+                : peer.worstPath().map(PathStatus::verdict).orElse(PathVerdict.NOT_PROBED);
+        String words = verdict == PathVerdict.PROTOCOL_4_DROPPED
+                ? "no tunnel packets"
+                : verdict.label().replace('_', ' ');
+        return colour(
+                verdict == PathVerdict.OK ? GREEN : peer.paths().stream().anyMatch(PathStatus::down) ? RED : YELLOW,
+                words);
+    }
+
+    private static String colour(String code, String text) {
+        return "\u001b[" + code + "m" + text + "\u001b[0m";
+    }
+}

@@ -1,0 +1,82 @@
+package io.onlink.daemon;
+
+import io.onlink.config.Config;
+import io.onlink.config.StartupException;
+import io.onlink.host.HostWatch;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.host.restore.RecordingKernel;
+import io.onlink.linux.NamespaceLock;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.mesh.Feature;
+import io.onlink.observe.history.History;
+import io.onlink.route.Carriers;
+import io.onlink.route.Kernel;
+import io.onlink.route.KernelException;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Protection;
+import io.onlink.route.TunnelSettings;
+import io.onlink.subsystem.Encryption;
+import io.onlink.subsystem.HostChecks;
+import io.onlink.subsystem.PacketGuard;
+import io.onlink.subsystem.PathProbing;
+import io.onlink.subsystem.Subsystems;
+import io.onlink.subsystem.Workloads;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The parts of an agent that touch the host. The agents that prepare the class archive replace them. */
+public interface Platform {
+    Platform HOST = new Platform() {};
+
+    /**
+     * What the subsystems add to each pass.
+     *
+     * @param features what this node advertises, besides those of the carriers
+     */
+    record Routing(Carriers carriers, List<Protection> protections, PathFacts paths, Set<Feature> features) {
+        /** The tunnel only. */
+        public static final Routing PLAIN = new Routing(Carriers.PLAIN, List.of(), PathFacts.NONE, Set.of());
+    }
+
+    /** Keeps other agents out of this network namespace. */
+    default AutoCloseable lock() throws StartupException, KernelException {
+        return NamespaceLock.take();
+    }
+
+    /** The kernel that makes all changes. */
+    default Kernel kernel(LinuxKernel linux, OriginalState original) {
+        return new RecordingKernel(linux, linux, original);
+    }
+
+    /** Adds the subsystems that need this host's subnets. The tunnel does not exist yet. */
+    default Routing addSubsystems(Startup startup, Daemon.Shared shared)
+            throws StartupException, KernelException, IOException {
+        Config config = startup.config();
+        TunnelSettings links = startup.links();
+        Subsystems list = shared.subsystems();
+        History history = shared.history();
+        Runnable passSoon = shared.events()::pathsChanged;
+
+        PacketGuard guard = list.add(PacketGuard.choose(config, history));
+        guard.onChange(shared.events()::kernelChanged);
+        Carriers carriers = startup.host().carriers(links, guard.coversCarriers());
+        Encryption.Loop loop = new Encryption.Loop(
+                passSoon, () -> shared.watchdog().passed("the encryption thread"), startup.keyProofs()::isPending);
+        Encryption encryption = list.add(new Encryption(config, links.nodeIp(), startup.encryption(), loop, history));
+        PathProbing.Others others = new PathProbing.Others(
+                startup.keys()::keyring, passSoon, guard::droppedSources, startup.keyProofs()::probeFrom);
+        PathProbing probing = list.add(new PathProbing(config, links, others, history));
+        list.add(new Workloads(config, history));
+        HostWatch watch = new HostWatch(
+                shared.resources().add(LinuxKernel.open(config.tunnel())), links, carriers, config.gossipPort());
+        list.add(new HostChecks((result, paths) -> watch.check(result.dump(), result.hops(), paths, false), history));
+        return new Routing(
+                carriers,
+                Stream.concat(encryption.protections().stream(), guard.protections().stream())
+                        .toList(),
+                probing.facts(startup.linux(), encryption),
+                encryption.features());
+    }
+}

@@ -1,0 +1,183 @@
+package io.onlink.daemon;
+
+import io.onlink.config.Config;
+import io.onlink.config.Setting;
+import io.onlink.config.StartupException;
+import io.onlink.crypto.BadKeyFile;
+import io.onlink.crypto.KeyFile;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.MembershipException;
+import io.onlink.host.NameServers;
+import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.preflight.GrantFiles;
+import io.onlink.host.preflight.HostSetup;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.KeyProofs;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.grant.Grant;
+import io.onlink.route.Kernel;
+import io.onlink.route.KernelException;
+import io.onlink.route.TunnelSettings;
+import io.onlink.state.DiskWriter;
+import io.onlink.state.ListFile;
+import io.onlink.state.NodeStateFile;
+import io.onlink.state.PeerCacheFile;
+import io.onlink.subsystem.AutoSubnet;
+import io.onlink.subsystem.Encryption;
+import io.onlink.subsystem.KeyReloader;
+import io.onlink.subsystem.UnreachablePrefixes;
+import io.onlink.thread.Resources;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the agent has read and checked before it joins the mesh.
+ *
+ * @param config with {@code subnet: auto}, it has the subnet that this host wants first, until one is chosen
+ * @param kernel makes all changes
+ */
+public record Startup(
+        Config config,
+        TunnelSettings links,
+        LinuxKernel linux,
+        Kernel kernel,
+        HostSetup host,
+        KeyReloader keys,
+        KeyProofs keyProofs,
+        GrantFiles grants,
+        NodeStateFile state,
+        Optional<AutoSubnet> autoSubnet,
+        Encryption.Support encryption,
+        UnreachablePrefixes unreachable) {
+    /** Reads all files and finds the node IP. If this fails, only unreachable routes of earlier runs were added. */
+    static Startup load(Config given, Platform platform, Daemon.Shared shared)
+            throws StartupException, KernelException, MembershipException {
+        Resources resources = shared.resources();
+        LinuxKernel linux = resources.add(LinuxKernel.open(given.tunnel()));
+        resources.add(platform.lock());
+        // Before the other files: a user without permission gets this one error only.
+        HostSetup.prepareRunDir(given.runDir());
+        DiskWriter disk = new DiskWriter();
+        OriginalState original = OriginalState.in(given.stateDir(), disk);
+        Kernel kernel = platform.kernel(linux, original);
+        UnreachablePrefixes.restore(given, kernel);
+        HostSetup host = new HostSetup(given, kernel, linux, original);
+        ListFile<String> fingerprints = resources.add(ListFile.fingerprints(given.stateDir()));
+        KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
+        KeyReloader keys = shared.subsystems().add(keys(given, proofs, shared));
+        Ipv4 nodeIp = host.nodeIp();
+        GrantFiles grants = GrantFiles.read(given, nodeIp);
+        NodeStateFile state = new NodeStateFile(given.stateDir(), new NodeName(given.nodeName()), disk);
+        Config config = given;
+        AutoSubnet auto = null;
+        if (given.autoSubnet().isPresent()) {
+            Optional<Grant> grant = grants.authority()
+                    .flatMap(signer ->
+                            Optional.ofNullable(signer.verify(grants.grant()).grant()));
+            auto = shared.subsystems().add(new AutoSubnet(given, grant, state.subnets(), linux));
+            config = given.withSubnets(auto.subnets(auto.first()));
+        }
+        TunnelSettings links = host.links(nodeIp, config.subnets());
+        GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
+        Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
+        UnreachablePrefixes unreachable =
+                shared.subsystems().add(new UnreachablePrefixes(config, nodeIp, NameServers::ofThisHost));
+        Startup startup = new Startup(
+                config,
+                links,
+                linux,
+                kernel,
+                host,
+                keys,
+                proofs,
+                grants,
+                state,
+                Optional.ofNullable(auto),
+                encryption,
+                unreachable);
+        startup.keepSeedsReachable(Set::of);
+        keys.checkForDeletion(keys.keyring());
+        return startup;
+    }
+
+    private static KeyReloader keys(Config config, KeyProofs proofs, Daemon.Shared shared) throws StartupException {
+        try {
+            KeyFile file = config.insecure()
+                    ? null
+                    : new KeyFile(
+                            config.keyFile(), ConfigFileCheck.credentials().orElse(null));
+            return new KeyReloader(
+                    file, proofs, shared.subsystems().all(), shared.events()::pathsChanged, shared.history());
+        } catch (BadKeyFile e) {
+            throw new StartupException(
+                    StartupException.CONFIG,
+                    e.getMessage() + " (key-file), or use --insecure for a test without a key");
+        }
+    }
+
+    /** The same with the subnets that the agent has chosen. */
+    Startup withSubnets(List<Prefix> subnets) throws StartupException, KernelException {
+        return new Startup(
+                config.withSubnets(subnets),
+                host.links(links.nodeIp(), subnets),
+                linux,
+                kernel,
+                host,
+                keys,
+                keyProofs,
+                grants,
+                state,
+                autoSubnet,
+                encryption,
+                unreachable);
+    }
+
+    /** The seed that gave the node IP counts before gossip has resolved it. Under an unreachable route, the next start would fail. */
+    void keepSeedsReachable(Supplier<Set<Ipv4>> resolved) {
+        unreachable.resolvedSeeds(() -> Stream.concat(host.detectedBy().stream(), resolved.get().stream())
+                .collect(Collectors.toSet()));
+    }
+
+    ClaimPolicy rules() {
+        return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority());
+    }
+
+    /** A run of this node with these subnets. */
+    Node node(String version, List<Prefix> subnets, Kernel through, Platform.Routing routing) {
+        Node.Settings settings = new Node.Settings(
+                new NodeName(config.nodeName()),
+                config.bind().orElse(links.nodeIp()),
+                config.gossipPort(),
+                config.seeds(),
+                keys.keyring(),
+                links,
+                subnets,
+                grants.grant(),
+                rules(),
+                config.hold(),
+                config.isSet(Setting.HOLD),
+                config.massDepartureShare() < 100,
+                config.resync(),
+                config.viewMaxAge(),
+                config.nexthops() == Config.Nexthops.AUTO,
+                version,
+                routing.features());
+        return new Node(
+                settings,
+                through,
+                routing.carriers(),
+                routing.protections(),
+                state,
+                PeerCacheFile.read(config.stateDir()),
+                new SecureRandom());
+    }
+}

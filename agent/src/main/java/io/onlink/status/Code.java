@@ -1,0 +1,114 @@
+package io.onlink.status;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * All kinds of problem, causes before their symptoms. Each names the label of its line in {@code onlink status}, and the
+ * causes that hide it. The table in docs/troubleshooting.md is generated from this list.
+ */
+public enum Code {
+    LOOP_HANGS("loop", "a thread of the agent hangs"),
+    MODULE("", "the kernel cannot load a module that the settings need"),
+    NODE_IP("", "this host has no route to other hosts"),
+    SETTINGS("", "a setting does not fit this host's links and addresses"),
+    PORT("", "another program uses the gossip port"),
+    KERNEL("trouble", "the kernel cannot be read, or refuses a change"),
+    GUARD("", "the kernel cannot filter tunnel packets", KERNEL),
+    ENCRYPT("encrypt", "this host cannot encrypt, or a setting weakens the encryption"),
+    NAME_IN_USE("name", "another host has this host's name"),
+    WRONG_KEY("trouble", "a mesh key was deleted, and no peer answers under a remaining one"),
+    KEY_FILE("", "the key file cannot be used, or there is none"),
+    FIREWALL_INPUT("host", "this host's firewall drops gossip or tunnel packets"),
+    SOURCE("host", "tunnel packets leave with another source than the node IP"),
+    RP_FILTER("host", "strict reverse path filtering drops a peer's packets"),
+    SHADOWED("host", "another program's route or rule has priority over a route of the mesh"),
+    FORWARDING("host", "IP forwarding is off"),
+    FIREWALL_FORWARD("host", "this host's firewall drops packets between the tunnel and its subnet"),
+    CONNTRACK("host", "the connection tracking table is almost full"),
+    NETWORKD("", "systemd-networkd manages a link of the mesh"),
+    NETWORKMANAGER("", "NetworkManager manages a link of the mesh"),
+    MTU("", "the setting `mtu` is too large for the underlay"),
+    MASQUERADE("", "the kernel cannot translate addresses"),
+    ROUTE_CONFLICT("trouble", "another program has a route to a peer's subnet"),
+    OWN_CLAIM("", "peers refuse this host's subnet or node IP", NAME_IN_USE),
+    WORKLOAD("workload", "something is wrong with the bridge, its containers or the CNI directory", OWN_CLAIM),
+    NO_PROBES("trouble", "this host cannot probe its peers", KERNEL),
+
+    OVERLAY("overlay", "`overlay-cidr` has no unreachable route"),
+    UNJUDGED("", "a check of this host was skipped"),
+    HTTP_PORT("http", "health, metrics or the control socket cannot be served"),
+    // The cause of these may be on another host.
+    NO_SEED("seeds", "no seed answers", FIREWALL_INPUT, RP_FILTER),
+    NO_SUBNET("", "this host has not chosen its subnet yet", NO_SEED),
+    ISOLATED("", "no other node is heard, so all routes stay", WRONG_KEY, FIREWALL_INPUT),
+    STARTING("trouble", "the agent is not ready yet"),
+    CLAIM("", "another host's subnet gets no route"),
+    GUARD_DROPS("", "a packet guard drops tunnel packets", SOURCE),
+    PEER_SILENT("", "a peer's agent does not answer", ISOLATED, FIREWALL_INPUT),
+    INDIRECT_ONLY("", "a peer is heard only through other hosts", FIREWALL_INPUT, RP_FILTER),
+    NOT_ENCRYPTED("", "ESP does not pass, or only one of two hosts encrypts", FIREWALL_INPUT, ENCRYPT, INDIRECT_ONLY),
+    NO_KEYS("", "a pair that must encrypt waits for keys", NOT_ENCRYPTED, FIREWALL_INPUT, ENCRYPT),
+    NO_TUNNEL(
+            "",
+            "gossip passes, but tunnel packets do not, or one way only",
+            FIREWALL_INPUT,
+            SOURCE,
+            RP_FILTER,
+            SHADOWED,
+            GUARD_DROPS,
+            NOT_ENCRYPTED),
+    LOSSY("", "many probes are lost", CONNTRACK),
+    BLACK_HOLE("", "large packets are lost without an ICMP error");
+
+    private final String line;
+    private final String meaning;
+
+    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    private final List<Code> causes;
+
+    Code(String line, String meaning, Code... causes) {
+        this.line = line;
+        this.meaning = meaning;
+        this.causes = List.of(causes);
+    }
+
+    /** The name in JSON, in metrics and in {@code onlink doctor}. */
+    public String label() {
+        return this == NODE_IP ? "node-ip" : name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The label of the line that repeats it among the facts of {@code onlink status}; empty if there is none. */
+    public String line() {
+        return line;
+    }
+
+    public String meaning() {
+        return meaning;
+    }
+
+    /** The codes that hide this one, if they are about this host or about the same peer. */
+    public List<Code> causes() {
+        return causes;
+    }
+
+    /** Whether the cause is certainly on this host, and can block the mesh. */
+    public boolean isLocal() {
+        return compareTo(HTTP_PORT) < 0;
+    }
+
+    /** Whether the checks of the host find it. These are the kinds of {@code onlink_host_obstacles}. */
+    public boolean isObstacle() {
+        return line.equals("host");
+    }
+
+    /** A problem of this host that a person has to act on. The text says what is wrong. */
+    public Problem error(String text) {
+        return new Problem(this, false, "", text, "", "");
+    }
+
+    /** A problem of this host that may be intended, or with which packets pass anyway. */
+    public Problem note(String text) {
+        return error(text).asNote();
+    }
+}

@@ -1,0 +1,111 @@
+package io.onlink.subsystem;
+
+import io.onlink.agent.PassReport;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Membership;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
+import io.onlink.route.KernelException;
+import io.onlink.route.PathFacts;
+import io.onlink.route.ReconcileResult;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
+import io.onlink.thread.Job;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks what on this host drops packets of the mesh. It has a thread of its own, because a large firewall must not delay routing. */
+public final class HostChecks implements Subsystem {
+    /** Least time between two checks, and the time before the first: the first routes come first. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** Longest time between two checks. Changes of the firewall and of sysctls cause no pass. */
+    private static final Duration PERIOD = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(HostChecks.class);
+
+    private final Job job = new Job("onlink-host", this::check);
+    private final Check check;
+    private final ProblemLog problems;
+
+    private volatile LongSupplier overloadDelay = () -> 0;
+    private volatile @Nullable PassReport lastPass;
+    private volatile long notBefore = System.nanoTime() + PAUSE.toNanos();
+
+    /** Finds the problems after a pass that has read the kernel. */
+    public interface Check {
+        List<Problem> after(ReconcileResult result, PathFacts paths) throws KernelException;
+    }
+
+    public HostChecks(Check check, History history) {
+        this.check = check;
+        this.problems = new ProblemLog(history);
+    }
+
+    @Override
+    public void start(GossipSockets sockets, Membership membership) {
+        overloadDelay = membership::overloadDelay;
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        if (report.result() != null) {
+            lastPass = report;
+            job.runWithin(Duration.ofNanos(Math.max(0, notBefore - System.nanoTime())));
+        }
+    }
+
+    /** A diagnosis is not worth a restart, so this is the one place where a fault does not end the agent. */
+    private void check() {
+        PassReport report = Objects.requireNonNull(lastPass);
+        Duration overload = Duration.ofNanos(10 * overloadDelay.getAsLong());
+        notBefore = System.nanoTime() + PAUSE.plus(overload).toNanos();
+        try {
+            problems.update(check.after(Objects.requireNonNull(report.result()), report.paths()));
+        } catch (KernelException e) {
+            failed(Code.UNJUDGED.note("cannot read this host's routes or firewall: " + e.text()));
+        } catch (RuntimeException e) {
+            Problem bug = Code.UNJUDGED.error(
+                    "the checks of this host fail: " + e.getClass().getSimpleName());
+            if (failed(bug.advise("this is a bug in Onlink, please report it with the log"))) {
+                LOG.error("the checks of this host fail", e);
+            }
+        }
+        job.runWithin(PERIOD.plus(overload));
+    }
+
+    /** The earlier findings count until the host can be checked again. Returns whether the reason is new. */
+    private boolean failed(Problem reason) {
+        List<Problem> before = problems.current();
+        problems.update(Stream.concat(before.stream().filter(one -> one.code() != Code.UNJUDGED), Stream.of(reason))
+                .toList());
+        return !before.contains(reason);
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        problems.current().forEach(to::problem);
+    }
+
+    @Override
+    public void measure(Readings to) {
+        problems.current().stream()
+                .filter(problem -> problem.code().isObstacle() && !problem.isNote())
+                .forEach(problem ->
+                        to.add(Metric.HOST_OBSTACLES, 1, problem.code().label()));
+    }
+
+    @Override
+    public void close() {
+        job.close();
+    }
+}

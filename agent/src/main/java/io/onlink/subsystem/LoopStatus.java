@@ -1,0 +1,115 @@
+package io.onlink.subsystem;
+
+import io.onlink.agent.PassReport;
+import io.onlink.agent.Status;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.PeerState;
+import io.onlink.mesh.Rejection;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import io.onlink.route.Failure;
+import io.onlink.route.Hop;
+import io.onlink.route.ReconcileResult;
+import io.onlink.route.Via;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.PeerStatus;
+import io.onlink.status.Problem;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The loop's part of the status: peers, routes and refused claims. */
+public final class LoopStatus implements Subsystem {
+    private final String name;
+    private final String tunnel;
+    private final ProblemLog problems;
+
+    private volatile Status status = Status.STARTING;
+
+    /** If the kernel could not be read, these keep their last known state. */
+    private volatile List<Hop> hops = List.of();
+
+    private volatile Map<Prefix, Failure> missing = Map.of();
+
+    /** {@code name} is this node's. */
+    public LoopStatus(String name, String tunnel, History history) {
+        this.name = name;
+        this.tunnel = tunnel;
+        this.problems = new ProblemLog(history);
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        ReconcileResult result = report.result();
+        if (result != null) {
+            hops = result.hops();
+            missing = result.missing();
+        }
+        status = report.status();
+        problems.update(status.problems());
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        Status now = status;
+        to.readyIf(now.ready());
+        to.view(now.view(), now.viewComplete(), now.lost());
+        to.fact("tunnel", now.tunnelUp() ? "up" : "down");
+        to.fact("view", now.viewComplete() ? "complete" : "incomplete: waiting for a seed");
+        if (now.cachedPeers() > 0) {
+            to.fact("cached", now.cachedPeers() + " of the peers are from the previous run and not confirmed yet");
+        }
+        to.fact("routes", now.routesInstalled() + " of " + now.routesDesired());
+        if (now.guarded() > 0) {
+            to.fact("isolated", "no other node is heard; keeping the routes of " + now.guarded() + " peers");
+        }
+        now.problems().forEach(to::problem);
+        now.view().rejections().forEach(claim -> to.problem(refused(claim)));
+        for (Peer peer : now.view().peers()) {
+            Optional.ofNullable(now.lost().get(peer.name())).ifPresent(state -> to.problem(silent(peer, state)));
+        }
+        for (Hop hop : hops) {
+            to.route(hop.peer().name(), route(hop));
+            if (!now.tunnelUp()) {
+                hop.peer().subnets().forEach(subnet -> to.unrouted(subnet, "the tunnel " + tunnel + " is down"));
+            }
+        }
+        if (now.tunnelUp()) {
+            missing.forEach((subnet, failure) -> to.unrouted(
+                    subnet,
+                    failure.foreign()
+                            ? "another program has a route to " + subnet
+                                    + "; delete it, or keep the subnet out of the mesh"
+                            : failure.toString()));
+        }
+    }
+
+    private PeerStatus.Route route(Hop hop) {
+        Via via = hop.way().via();
+        return new PeerStatus.Route(
+                hop.family(),
+                hop.carrier(),
+                via.linkOr(tunnel),
+                via.text(hop.way().endpoint()) + (via.isTunnel() ? " dev " + tunnel : ""),
+                hop.peer().mtu() == 0 ? hop.maxMtu() : hop.peer().mtu());
+    }
+
+    private Problem refused(Rejection claim) {
+        return claim.member().equals(name) && claim.reason() != Rejection.Reason.OWN_NAME
+                ? Code.OWN_CLAIM.error("the claim of this host is refused: " + claim.text())
+                : Code.CLAIM
+                        .error("the claim of " + claim.member() + " is refused: " + claim.text())
+                        .about(claim.member())
+                        .advise("correct the settings of one of the hosts; 'onlink config' shows them");
+    }
+
+    private static Problem silent(Peer peer, PeerState state) {
+        Problem problem = Code.PEER_SILENT
+                .error(peer.name() + ": " + PeerStatus.silence(state))
+                .about(peer.name())
+                .advise("check the host " + peer.nodeIp() + ", and run 'systemctl status onlink' there");
+        return state == PeerState.REACHABLE ? problem.asNote() : problem;
+    }
+}

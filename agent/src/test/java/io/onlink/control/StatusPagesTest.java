@@ -1,0 +1,210 @@
+package io.onlink.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.PeerView;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.PairStatus;
+import io.onlink.status.PathStatus;
+import io.onlink.status.PathVerdict;
+import io.onlink.status.PeerStatus;
+import io.onlink.status.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** One status in a pipe, on a terminal and as JSON. The JSON is documented: fields may be added, but not changed. */
+class StatusPagesTest {
+    private static final Problem ESP_DROPPED = Code.FIREWALL_INPUT
+            .error("a rule drops ESP")
+            .run("to allow this", "nft insert rule ip f i ip protocol 50 accept");
+
+    private final List<Peer> peers = new ArrayList<>();
+    private final List<PathStatus> paths = new ArrayList<>();
+    private NodeStatus.Builder status = node("off");
+
+    private static NodeStatus.Builder node(String encrypt) {
+        return new NodeStatus.Builder(
+                new NodeStatus.Self("a", Ipv4.parse("192.0.2.1"), Statuses.A.subnets(), "0.3.0", encrypt), true);
+    }
+
+    private NodeName peer(String name, String carrier, PathVerdict verdict) {
+        int number = peers.size() + 2;
+        Prefix subnet = Prefix.parse("10.42." + number + ".0/24");
+        Peer peer = new Peer(new NodeName(name), Ipv4.parse("192.0.2." + number), List.of(subnet), 0, Set.of());
+        boolean up = verdict == PathVerdict.OK;
+        peers.add(peer);
+        paths.add(new PathStatus(
+                peer.name(),
+                subnet.base(),
+                verdict,
+                verdict.label(),
+                up,
+                up ? 412_345 : 0,
+                up ? 0.03 : 1,
+                up ? 1480 : 0,
+                carrier));
+        status.route(peer.name(), new PeerStatus.Route(Family.IPV4, carrier, "tunl0", "", 1480));
+        return peer.name();
+    }
+
+    private NodeStatus build() {
+        status.view(new PeerView(peers, List.of()), true, Map.of());
+        status.paths(paths, "");
+        return status.build();
+    }
+
+    private String terminal() {
+        return StatusTable.text(build()).replaceAll("\u001b\\[[0-9;]*m", "");
+    }
+
+    private String verdict() {
+        return StatusPage.text(build()).lines().findFirst().orElseThrow();
+    }
+
+    @Test
+    void healthyMesh() {
+        peer("b", "ipip", PathVerdict.OK);
+        peer("web-1", "udp", PathVerdict.OK);
+        status.fact("filter", "nftables");
+        status.fact("view", "complete");
+        assertThat(StatusPage.text(build())).isEqualTo("""
+                status    ok: a (192.0.2.1, 10.42.1.0/24) reaches 2 of 2 peers; traffic is not encrypted
+                filter    nftables
+                view      complete
+                peer      b      192.0.2.2  10.42.2.0/24
+                peer      web-1  192.0.2.3  10.42.3.0/24
+                carrier   b      ipip  rtt 0.4 ms
+                carrier   web-1  udp   rtt 0.4 ms
+                """);
+        assertThat(terminal()).isEqualTo("""
+                ok: a (192.0.2.1, 10.42.1.0/24) reaches 2 of 2 peers; traffic is not encrypted
+
+                PEER   ADDRESS    SUBNETS       CARRIER  ROUND TRIP  STATE
+                b      192.0.2.2  10.42.2.0/24  ipip     0.4 ms      ok
+                web-1  192.0.2.3  10.42.3.0/24  udp      0.4 ms      ok
+
+                guard     nftables
+                """);
+        assertThat(StatusTable.text(build())).startsWith("\u001b[32mok\u001b[0m: ");
+    }
+
+    @Test
+    void joinNamesTheSubnetsOfBothFamilies() {
+        List<Prefix> subnets = List.of(Prefix.parse("10.50.25.0/24"), Prefix.parse("fd42:0:0:1900::/64"));
+        status = new NodeStatus.Builder(new NodeStatus.Self("a", Ipv4.ANY, subnets, "", "off"), true);
+        peer("b", "ipip", PathVerdict.OK);
+        assertThat(StatusPage.joined(build()))
+                .isEqualTo("connected to 1 other host; this host has the subnet 10.50.25.0/24, fd42:0:0:1900::/64");
+    }
+
+    @Test
+    void oneCauseComesFirstWithItsCommand() {
+        status = node("require");
+        NodeName b = peer("b", "ipip", PathVerdict.NO_KEYS);
+        status.problem(Code.NO_KEYS.error("b: waiting for keys").about(b));
+        status.problem(Code.NOT_ENCRYPTED.error("ESP does not pass").about(b));
+        status.problem(ESP_DROPPED);
+        assertThat(StatusPage.text(build())).isEqualTo("""
+                status    1 problem: a (192.0.2.1, 10.42.1.0/24) reaches 0 of 1 peer; traffic is encrypted
+                problem   a rule drops ESP
+                fix       to allow this: nft insert rule ip f i ip protocol 50 accept
+                peer      b  192.0.2.2  10.42.2.0/24
+                carrier   b  ipip  rtt -
+                host      a rule drops ESP; to allow this: nft insert rule ip f i ip protocol 50 accept
+                path      b 10.42.2.0 rtt - loss 100% mtu -: no_keys
+                """);
+        assertThat(build().ready()).isTrue();
+    }
+
+    @Test
+    void largeMeshIsSummarizedOnATerminal() {
+        IntStream.range(0, 200).forEach(i -> peer("h" + i, i < 30 ? "udp" : "ipip", PathVerdict.OK));
+        for (int i = 0; i < 4; i++) {
+            status.problem(
+                    Code.NO_TUNNEL.error("x" + i + " is blocked").about(peer("x" + i, "ipip", PathVerdict.ONE_WAY)));
+        }
+        assertThat(terminal()).isEqualTo("""
+                4 problems: a (192.0.2.1, 10.42.1.0/24) reaches 200 of 204 peers; traffic is not encrypted
+                problem   x0 is blocked (and 3 more like it; see 'onlink status --json')
+
+                PEER  ADDRESS      SUBNETS         CARRIER  ROUND TRIP  STATE
+                x0    192.0.2.202  10.42.202.0/24  ipip     -           one way
+                x1    192.0.2.203  10.42.203.0/24  ipip     -           one way
+                x2    192.0.2.204  10.42.204.0/24  ipip     -           one way
+                x3    192.0.2.205  10.42.205.0/24  ipip     -           one way
+                170 more peers: ok by ipip
+                30 more peers: ok by udp
+                'onlink paths' lists all
+
+                """);
+        assertThat(StatusPage.text(build()).lines().filter(line -> line.startsWith("peer ")))
+                .hasSize(204);
+    }
+
+    @Test
+    void verdictSaysWhichTrafficIsEncrypted() {
+        status = node("prefer");
+        status.encryption(
+                peer("b", "ipip+esp", PathVerdict.OK), new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, true));
+        assertThat(verdict()).endsWith("reaches 1 of 1 peer; traffic is encrypted");
+        peer("c", "ipip", PathVerdict.NOT_PROBED);
+        assertThat(verdict()).endsWith("reaches 1 of 2 peers (1 not measured); traffic with 1 of 2 peers is encrypted");
+    }
+
+    @Test
+    void bypassedPoliciesAreNotCalledEncryption() {
+        status = node("require");
+        status.problem(Code.ENCRYPT.error("disable_xfrm is set"));
+        assertThat(verdict()).endsWith("has no peers; traffic is not encrypted");
+    }
+
+    @Test
+    void hostThatIsNotReadyIsNeverOk() {
+        status.readyIf(false);
+        status.problem(Code.OVERLAY.note("a note"));
+        assertThat(verdict()).startsWith("status    1 problem: ");
+    }
+
+    @Test
+    void jsonHasSelfProblemsPeersAndLines() {
+        status.encryption(
+                peer("b", "gre+esp", PathVerdict.OK), new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, true));
+        status.problem(Code.FORWARDING.error("a \"b\"\n\u001b c").run("run", "true"));
+        assertThat(StatusJson.status(build()).replace('"', '\''))
+                .startsWith("{'ready':true,"
+                        + "'self':{'name':'a','node_ip':'192.0.2.1','subnets':['10.42.1.0/24'],'version':'0.3.0','encrypt':'off'},"
+                        + "'problems':[{'code':'forwarding','severity':'error','peer':'','text':'a \\'b\\'?? c','advice':'run','command':'true'}],"
+                        + "'peers':[{'name':'b','node_ip':'192.0.2.2','subnets':['10.42.2.0/24'],'silent':false,'encryption':'encrypted',"
+                        + "'encrypted_since':'1970-01-01T00:01:00Z','carrier':'gre+esp','reachable':true}],"
+                        + "'lines':[{'label':'status',")
+                .endsWith("{'label':'host','text':'a \\'b\\'?? c; run: true'}]}\n");
+        assertThat(StatusJson.paths(build())).contains("gre+esp", "\"encrypted\"", "1970-01-01T00:01:00Z");
+    }
+
+    @Test
+    void unmeasuredValuesOfAPathAreLeftOut() {
+        assertThat(StatusJson.paths(build())).isEqualTo("[]\n");
+        peer("b", "ipip", PathVerdict.OK);
+        peer("c", "ipip", PathVerdict.NOT_PROBED);
+        assertThat(StatusJson.paths(build())).isEqualTo("""
+                [{"peer":"b","address":"10.42.2.0","verdict":"ok","text":"ok","loss":0.03,"rtt_ms":0.412,"carrier":"ipip","mtu":1480},
+                {"peer":"c","address":"10.42.3.0","verdict":"not_probed","text":"not_probed","carrier":"ipip"}]
+                """);
+    }
+
+    @Test
+    void pathsSayWhyThereAreNone() {
+        assertThat(StatusPage.paths(status.build())).isEqualTo("not probing: the agent is starting\n");
+        assertThat(StatusPage.paths(build())).isEqualTo("no other hosts yet\n");
+    }
+}

@@ -1,0 +1,50 @@
+package io.onlink.control;
+
+import io.onlink.agent.PassReport;
+import io.onlink.agent.Reports;
+import io.onlink.agent.Status;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.observe.history.History;
+import io.onlink.route.ReconcileResult;
+import io.onlink.status.NodeStatus;
+import io.onlink.subsystem.LoopStatus;
+import io.onlink.subsystem.Subsystem;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The status of the host a, for tests. */
+public final class Statuses {
+    public static final NodeStatus.Self A =
+            new NodeStatus.Self("a", Ipv4.parse("172.16.165.33"), List.of(Prefix.parse("10.42.1.0/24")), "test", "off");
+
+    private Statuses() {}
+
+    public static History history() {
+        return new History(InstantSource.system());
+    }
+
+    /** What these subsystems say. */
+    public static NodeStatus of(Subsystem... subsystems) {
+        NodeStatus.Builder status = new NodeStatus.Builder(A, true);
+        Stream.of(subsystems).forEach(subsystem -> subsystem.describe(status));
+        return status.build();
+    }
+
+    /** The loop's part of the status after a pass. The result may be null. */
+    public static Subsystem loop(Status status, ReconcileResult result) {
+        LoopStatus loop = new LoopStatus("a", "tunl0", history());
+        loop.afterPass(Reports.of("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+        return loop;
+    }
+
+    /** The lines of {@code onlink status} that these subsystems had in the first releases. */
+    public static String text(Subsystem... subsystems) {
+        return StatusPage.text(of(subsystems)).replaceAll("(?m)^(status|problem|note|fix|carrier) .*\n", "");
+    }
+
+    public static String text(Status status) {
+        return text(loop(status, null));
+    }
+}
