@@ -40,7 +40,7 @@ class GuardMetricsTest {
                 List.of(new GuardBackend("nftables", tunnel -> guard)),
                 new History(InstantSource.system()));
         metrics.peers(PEERS);
-        metrics.add(packetGuard::measure);
+        metrics.add(packetGuard);
     }
 
     private static Peer peer(String name, Ipv4 nodeIp, String subnet) {
