@@ -1,13 +1,10 @@
 package io.onlink.route;
 
 import io.onlink.inet.Prefix;
-import io.onlink.mesh.NodeName;
 import io.onlink.mesh.PeerView;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -118,7 +115,7 @@ public final class Reconciler {
             narrow(plan);
         }
         int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);
-        return new ReconcileResult(withMtus(view, hops), plan, dump, desired, applied, failures, up, hops, workloadMtu);
+        return new ReconcileResult(view, plan, dump, desired, applied, failures, up, hops, workloadMtu);
     }
 
     private void ensure(Dump dump) throws KernelException {
@@ -147,21 +144,6 @@ public final class Reconciler {
             apply(plan, applied, failures);
             dump = dump();
         }
-    }
-
-    /** Gives each peer the MTU of its first routes. */
-    private static PeerView withMtus(PeerView view, List<Hop> hops) {
-        if (hops.stream().allMatch(hop -> hop.peer().mtu() == 0)
-                && view.peers().stream().allMatch(peer -> peer.mtu() == 0)) {
-            return view;
-        }
-        Map<NodeName, Integer> mtus = new HashMap<>();
-        hops.forEach(hop -> mtus.putIfAbsent(hop.peer().name(), hop.peer().mtu()));
-        return new PeerView(
-                view.peers().stream()
-                        .map(peer -> peer.withMtu(mtus.getOrDefault(peer.name(), 0)))
-                        .toList(),
-                view.rejections());
     }
 
     private Dump dump() throws KernelException {
