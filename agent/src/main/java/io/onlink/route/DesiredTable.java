@@ -30,64 +30,40 @@ final class DesiredTable {
         List<Hop> tunnelled = new ArrayList<>();
         List<Route> routes = new ArrayList<>();
         for (Hop hop : hops) {
-            if (hop.way().via().isTunnel()) {
-                tunnelled.add(hop);
-            }
-            addOtherRoutes(hop, routes);
-        }
-        Table tunnel = nexthops ? throughNexthops(tunnelled, dump) : plain(tunnelled);
-        if (routes.isEmpty()) {
-            return tunnel;
-        }
-        routes.addAll(tunnel.routes());
-        return Table.of(routes, tunnel.nexthops());
-    }
-
-    /** Adds all routes of a hop, except those in use through the tunnel. */
-    private static void addOtherRoutes(Hop hop, List<Route> routes) {
-        Peer peer = hop.peer();
-        for (Way way : hop.ways()) {
-            boolean standby = !way.via().link().equals(hop.way().via().link());
-            if (standby || !way.via().isTunnel()) {
+            Peer peer = hop.peer();
+            for (Way way : hop.ways()) {
+                boolean standby = !way.via().link().equals(hop.way().via().link());
+                if (nexthops && !standby && way.via().isTunnel()) {
+                    tunnelled.add(hop);
+                    continue;
+                }
                 for (Prefix subnet : peer.subnets()) {
                     routes.add(
                             new Route(subnet, way.endpoint(), 0, standby ? 0 : peer.mtu(), true, way.via(), standby));
                 }
             }
         }
-    }
-
-    /** A plain route for each subnet of each peer, as an administrator would add it. */
-    private static Table plain(List<Hop> hops) {
-        List<Route> routes = new ArrayList<>();
-        for (Hop hop : hops) {
-            for (Prefix subnet : hop.peer().subnets()) {
-                routes.add(Route.plain(subnet, hop.way().endpoint())
-                        .withMtu(hop.peer().mtu()));
-            }
-        }
-        return Table.of(routes, List.of());
+        List<Nexthop> objects = nexthops ? throughNexthops(tunnelled, dump, routes) : List.of();
+        return Table.of(routes, objects);
     }
 
     /**
-     * A nexthop object for each peer, and a route with it for each subnet.
+     * Returns a nexthop object for each peer, and adds a route with it for each subnet.
      *
      * <p>A peer keeps its nexthop object: the one with its node IP, or else the one that its routes use. So a new node
      * IP needs only one change for all routes. An altered object is not kept, because it may be a group, and the kernel
      * cannot turn a group into a single nexthop. New objects get unused ids.
      */
-    private static Table throughNexthops(List<Hop> peers, Dump dump) {
+    private static List<Nexthop> throughNexthops(List<Hop> peers, Dump dump, List<Route> routes) {
         long[] ids = new long[peers.size()];
         Set<Long> used = new HashSet<>(dump.foreignNexthops());
-        Table intact = new Table(
-                dump.table().routes(),
-                dump.table().nexthops().stream().filter(Nexthop::intact).toList());
-        if (!intact.nexthops().isEmpty()) {
-            reuseByGateway(peers, intact.nexthops(), ids, used);
-            reuseByRoute(peers, intact, ids, used);
+        List<Nexthop> intact =
+                dump.table().nexthops().stream().filter(Nexthop::intact).toList();
+        if (!intact.isEmpty()) {
+            reuseByGateway(peers, intact, ids, used);
+            reuseByRoute(peers, intact, dump.table().routes(), ids, used);
         }
         long next = FIRST_NEXTHOP;
-        List<Route> routes = new ArrayList<>();
         List<Nexthop> nexthops = new ArrayList<>();
         dump.table().nexthops().forEach(nexthop -> used.add(nexthop.id()));
         for (int i = 0; i < ids.length; i++) {
@@ -103,7 +79,7 @@ final class DesiredTable {
             peer.subnets()
                     .forEach(subnet -> routes.add(Route.through(subnet, nexthop).withMtu(peer.mtu())));
         }
-        return Table.of(routes, nexthops);
+        return nexthops;
     }
 
     private static void reuseByGateway(List<Hop> peers, List<Nexthop> nexthops, long[] ids, Set<Long> used) {
@@ -117,14 +93,15 @@ final class DesiredTable {
         }
     }
 
-    private static void reuseByRoute(List<Hop> peers, Table table, long[] ids, Set<Long> used) {
+    private static void reuseByRoute(
+            List<Hop> peers, List<Nexthop> nexthops, List<Route> routes, long[] ids, Set<Long> used) {
         if (Arrays.stream(ids).noneMatch(id -> id == NO_ID)) {
             return;
         }
         Map<Prefix, Long> byDst = new HashMap<>();
         Map<Long, List<Prefix>> dstsById = new HashMap<>();
-        table.nexthops().forEach(nexthop -> dstsById.put(nexthop.id(), new ArrayList<>(1)));
-        for (Route route : table.routes()) {
+        nexthops.forEach(nexthop -> dstsById.put(nexthop.id(), new ArrayList<>(1)));
+        for (Route route : routes) {
             byDst.put(route.dst(), route.nexthop());
             List<Prefix> dsts = dstsById.get(route.nexthop());
             if (dsts != null) {
