@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,10 +95,6 @@ public final class Agent {
 
     private Set<Prefix> conflicts = Set.of();
     private @Nullable List<Advertisement> storedPeers;
-
-    public Agent(AgentSettings settings, AgentContext context) {
-        this(settings, context, ThreadLocalRandom.current());
-    }
 
     /** A seeded random generator makes a run repeatable. */
     public Agent(AgentSettings settings, AgentContext context, RandomGenerator random) {

@@ -30,18 +30,7 @@ public final class EventQueue {
             boolean overrun,
             boolean stop,
             boolean leave,
-            Times times) {
-        Batch(
-                @Nullable MembershipSnapshot gossip,
-                List<Answer> answers,
-                boolean pathsChanged,
-                boolean kernelChanged,
-                boolean overrun,
-                boolean stop,
-                boolean leave) {
-            this(gossip, answers, pathsChanged, kernelChanged, overrun, stop, leave, Times.NONE);
-        }
-    }
+            Times times) {}
 
     /**
      * Times of the oldest gossip in a batch, in nanoseconds of one monotonic clock; empty if there is none.

@@ -106,9 +106,7 @@ public final class Prober {
      * @param answered probes answered by peers
      * @param served probes from peers that this node answered
      */
-    public record Counts(long sent, long answered, long served) {
-        public static final Counts NONE = new Counts(0, 0, 0);
-    }
+    public record Counts(long sent, long answered, long served) {}
 
     /**
      * Replaces the peers, and the tunnel's MTU in bytes. Peers whose addresses did not change keep their measurements.

@@ -43,14 +43,9 @@ public record Link(
         public static final Tunnel NONE = new Tunnel(OuterHeader.DEFAULT, Optional.empty(), false);
     }
 
-    /** Without IPv6 addresses and details. */
-    public Link(String name, String kind, int mtu, boolean up, List<Address> addresses, Ipv4 local, Ipv4 remote) {
-        this(name, kind, mtu, up, addresses, local, remote, List.of(), Tunnel.NONE);
-    }
-
-    /** Without a local and a remote tunnel address. */
+    /** With IPv4 addresses only, and without the details of a tunnel. */
     public Link(String name, String kind, int mtu, boolean up, List<Address> addresses) {
-        this(name, kind, mtu, up, addresses, Ipv4.ANY, Ipv4.ANY);
+        this(name, kind, mtu, up, addresses, Ipv4.ANY, Ipv4.ANY, List.of(), Tunnel.NONE);
     }
 
     public Link {

@@ -31,24 +31,14 @@ public record Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean int
         return family.headerBytes() + 20;
     }
 
-    /** A route through the tunnel. */
-    public Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean intact) {
-        this(dst, gateway, nexthop, mtu, intact, Via.TUNNEL, false);
-    }
-
-    /** A route with the tunnel's own MTU. */
-    public Route(Prefix dst, Ipv4 gateway, long nexthop, boolean intact) {
-        this(dst, gateway, nexthop, 0, intact);
-    }
-
     /** A desired route without a nexthop object. */
     public static Route plain(Prefix dst, Ipv4 gateway) {
-        return new Route(dst, gateway, 0, true);
+        return new Route(dst, gateway, 0, 0, true, Via.TUNNEL, false);
     }
 
     /** A desired route with a nexthop object. */
     public static Route through(Prefix dst, Nexthop nexthop) {
-        return new Route(dst, nexthop.gateway(), nexthop.id(), true);
+        return new Route(dst, nexthop.gateway(), nexthop.id(), 0, true, Via.TUNNEL, false);
     }
 
     public Route withMtu(int bytes) {

@@ -17,18 +17,13 @@ import java.util.stream.Stream;
  * @param unreachable destinations of the {@link UnreachableRoutes}
  */
 public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> standby, Set<Prefix> unreachable) {
-    public static final Table EMPTY = new Table(List.of(), List.of());
+    public static final Table EMPTY = of(List.of(), List.of());
 
     public Table {
         routes = List.copyOf(routes);
         nexthops = List.copyOf(nexthops);
         standby = List.copyOf(standby);
         unreachable = Set.copyOf(unreachable);
-    }
-
-    /** Without standby and unreachable routes. */
-    public Table(List<Route> routes, List<Nexthop> nexthops) {
-        this(routes, nexthops, List.of(), Set.of());
     }
 
     /** Sorts both collections, and sets the standby routes apart. */

@@ -20,10 +20,6 @@ import java.util.stream.Stream;
  */
 public record TunnelSettings(
         String tunnel, List<Prefix> subnets, Ipv4 nodeIp, int mtu, String bridge, boolean forwarding) {
-    /** With one subnet. */
-    public TunnelSettings(String tunnel, Prefix subnet, Ipv4 nodeIp, int mtu, String bridge, boolean forwarding) {
-        this(tunnel, List.of(subnet), nodeIp, mtu, bridge, forwarding);
-    }
 
     /** The first IPv4 subnet or, without one, the first IPv6 subnet. */
     public Prefix subnet() {

@@ -16,6 +16,7 @@ import io.onlink.mesh.Reachability;
 import io.onlink.mesh.ViewHash;
 import io.onlink.route.FakeKernel;
 import io.onlink.route.Route;
+import io.onlink.route.Via;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +89,8 @@ class AgentTest {
 
     @Test
     void anAlteredPreviousRouteStaysToo() throws InterruptedException {
-        kernel.routeByHand(new Route(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244"), 0, false));
+        kernel.routeByHand(
+                new Route(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244"), 0, 0, false, Via.TUNNEL, false));
         step(0);
         assertThat(routes()).startsWith("10.42.2.0/24 via 172.16.165.244");
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** The agent of host a, step by step: with a fake kernel, a fake membership, and a clock that the test moves. */
 public final class DrivenAgent {
@@ -90,8 +91,8 @@ public final class DrivenAgent {
         this.kernel = kernel;
         proofs = new KeyProofs(keys, storedKeys::add);
         now = start;
-        TunnelSettings links =
-                new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
+        TunnelSettings links = new TunnelSettings(
+                "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", true);
         AgentSettings settings = new AgentSettings(
                 self,
                 links,
@@ -111,7 +112,7 @@ public final class DrivenAgent {
                 .storeClaim(storedClaims::add)
                 .cachedPeers(cachedPeers, Duration.ofHours(24))
                 .storePeers(storedPeers::add);
-        agent = new Agent(settings, context);
+        agent = new Agent(settings, context, ThreadLocalRandom.current());
     }
 
     /** Moves the clock, then handles the events there are. */

@@ -37,7 +37,9 @@ class EventQueueTest {
         long before = System.nanoTime();
         EventQueue.Batch batch = events.take(TimeUnit.MILLISECONDS.toNanos(20));
         assertThat(System.nanoTime() - before).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(20));
-        assertThat(batch).isEqualTo(new EventQueue.Batch(null, List.of(), false, false, false, false, false));
+        assertThat(batch)
+                .isEqualTo(new EventQueue.Batch(
+                        null, List.of(), false, false, false, false, false, EventQueue.Times.NONE));
     }
 
     @ParameterizedTest
@@ -58,7 +60,9 @@ class EventQueueTest {
         assertThat(batch.gossip()).isEqualTo(Claims.alive("c 172.16.168.113 10.42.3.0/24"));
         assertThat(batch.kernelChanged()).isTrue();
         assertThat(batch.overrun()).isTrue();
-        assertThat(events.take(0)).isEqualTo(new EventQueue.Batch(null, List.of(), false, false, false, false, false));
+        assertThat(events.take(0))
+                .isEqualTo(new EventQueue.Batch(
+                        null, List.of(), false, false, false, false, false, EventQueue.Times.NONE));
     }
 
     @Test

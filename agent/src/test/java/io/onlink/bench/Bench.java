@@ -47,7 +47,7 @@ public final class Bench {
         try (LinuxKernel kernel = LinuxKernel.open(tunnel)) {
             print("open", "cold", start);
             Prefix subnet = Mesh.SELF.subnets().get(0);
-            TunnelSettings settings = new TunnelSettings(tunnel, subnet, Mesh.SELF.nodeIp(), 0, "", false);
+            TunnelSettings settings = new TunnelSettings(tunnel, List.of(subnet), Mesh.SELF.nodeIp(), 0, "", false);
             Bench bench = new Bench(
                     new Reconciler(kernel, settings, nexthops ? 0 : PEERS, List.of()), nexthops ? 2 * PEERS : PEERS);
             bench.run(Integer.parseInt(arguments[2]), Path.of(arguments[3]));

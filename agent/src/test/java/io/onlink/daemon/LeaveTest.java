@@ -19,7 +19,8 @@ class LeaveTest {
     private final FakeKernel kernel = new FakeKernel("172.16.165.33/24", true);
     private final Reconciler reconciler = new Reconciler(
             kernel,
-            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true),
+            new TunnelSettings(
+                    "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", true),
             0,
             List.of());
 

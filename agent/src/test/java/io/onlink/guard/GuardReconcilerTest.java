@@ -28,8 +28,8 @@ class GuardReconcilerTest {
     private static final String C = "c 172.16.168.113 10.42.3.0/24";
     private static final String PAIR_B = "172.16.165.244 . 10.42.2.0/24";
     private static final String PAIR_C = "172.16.168.113 . 10.42.3.0/24";
-    private static final TunnelSettings AT_A =
-            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+    private static final TunnelSettings AT_A = new TunnelSettings(
+            "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", false);
 
     private final List<String> log = new ArrayList<>();
     private final List<InstalledGuard.Standing> repairs = new ArrayList<>();

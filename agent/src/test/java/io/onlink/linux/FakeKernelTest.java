@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("netns")
 class FakeKernelTest {
     private static final TunnelSettings LINKS = new TunnelSettings(
-            Namespace.TUNNEL, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 1480, "", false);
+            Namespace.TUNNEL, List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 1480, "", false);
 
     /** Maps iproute2's error messages to the names that the fake kernel uses. */
     private static final Map<String, String> ERRORS = Map.of(

@@ -54,8 +54,8 @@ class PassMetricsTest {
     }
 
     private void pass(String trigger, String claims) throws KernelException {
-        TunnelSettings links =
-                new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
+        TunnelSettings links = new TunnelSettings(
+                "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", true);
         PeerView view = PeerView.of(Claims.atA(), Claims.of(claims));
         ReconcileResult result = new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of())
                 .reconcile(dump -> view, dst -> true);

@@ -152,7 +152,8 @@ public final class FakeKernel implements Kernel, Links {
     }
 
     private static Link with(Link link, int mtu, boolean up, List<Link.Address> addresses) {
-        return new Link(link.name(), link.kind(), mtu, up, addresses, link.local(), link.remote());
+        return new Link(
+                link.name(), link.kind(), mtu, up, addresses, link.local(), link.remote(), List.of(), Link.Tunnel.NONE);
     }
 
     private void rename(String name, String to) {
@@ -160,7 +161,16 @@ public final class FakeKernel implements Kernel, Links {
         if (link != null) {
             links.put(
                     to,
-                    new Link(to, link.kind(), link.mtu(), link.up(), link.addresses(), link.local(), link.remote()));
+                    new Link(
+                            to,
+                            link.kind(),
+                            link.mtu(),
+                            link.up(),
+                            link.addresses(),
+                            link.local(),
+                            link.remote(),
+                            List.of(),
+                            Link.Tunnel.NONE));
             index(name).ifPresent(index -> indexes.put(to, index));
             indexes.remove(name);
             tables.rename(name, to);
@@ -352,7 +362,16 @@ public final class FakeKernel implements Kernel, Links {
                 return "EEXIST";
             }
             if (!links.containsKey(create.name())) {
-                add(new Link(create.name(), create.kind(), 1480, false, List.of(), create.local(), Ipv4.ANY));
+                add(new Link(
+                        create.name(),
+                        create.kind(),
+                        1480,
+                        false,
+                        List.of(),
+                        create.local(),
+                        Ipv4.ANY,
+                        List.of(),
+                        Link.Tunnel.NONE));
             }
         } else if (change instanceof Change.SetMtu set && set.mtu() > LinkPlan.LONGEST_PACKET - LinkPlan.OVERHEAD) {
             return "EINVAL"; // ip_tunnel_change_mtu

@@ -199,11 +199,11 @@ final class FakeTables {
     private Route value(Fib route, String tunnel) {
         if (route.nhid() == 0) {
             boolean intact = route.onlink() && route.device().equals(tunnel) && route.metric() == 0;
-            return new Route(route.dst(), route.gateway(), 0, intact);
+            return new Route(route.dst(), route.gateway(), 0, 0, intact, Via.TUNNEL, false);
         }
         Hop hop = hops.get(route.nhid());
         boolean ours = hop.protocol().equals("onlink") && hop.device().equals(tunnel);
-        return new Route(route.dst(), hop.gateway(), route.nhid(), ours && route.metric() == 0);
+        return new Route(route.dst(), hop.gateway(), route.nhid(), 0, ours && route.metric() == 0, Via.TUNNEL, false);
     }
 
     Set<Long> foreignHops() {

@@ -27,7 +27,7 @@ class LinkPlanTest {
 
     private static TunnelSettings want(int mtu, String bridge) {
         return new TunnelSettings(
-                "tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), mtu, bridge, true);
+                "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), mtu, bridge, true);
     }
 
     private static List<String> changes(TunnelSettings want, boolean forwarding, Link... links) {
@@ -67,7 +67,8 @@ class LinkPlanTest {
     }
 
     private static TunnelSettings named(String tunnel, String bridge) {
-        return new TunnelSettings(tunnel, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, bridge, true);
+        return new TunnelSettings(
+                tunnel, List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, bridge, true);
     }
 
     @Test
@@ -91,7 +92,8 @@ class LinkPlanTest {
         "onl0, ipip, 192.0.2.7, 0.0.0.0, ''",
     })
     void existingTunnelMustAcceptAllPeers(String name, String kind, String local, String remote, String reason) {
-        Link link = new Link(name, kind, 1480, true, List.of(), Ipv4.parse(local), Ipv4.parse(remote));
+        Link link = new Link(
+                name, kind, 1480, true, List.of(), Ipv4.parse(local), Ipv4.parse(remote), List.of(), Link.Tunnel.NONE);
         Dump dump = new Dump(List.of(ETH0, link), Table.EMPTY, Set.of(), true, true);
         String message =
                 "tunnel: " + name + " is " + reason + "; choose another name (default tunl0) or delete the link";
@@ -107,7 +109,8 @@ class LinkPlanTest {
         "onl0, gre, 192.0.2.7, false",
     })
     void tunnelOfOldNodeIpIsStale(String name, String kind, String local, boolean stale) {
-        Link link = new Link(name, kind, 1480, true, List.of(), Ipv4.parse(local), Ipv4.ANY);
+        Link link =
+                new Link(name, kind, 1480, true, List.of(), Ipv4.parse(local), Ipv4.ANY, List.of(), Link.Tunnel.NONE);
         Dump dump = new Dump(List.of(ETH0, link), Table.EMPTY, Set.of(), true, true);
         assertThat(LinkPlan.stale(dump, named("onl0", "")).isPresent()).isEqualTo(stale);
     }
@@ -124,7 +127,8 @@ class LinkPlanTest {
     })
     void secondTunnelOfNodeIpConflicts(
             String tunnel, String name, String kind, String local, String remote, boolean conflicting) {
-        Link link = new Link(name, kind, 1480, true, List.of(), Ipv4.parse(local), Ipv4.parse(remote));
+        Link link = new Link(
+                name, kind, 1480, true, List.of(), Ipv4.parse(local), Ipv4.parse(remote), List.of(), Link.Tunnel.NONE);
         Dump dump = new Dump(List.of(ETH0, link), Table.EMPTY, Set.of(), true, true);
         assertThat(LinkPlan.conflicting(dump, named(tunnel, "")).isPresent()).isEqualTo(conflicting);
     }
@@ -138,7 +142,8 @@ class LinkPlanTest {
         "onl0, onl0, 0.0.0.0, false",
     })
     void newNamedTunnelNeedsNodeIp(String tunnel, String name, String local, boolean needed) {
-        Link link = new Link(name, "ipip", 1480, true, List.of(), Ipv4.parse(local), Ipv4.ANY);
+        Link link =
+                new Link(name, "ipip", 1480, true, List.of(), Ipv4.parse(local), Ipv4.ANY, List.of(), Link.Tunnel.NONE);
         Dump dump = new Dump(List.of(ETH0, link), Table.EMPTY, Set.of(), true, true);
         assertThat(LinkPlan.needsNodeIp(dump, named(tunnel, ""))).isEqualTo(needed);
     }
@@ -192,8 +197,8 @@ class LinkPlanTest {
     @Test
     void forwardingIsEnabledOnlyIfRequested() {
         assertThat(changes(want(0, ""), false, ETH0, TUNNEL)).containsExactly("sysctl -w net.ipv4.ip_forward=1");
-        TunnelSettings without =
-                new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+        TunnelSettings without = new TunnelSettings(
+                "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", false);
         assertThat(changes(without, false, ETH0, TUNNEL)).isEmpty();
     }
 

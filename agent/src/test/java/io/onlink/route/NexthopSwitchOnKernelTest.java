@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("netns")
 class NexthopSwitchOnKernelTest {
     private static final TunnelSettings AT_A = new TunnelSettings(
-            Namespace.TUNNEL, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+            Namespace.TUNNEL, List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", false);
     private static final PeerView B_AND_C =
             PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.2.0/24\nc 172.16.168.113 10.42.3.0/24"));
     private static final String PLAIN = """

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Routes change from nexthop objects to plain routes and back, and no destination is ever without a route. */
 class NexthopSwitchTest {
-    private static final TunnelSettings AT_A =
-            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+    private static final TunnelSettings AT_A = new TunnelSettings(
+            "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", false);
     private static final String B_AND_C = "b 172.16.165.244 10.42.2.0/24\nc 172.16.168.113 10.42.3.0/24";
     private static final String PLAIN = """
             10.42.2.0/24 via 172.16.165.244 dev tunl0 proto onlink onlink

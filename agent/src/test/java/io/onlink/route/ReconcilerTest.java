@@ -18,8 +18,8 @@ class ReconcilerTest {
             10.42.2.0/24 via 172.16.165.244 dev tunl0 proto onlink onlink
             10.42.3.0/24 via 172.16.168.113 dev tunl0 proto onlink onlink
             """;
-    private static final TunnelSettings AT_A =
-            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "mybr0", true);
+    private static final TunnelSettings AT_A = new TunnelSettings(
+            "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "mybr0", true);
 
     private static FakeKernel kernel(boolean nexthops) {
         return new FakeKernel("172.16.165.33/24", nexthops);
@@ -243,7 +243,7 @@ class ReconcilerTest {
         pass(kernel, B_AND_C);
         kernel.hand("ip address add 192.0.2.9/32 dev tunl0");
         TunnelSettings moved =
-                new TunnelSettings("tunl0", Prefix.parse("10.42.9.0/24"), AT_A.nodeIp(), 0, "mybr0", true);
+                new TunnelSettings("tunl0", List.of(Prefix.parse("10.42.9.0/24")), AT_A.nodeIp(), 0, "mybr0", true);
         new Reconciler(kernel, moved, Reconciler.MAX_PLAIN_PEERS, List.of())
                 .reconcile(dump -> PeerView.EMPTY, dst -> false);
         assertThat(kernel.link("tunl0")).isEqualTo("tunl0 UP mtu 1480 [192.0.2.9/32, 10.42.9.0/32]");
@@ -257,7 +257,7 @@ class ReconcilerTest {
         pass(kernel, B_AND_C);
         kernel.hand("ip address add 10.42.1.7/24 dev mybr0");
         TunnelSettings moved =
-                new TunnelSettings("tunl0", Prefix.parse("10.42.9.0/24"), AT_A.nodeIp(), 0, "mybr0", true);
+                new TunnelSettings("tunl0", List.of(Prefix.parse("10.42.9.0/24")), AT_A.nodeIp(), 0, "mybr0", true);
         Reconciler agent = new Reconciler(kernel, moved, Reconciler.MAX_PLAIN_PEERS, List.of());
         assertThat(agent.reconcile(dump -> PeerView.EMPTY, dst -> false).failures())
                 .extracting(Failure::toString)
@@ -271,7 +271,7 @@ class ReconcilerTest {
     @Test
     void refusedMtuDoesNotBlockRoutes() throws KernelException {
         FakeKernel kernel = kernel(false);
-        TunnelSettings wide = new TunnelSettings("tunl0", AT_A.subnet(), AT_A.nodeIp(), 65_535, "mybr0", true);
+        TunnelSettings wide = new TunnelSettings("tunl0", List.of(AT_A.subnet()), AT_A.nodeIp(), 65_535, "mybr0", true);
         PeerView view = PeerView.of(Claims.atA(), Claims.of(B_AND_C));
         ReconcileResult result = new Reconciler(kernel, wide, Reconciler.MAX_PLAIN_PEERS, List.of())
                 .reconcile(dump -> view, dst -> true);

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After any random history, one pass without a fault brings the table to the desired state. */
 class ReconcilerWalkTest {
     private static final int STEPS = 25;
-    private static final TunnelSettings LINKS =
-            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", true);
+    private static final TunnelSettings LINKS = new TunnelSettings(
+            "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", true);
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -30,7 +30,7 @@ final class Tables {
                 nexthops.add(new Nexthop(Long.parseLong(words[1]), gateway, intact));
             } else {
                 long nexthop = words[1].equals("nhid") ? Long.parseLong(words[2]) : 0;
-                routes.add(new Route(Prefix.parse(words[0]), gateway, nexthop, mtu, intact));
+                routes.add(new Route(Prefix.parse(words[0]), gateway, nexthop, mtu, intact, Via.TUNNEL, false));
             }
         }
         return Table.of(routes, nexthops);

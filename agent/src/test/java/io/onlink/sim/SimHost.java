@@ -295,7 +295,7 @@ final class SimHost {
     }
 
     Node.Settings settings() {
-        TunnelSettings links = new TunnelSettings("tunl0", subnet(), ip, 0, "", true);
+        TunnelSettings links = new TunnelSettings("tunl0", List.of(subnet()), ip, 0, "", true);
         List<Seed> seeds = world.plan().seedAddresses().stream()
                 .sorted()
                 .map(seed -> new Seed(seed.toString(), 5114))

@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PacketGuardTest {
-    private static final TunnelSettings LINKS =
-            new TunnelSettings("tunl0", Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.165.33"), 0, "", false);
+    private static final TunnelSettings LINKS = new TunnelSettings(
+            "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", false);
 
     private final List<String> log = new ArrayList<>();
     private final FakeGuard nftables = new FakeGuard("nftables", log);

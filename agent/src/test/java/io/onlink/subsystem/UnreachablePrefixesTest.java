@@ -51,7 +51,7 @@ class UnreachablePrefixesTest {
     private static Reconciler reconciler(LinuxKernel kernel) {
         return new Reconciler(
                 kernel,
-                new TunnelSettings("tunl1", Prefix.parse("10.42.1.0/24"), NODE_IP, 0, "", false),
+                new TunnelSettings("tunl1", List.of(Prefix.parse("10.42.1.0/24")), NODE_IP, 0, "", false),
                 Integer.MAX_VALUE,
                 List.of());
     }

@@ -114,8 +114,8 @@ class HostSetupTest {
     }
 
     private static final Ipv4 NOW = Ipv4.parse("172.31.7.9");
-    private static final Link STALE =
-            new Link("onl0", "ipip", 1480, true, List.of(), Ipv4.parse("172.31.7.1"), Ipv4.ANY);
+    private static final Link STALE = new Link(
+            "onl0", "ipip", 1480, true, List.of(), Ipv4.parse("172.31.7.1"), Ipv4.ANY, List.of(), Link.Tunnel.NONE);
 
     @TempDir
     private Path directory;
@@ -147,7 +147,8 @@ class HostSetupTest {
 
     private static Link stale(String address, Link.Maker maker) {
         Link.Address there = new Link.Address(Ipv4.parse(address), 32, maker);
-        return new Link("onl0", "ipip", 1480, true, List.of(there), STALE.local(), Ipv4.ANY);
+        return new Link(
+                "onl0", "ipip", 1480, true, List.of(there), STALE.local(), Ipv4.ANY, List.of(), Link.Tunnel.NONE);
     }
 
     private void refused(Link stale, String route, String message) throws KernelException {
@@ -196,7 +197,7 @@ class HostSetupTest {
         kernel.apply(List.of(new Change.CreateLink("onl0", "ipip", STALE.local()), new Change.SetUp("onl0")));
         kernel.written();
         HostSetup.deleteStale(kernel, NOW, tunnel(STALE, true, ""));
-        TunnelSettings links = new TunnelSettings("onl0", Prefix.parse("10.42.1.0/24"), NOW, 0, "", false);
+        TunnelSettings links = new TunnelSettings("onl0", List.of(Prefix.parse("10.42.1.0/24")), NOW, 0, "", false);
         assertThat(new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of())
                         .reconcile(dump -> PeerView.EMPTY, dst -> false)
                         .tunnelUp())
@@ -269,8 +270,9 @@ class HostSetupTest {
     @Test
     void oldTunnelWithAForeignAddressIsKept() throws Exception {
         Link.Address foreign = new Link.Address(Ipv4.parse("10.42.77.0"), 32, Link.Maker.OTHER);
-        Link duplicate = new Link("onl0", "ipip", 1480, true, List.of(foreign), NOW, Ipv4.ANY);
-        TunnelSettings links = new TunnelSettings("onl1", Prefix.parse("10.42.1.0/24"), NOW, 0, "", false);
+        Link duplicate =
+                new Link("onl0", "ipip", 1480, true, List.of(foreign), NOW, Ipv4.ANY, List.of(), Link.Tunnel.NONE);
+        TunnelSettings links = new TunnelSettings("onl1", List.of(Prefix.parse("10.42.1.0/24")), NOW, 0, "", false);
         FakeKernel kernel = new FakeKernel("172.31.7.9/24", true, "onl1");
         assertThatThrownBy(() -> HostSetup.deleteDuplicate(kernel, links, tunnel(duplicate, true, ""), true))
                 .hasMessage(

@@ -40,7 +40,8 @@ class CleanupTest {
 
     /** Without forwarding, because the sysctls would be those of the test machine. */
     private static TunnelSettings settings(String tunnel) {
-        return new TunnelSettings(tunnel, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.31.7.1"), 0, "mybr0", false);
+        return new TunnelSettings(
+                tunnel, List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.31.7.1"), 0, "mybr0", false);
     }
 
     /** Runs one pass of an agent that is then killed. */

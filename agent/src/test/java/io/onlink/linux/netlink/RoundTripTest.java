@@ -16,6 +16,7 @@ import io.onlink.route.FakeKernel;
 import io.onlink.route.Link;
 import io.onlink.route.Nexthop;
 import io.onlink.route.Route;
+import io.onlink.route.Via;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -92,7 +93,7 @@ class RoundTripTest {
             MessageWriter to = new MessageWriter(bytes);
             Prefix dst = Prefix.of(new Ipv4(random.nextInt()), random.nextInt(33));
             long id = random.nextBoolean() ? 0 : Integer.toUnsignedLong(random.nextInt() | 1);
-            Route route = new Route(dst, new Ipv4(random.nextInt()), id, true);
+            Route route = new Route(dst, new Ipv4(random.nextInt()), id, 0, true, Via.TUNNEL, false);
             int oif = 1 + random.nextInt(1000);
             if (id == 0) {
                 RouteMessage.writePlain(to, 0, route, oif);

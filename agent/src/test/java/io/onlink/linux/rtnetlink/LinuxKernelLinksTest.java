@@ -81,7 +81,7 @@ class LinuxKernelLinksTest {
     void leaveKeepsForeignTunnelAddress() throws Exception {
         inside(() -> {
             TunnelSettings links = new TunnelSettings(
-                    Namespace.TUNNEL, Prefix.parse("10.42.1.0/24"), Ipv4.parse("172.16.0.1"), 1480, "", false);
+                    Namespace.TUNNEL, List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.0.1"), 1480, "", false);
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 assertThat(kernel.dump().link("tunl1").orElseThrow().addresses())
                         .extracting(Link.Address::maker)
