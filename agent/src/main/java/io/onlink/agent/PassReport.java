@@ -51,9 +51,7 @@ public record PassReport(
         }
         return result.failures().stream()
                 .filter(Failure::foreign)
-                .map(Failure::change)
-                .filter(Change.AddRoute.class::isInstance)
-                .map(change -> ((Change.AddRoute) change).route().dst())
+                .flatMap(failure -> failure.change().destination().stream())
                 .collect(Collectors.toUnmodifiableSet());
     }
 

@@ -9,6 +9,7 @@ import io.onlink.route.ReconcileResult;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +22,7 @@ public final class ConvergenceTimer {
     /** Notifications that are remembered or awaited. Further ones are not measured. */
     private static final int MAX_NOTIFICATIONS = 20_000;
 
-    private final Observer observer;
+    private final ObjLongConsumer<String> observer;
     private final Map<Notification, Long> early = new HashMap<>();
     private final Map<Notification, Long> awaited = new HashMap<>();
 
@@ -31,18 +32,14 @@ public final class ConvergenceTimer {
     /** Changes that the kernel refused in the last pass, with the time of the news behind them, if any. */
     private Map<Notification, OptionalLong> refused = Map.of();
 
-    /** Receives each measurement. The kind is join or leave. */
-    public interface Observer {
-        void converged(String kind, long nanos);
-    }
-
     private record Notification(Prefix dst, boolean added) {
         String kind() {
             return added ? "join" : "leave";
         }
     }
 
-    public ConvergenceTimer(Observer observer) {
+    /** The observer gets each measurement with its kind, join or leave. */
+    public ConvergenceTimer(ObjLongConsumer<String> observer) {
         this.observer = observer;
     }
 
@@ -51,7 +48,7 @@ public final class ConvergenceTimer {
         Notification notification = new Notification(dst, added);
         Long since = awaited.remove(notification);
         if (since != null) {
-            observer.converged(notification.kind(), now - since);
+            observer.accept(notification.kind(), now - since);
         } else if (early.size() < MAX_NOTIFICATIONS) {
             early.put(notification, now);
         }
@@ -87,15 +84,10 @@ public final class ConvergenceTimer {
     }
 
     private static Stream<Notification> notifications(Stream<Change> changes) {
-        return changes.flatMap(change -> {
-            if (change instanceof Change.AddRoute add && !add.route().standby()) {
-                return Stream.of(new Notification(add.route().dst(), true));
-            }
-            return change instanceof Change.DeleteRoute delete
-                            && !delete.route().standby()
-                    ? Stream.of(new Notification(delete.route().dst(), false))
-                    : Stream.empty();
-        });
+        return changes.filter(change -> !(change instanceof Change.ReplaceRoute))
+                .flatMap(change -> change.changedRoute().stream()
+                        .filter(route -> !route.standby())
+                        .map(route -> new Notification(route.dst(), change instanceof Change.AddRoute)));
     }
 
     /** For a dead member, the time when gossip lost it. Its host was found silent only after that. */
@@ -110,7 +102,7 @@ public final class ConvergenceTimer {
     private void await(Notification notification, long since) {
         Long at = early.remove(notification);
         if (at != null) {
-            observer.converged(notification.kind(), at - since);
+            observer.accept(notification.kind(), at - since);
         } else if (awaited.size() < MAX_NOTIFICATIONS) {
             awaited.put(notification, since);
         }

@@ -12,6 +12,7 @@ import io.onlink.observe.history.HistoryEvent.What;
 import io.onlink.route.Change;
 import io.onlink.route.Hop;
 import io.onlink.route.LinkPlan;
+import io.onlink.route.Route;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -194,7 +195,8 @@ public final class HistoryRecorder {
         history.addAndLog(What.REPAIRED, peer, text, details);
     }
 
-    private static String kind(Change change) {
+    /** What another program had done to the object of a repair: missing, extra or changed. */
+    static String kind(Change change) {
         return switch (change.operation()) {
             case "add" -> "missing";
             case "delete" -> "extra";
@@ -203,16 +205,9 @@ public final class HistoryRecorder {
     }
 
     private static @Nullable Prefix destination(Change change) {
-        if (change instanceof Change.AddRoute add) {
-            return add.route().dst();
-        }
-        if (change instanceof Change.ReplaceRoute replace) {
-            return replace.after().dst();
-        }
-        if (change instanceof Change.SetUnreachable set) {
-            return set.dst();
-        }
-        return change instanceof Change.DeleteRoute delete ? delete.route().dst() : null;
+        return change instanceof Change.SetUnreachable set
+                ? set.dst()
+                : change.changedRoute().map(Route::dst).orElse(null);
     }
 
     private void conflicts(Set<Prefix> now) {

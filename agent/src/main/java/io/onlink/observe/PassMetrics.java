@@ -71,12 +71,10 @@ public final class PassMetrics implements Source {
     }
 
     private void countDrift(Change repair) {
-        if (repair instanceof Change.AddRoute || repair instanceof Change.SetUnreachable) {
-            kept.add(Metric.ROUTE_DRIFT_REPAIRS, 1, "missing");
-        } else if (repair instanceof Change.DeleteRoute) {
-            kept.add(Metric.ROUTE_DRIFT_REPAIRS, 1, "extra");
-        } else if (repair.operation().equals("replace")) {
-            kept.add(Metric.ROUTE_DRIFT_REPAIRS, 1, "changed");
+        if (repair.changedRoute().isPresent()
+                || repair instanceof Change.SetUnreachable
+                || repair instanceof Change.ReplaceNexthop) {
+            kept.add(Metric.ROUTE_DRIFT_REPAIRS, 1, HistoryRecorder.kind(repair));
         }
     }
 

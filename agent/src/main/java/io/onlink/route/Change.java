@@ -23,27 +23,24 @@ public sealed interface Change {
 
     /** The destination of the route that is added or replaced; empty for standby routes and all other changes. */
     default Optional<Prefix> destination() {
+        return this instanceof DeleteRoute
+                ? Optional.empty()
+                : changedRoute().filter(route -> !route.standby()).map(Route::dst);
+    }
+
+    /** The route that is added or deleted, or that replaces another one; empty for all other changes. */
+    default Optional<Route> changedRoute() {
         if (this instanceof AddRoute add) {
-            return add.route().standby()
-                    ? Optional.empty()
-                    : Optional.of(add.route().dst());
+            return Optional.of(add.route());
         }
-        return this instanceof ReplaceRoute replace
-                ? Optional.of(replace.after().dst())
-                : Optional.empty();
+        if (this instanceof ReplaceRoute replace) {
+            return Optional.of(replace.after());
+        }
+        return this instanceof DeleteRoute delete ? Optional.of(delete.route()) : Optional.empty();
     }
 
     /** The gateway of the route or nexthop object after the change; empty for links and addresses. */
     default Optional<Ipv4> gateway() {
-        if (this instanceof AddRoute add) {
-            return Optional.of(add.route().gateway());
-        }
-        if (this instanceof ReplaceRoute replace) {
-            return Optional.of(replace.after().gateway());
-        }
-        if (this instanceof DeleteRoute delete) {
-            return Optional.of(delete.route().gateway());
-        }
         if (this instanceof AddNexthop add) {
             return Optional.of(add.nexthop().gateway());
         }
@@ -52,7 +49,7 @@ public sealed interface Change {
         }
         return this instanceof DeleteNexthop delete
                 ? Optional.of(delete.nexthop().gateway())
-                : Optional.empty();
+                : changedRoute().map(Route::gateway);
     }
 
     /** Adds a route. Refused with EEXIST if a foreign route has the same key ({@code NLM_F_CREATE|NLM_F_EXCL}). */
