@@ -11,10 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Routes that the previous run left in the kernel. They stay unchanged until the view of the mesh is complete. */
-final class AdoptedRoutes {
-    private final Map<Prefix, Ipv4> gateways = new HashMap<>();
-
-    private AdoptedRoutes() {}
+record AdoptedRoutes(Map<Prefix, Ipv4> gateways) {
 
     /**
      * Finds them in the kernel's dump.
@@ -22,7 +19,7 @@ final class AdoptedRoutes {
      * @param claimed subnets that a member has claimed since this run started: their routes are this run's own
      */
     static AdoptedRoutes of(Dump dump, Set<Prefix> claimed) {
-        AdoptedRoutes adopted = new AdoptedRoutes();
+        AdoptedRoutes adopted = new AdoptedRoutes(new HashMap<>());
         dump.table().routes().stream()
                 .filter(route -> !claimed.contains(route.dst()))
                 .forEach(route -> adopted.gateways.put(route.dst(), route.gateway()));

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /** {@code onlink init}: makes this host the first one of a new mesh. */
 final class InitCommand {
@@ -75,8 +74,7 @@ final class InitCommand {
             out.println("using the key in " + config.keyFile());
         }
         settings.write(config);
-        out.println("created " + settings.file() + " for the mesh "
-                + config.overlay().stream().map(Prefix::toString).collect(Collectors.joining(", ")));
+        out.println("created " + settings.file() + " for the mesh " + Prefix.joined(config.overlay()));
         if (!settings.has(Setting.ENCRYPT)) {
             out.println(
                     "traffic between hosts is not encrypted; to change that, set 'encrypt: require' there and restart the agent");

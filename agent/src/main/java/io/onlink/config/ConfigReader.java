@@ -141,28 +141,22 @@ public final class ConfigReader {
         if (settings.of(Setting.NODE_NAME).isPresent()) {
             return;
         }
-        String name;
+        String problem;
         try {
-            name = Files.readString(hostNameFile).strip();
+            String name = Files.readString(hostNameFile).strip();
+            if (COMMON_NAMES.contains(name)) {
+                problem = "the host name is not set or is localhost";
+            } else if (name.length() > ValueParser.MAX_NODE_NAME) {
+                problem = "the host name '" + name + "' has " + name.length()
+                        + " characters, but a node name has at most " + ValueParser.MAX_NODE_NAME;
+            } else {
+                settings.add(Setting.NODE_NAME, name, RawSettings.DEFAULT);
+                return;
+            }
         } catch (IOException e) {
-            problems.add(
-                    Setting.NODE_NAME.key(), RawSettings.DEFAULT, hostNameFile + " cannot be read; set --node-name");
-            return;
+            problem = hostNameFile + " cannot be read";
         }
-        if (COMMON_NAMES.contains(name)) {
-            problems.add(
-                    Setting.NODE_NAME.key(),
-                    RawSettings.DEFAULT,
-                    "the host name is not set or is localhost; set --node-name");
-        } else if (name.length() > ValueParser.MAX_NODE_NAME) {
-            problems.add(
-                    Setting.NODE_NAME.key(),
-                    RawSettings.DEFAULT,
-                    "the host name '" + name + "' has " + name.length() + " characters, but a node name has at most "
-                            + ValueParser.MAX_NODE_NAME + "; set --node-name");
-        } else {
-            settings.add(Setting.NODE_NAME, name, RawSettings.DEFAULT);
-        }
+        problems.add(Setting.NODE_NAME.key(), RawSettings.DEFAULT, problem + "; set --node-name");
     }
 
     /** Replaces each invalid value by a default, so that all problems are found. */

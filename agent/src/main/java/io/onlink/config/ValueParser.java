@@ -8,6 +8,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -220,18 +221,12 @@ final class ValueParser {
 
     /** Parses an enum constant in lower case. */
     static <E extends Enum<E>> E choice(Class<E> type, String text) {
-        E[] all = type.getEnumConstants();
-        return Arrays.stream(all)
-                .filter(e -> lower(e).equals(text))
-                .findFirst()
-                .orElseThrow(() -> bad(
-                        text,
-                        "is not "
-                                + String.join(
-                                        " or ",
-                                        Arrays.stream(all)
-                                                .map(ValueParser::lower)
-                                                .toList())));
+        List<String> names =
+                Arrays.stream(type.getEnumConstants()).map(ValueParser::lower).toList();
+        if (!names.contains(text)) {
+            throw bad(text, "is not " + String.join(" or ", names));
+        }
+        return type.getEnumConstants()[names.indexOf(text)];
     }
 
     static String lower(Enum<?> constant) {

@@ -45,6 +45,6 @@ public record CarrierTable(Set<GuardRule> rules, GuardTable addresses) {
                 subnets.add(pair.inner());
             }
         }
-        return GuardTable.minimal(subnets);
+        return GuardTable.minimal(subnets, Prefix::contains);
     }
 }

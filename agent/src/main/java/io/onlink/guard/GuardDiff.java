@@ -2,7 +2,6 @@ package io.onlink.guard;
 
 import io.onlink.guard.GuardChange.Rewrite;
 import io.onlink.guard.GuardChange.Update;
-import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -23,12 +22,16 @@ public final class GuardDiff {
         GuardTable both = GuardTable.of(
                 union(installed.table().pairs(), desired.pairs()),
                 union(installed.table().own(), desired.own()));
-        return between(installed.table(), both);
+        return narrow(installed.table(), both);
     }
 
     /** Adds and removes, up to exactly what is desired. The installed guard must be intact. */
     public static GuardChange narrow(GuardTable installed, GuardTable desired) {
-        return between(installed, desired);
+        return new Update(
+                minus(desired.pairs(), installed.pairs()),
+                minus(installed.pairs(), desired.pairs()),
+                minus(desired.own(), installed.own()),
+                minus(installed.own(), desired.own()));
     }
 
     /** The table after the change. */
@@ -42,18 +45,10 @@ public final class GuardDiff {
                 union(minus(installed.own(), update.removeOwn()), update.addOwn()));
     }
 
-    private static GuardChange between(GuardTable installed, GuardTable desired) {
-        return new Update(
-                minus(desired.pairs(), installed.pairs()),
-                minus(installed.pairs(), desired.pairs()),
-                minus(desired.own(), installed.own()),
-                minus(installed.own(), desired.own()));
-    }
-
     private static <T extends Comparable<T>> SortedSet<T> minus(SortedSet<T> all, SortedSet<T> removed) {
         SortedSet<T> rest = new TreeSet<>(all);
         rest.removeAll(removed);
-        return Collections.unmodifiableSortedSet(rest);
+        return rest;
     }
 
     private static <T extends Comparable<T>> SortedSet<T> union(SortedSet<T> one, SortedSet<T> other) {

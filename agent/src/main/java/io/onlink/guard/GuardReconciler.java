@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class GuardReconciler implements Protection {
     private final Guard guard;
     private final Collection<Prefix> own;
-    private final Listener listener;
+    private final Consumer<InstalledGuard.Standing> onRepair;
     private InstalledGuard installed = InstalledGuard.ABSENT;
 
     /** The guard at the end of the last pass; null if that is not known. */
@@ -38,12 +39,6 @@ public final class GuardReconciler implements Protection {
     private boolean repaired;
     private volatile State state = new State(false, 0);
 
-    /** Called on the agent's thread. */
-    public interface Listener {
-        /** Another program had changed the guard since the last pass, and it is being repaired. */
-        void repaired(InstalledGuard.Standing before);
-    }
-
     /**
      * For metrics and status.
      *
@@ -56,11 +51,12 @@ public final class GuardReconciler implements Protection {
      * A reconciler for one guard.
      *
      * @param own this node's subnets: the allowed inner destinations
+     * @param onRepair told on the agent's thread how another program had left the guard
      */
-    public GuardReconciler(Guard guard, Collection<Prefix> own, Listener listener) {
+    public GuardReconciler(Guard guard, Collection<Prefix> own, Consumer<InstalledGuard.Standing> onRepair) {
         this.guard = guard;
         this.own = List.copyOf(own);
-        this.listener = listener;
+        this.onRepair = onRepair;
     }
 
     public State state() {
@@ -78,7 +74,7 @@ public final class GuardReconciler implements Protection {
             if (expected != null && !installed.equals(InstalledGuard.intact(expected))) {
                 repaired = true;
                 repairs++;
-                listener.repaired(installed.standing());
+                onRepair.accept(installed.standing());
             }
             if (installed.standing() != InstalledGuard.Standing.INTACT) {
                 change(GuardDiff.widen(installed, table(plan)));
@@ -172,7 +168,7 @@ public final class GuardReconciler implements Protection {
     private void countRepair() {
         repaired = true;
         state = new State(state.installed(), state.repairs() + 1);
-        listener.repaired(InstalledGuard.Standing.ALTERED);
+        onRepair.accept(InstalledGuard.Standing.ALTERED);
     }
 
     /** The table for plain IPIP, which carries only IPv4. */

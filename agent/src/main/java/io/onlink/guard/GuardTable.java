@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,8 @@ public record GuardTable(SortedSet<AllowedSource> pairs, SortedSet<Prefix> own) 
 
     /** Leaves out elements that others cover. */
     public GuardTable {
-        pairs = Collections.unmodifiableSortedSet(minimalPairs(pairs));
-        own = Collections.unmodifiableSortedSet(minimal(own));
+        pairs = Collections.unmodifiableSortedSet(minimal(pairs, AllowedSource::covers));
+        own = Collections.unmodifiableSortedSet(minimal(own, Prefix::contains));
     }
 
     public static GuardTable of(Collection<AllowedSource> pairs, Collection<Prefix> own) {
@@ -55,21 +56,11 @@ public record GuardTable(SortedSet<AllowedSource> pairs, SortedSet<Prefix> own) 
     }
 
     /** In sorted order a prefix comes after the one that covers it, with only other covered ones between them. */
-    private static SortedSet<AllowedSource> minimalPairs(SortedSet<AllowedSource> all) {
-        TreeSet<AllowedSource> minimal = new TreeSet<>();
-        for (AllowedSource pair : all) {
-            if (minimal.isEmpty() || !minimal.last().covers(pair)) {
-                minimal.add(pair);
-            }
-        }
-        return minimal;
-    }
-
-    static SortedSet<Prefix> minimal(SortedSet<Prefix> all) {
-        TreeSet<Prefix> minimal = new TreeSet<>();
-        for (Prefix prefix : all) {
-            if (minimal.isEmpty() || !minimal.last().contains(prefix)) {
-                minimal.add(prefix);
+    static <T> SortedSet<T> minimal(SortedSet<T> all, BiPredicate<T, T> covers) {
+        TreeSet<T> minimal = new TreeSet<>();
+        for (T element : all) {
+            if (minimal.isEmpty() || !covers.test(minimal.last(), element)) {
+                minimal.add(element);
             }
         }
         return minimal;

@@ -136,15 +136,10 @@ public final class ProbeThread implements AutoCloseable {
         wake();
     }
 
-    /** The MTU in bytes for the routes to a peer, 0 for the tunnel's own; empty before the first measurement. */
-    public synchronized OptionalInt mtuTo(NodeName peer) {
-        Integer known = routeMtus.get(peer);
-        return known == null ? OptionalInt.empty() : OptionalInt.of(known);
-    }
-
-    /** The same, if it was measured through that link. */
+    /** The MTU in bytes for the routes to a peer, 0 for the tunnel's own; empty until it is measured through that link. */
     public synchronized OptionalInt mtuTo(NodeName peer, String link) {
-        return prober.link(peer).equals(Optional.of(link)) ? mtuTo(peer) : OptionalInt.empty();
+        Integer known = prober.link(peer).equals(Optional.of(link)) ? routeMtus.get(peer) : null;
+        return known == null ? OptionalInt.empty() : OptionalInt.of(known);
     }
 
     /** Sets whether packets of peers use other links than the one given at the start. */

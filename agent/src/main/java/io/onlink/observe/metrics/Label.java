@@ -6,6 +6,7 @@ import io.onlink.status.PathVerdict;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /**
  * A label of a metric.
@@ -36,26 +37,20 @@ record Label(String name, List<String> values) {
         return open("peer");
     }
 
+    private static <T> Label ofAll(String name, T[] constants, Function<T, String> value) {
+        return new Label(name, Arrays.stream(constants).map(value).toList());
+    }
+
     static Label verdict() {
-        return new Label(
-                "verdict",
-                Arrays.stream(PathVerdict.values()).map(PathVerdict::label).toList());
+        return ofAll("verdict", PathVerdict.values(), PathVerdict::label);
     }
 
     static Label encryption() {
-        return new Label(
-                "state",
-                Arrays.stream(PairStatus.Kind.values())
-                        .map(PairStatus.Kind::label)
-                        .toList());
+        return ofAll("state", PairStatus.Kind.values(), PairStatus.Kind::label);
     }
 
     static Label messageKind() {
-        return new Label(
-                "type",
-                Arrays.stream(Message.Kind.values())
-                        .map(kind -> kind.name().toLowerCase(Locale.ROOT))
-                        .toList());
+        return ofAll("type", Message.Kind.values(), kind -> kind.name().toLowerCase(Locale.ROOT));
     }
 
     static Label direction() {
