@@ -1,5 +1,13 @@
 package io.onlink.linux.nft;
 
+import static io.onlink.linux.nft.NftExpression.loadStatus;
+import static io.onlink.linux.nft.NftExpression.maskU32;
+import static io.onlink.linux.nft.NftExpression.masquerade;
+import static io.onlink.linux.nft.NftExpression.compareAddress;
+import static io.onlink.linux.nft.NftExpression.mask;
+import static io.onlink.linux.nft.NftExpression.goTo;
+import static io.onlink.linux.nft.NftExpression.sourceNat;
+import static io.onlink.linux.nft.NftExpression.compareU32;
 import static io.onlink.linux.nft.NftMatch.ANY;
 
 import io.onlink.guard.GuardCounts;
@@ -9,13 +17,7 @@ import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.linux.nft.NftExpression.Compare;
 import io.onlink.linux.nft.NftExpression.Comparison;
-import io.onlink.linux.nft.NftExpression.Jump;
-import io.onlink.linux.nft.NftExpression.LoadStatus;
-import io.onlink.linux.nft.NftExpression.Mask;
-import io.onlink.linux.nft.NftExpression.Masquerade;
-import io.onlink.linux.nft.NftExpression.SourceNat;
 import io.onlink.route.KernelException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -76,16 +78,16 @@ public final class NatTable implements AutoCloseable {
         BiConsumer<String, NftMatch> add = (chain, match) -> rules.add(new NftRule(chain, match.steps()));
         // A pod that reaches itself through IPVS needs the masquerading of kube-proxy, but has no DNAT status.
         subnets.forEach(subnet -> add.accept(BASE, to(from(subnet), subnet).accept()));
-        subnets.forEach(subnet -> add.accept(BASE, from(subnet).then(new Jump(FROM_SUBNET, NftUapi.NFT_GOTO))));
+        subnets.forEach(subnet -> add.accept(BASE, from(subnet).then(goTo(FROM_SUBNET))));
         overlay.forEach(prefix ->
-                add.accept(FROM_SUBNET, to(ANY, prefix).then(new Jump(TO_OVERLAY, NftUapi.NFT_GOTO))));
+                add.accept(FROM_SUBNET, to(ANY, prefix).then(goTo(TO_OVERLAY))));
         NOT_ROUTED.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).accept()));
-        add.accept(FROM_SUBNET, ANY.then(new Masquerade()));
+        add.accept(FROM_SUBNET, ANY.then(masquerade()));
         // Published ports and Kubernetes services need their own masquerading when a container connects to itself.
-        NftMatch translated = ANY.then(new LoadStatus(), Mask.u32(NftUapi.IPS_DST_NAT), Compare.u32(Comparison.NEQ, 0));
+        NftMatch translated = ANY.then(loadStatus(), maskU32(NftUapi.IPS_DST_NAT), compareU32(Comparison.NEQ, 0));
         add.accept(TO_OVERLAY, translated.accept());
         for (Family family : Family.values()) {
-            SourceNat keep = new SourceNat(NftMatch.protocol(family));
+            NftExpression keep = sourceNat(NftMatch.protocol(family));
             add.accept(TO_OVERLAY, ANY.of(family).then(NftMatch.source(family, 0), keep));
         }
         return rules;
@@ -105,8 +107,8 @@ public final class NatTable implements AutoCloseable {
         return match.of(prefix.family())
                 .then(
                         address,
-                        new Mask(HexFormat.of().formatHex(netmask)),
-                        Compare.address(Comparison.EQ, prefix.base()));
+                        mask(HexFormat.of().formatHex(netmask)),
+                        compareAddress(Comparison.EQ, prefix.base()));
     }
 
     /**

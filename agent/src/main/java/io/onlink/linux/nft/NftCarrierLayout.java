@@ -1,5 +1,15 @@
 package io.onlink.linux.nft;
 
+import static io.onlink.linux.nft.NftExpression.loadMeta;
+import static io.onlink.linux.nft.NftExpression.compareU8;
+import static io.onlink.linux.nft.NftExpression.jumpByMap;
+import static io.onlink.linux.nft.NftExpression.load;
+import static io.onlink.linux.nft.NftExpression.constant;
+import static io.onlink.linux.nft.NftExpression.inputLink;
+import static io.onlink.linux.nft.NftExpression.jump;
+import static io.onlink.linux.nft.NftExpression.compareU32;
+import static io.onlink.linux.nft.NftExpression.setMeta;
+import static io.onlink.linux.nft.NftExpression.compare;
 import static io.onlink.linux.nft.NftMatch.ANY;
 import static io.onlink.linux.nft.NftMatch.destination;
 import static io.onlink.linux.nft.NftMatch.family;
@@ -12,16 +22,8 @@ import io.onlink.guard.DropReason;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.nft.NftExpression.Compare;
 import io.onlink.linux.nft.NftExpression.Comparison;
-import io.onlink.linux.nft.NftExpression.Constant;
-import io.onlink.linux.nft.NftExpression.InputLink;
-import io.onlink.linux.nft.NftExpression.Jump;
-import io.onlink.linux.nft.NftExpression.JumpByMap;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
-import io.onlink.linux.nft.NftExpression.Load;
-import io.onlink.linux.nft.NftExpression.LoadMeta;
-import io.onlink.linux.nft.NftExpression.SetMeta;
 import io.onlink.linux.nft.NftLayout.Chain;
 import io.onlink.linux.nft.NftSet.Kind;
 import io.onlink.route.GuardRule.PeerLink;
@@ -61,7 +63,7 @@ final class NftCarrierLayout {
 
     private static final NftSet LINKS = new NftSet("links", Kind.PLAIN, NftSet.Key.LINK);
     private static final NftSet LINK_CHAINS = new NftSet("link_chains", Kind.CHAINS, NftSet.Key.LINK);
-    private static final InputLink LINK_NAME = new InputLink(LinkProperty.NAME);
+    private static final NftExpression LINK_NAME = inputLink(LinkProperty.NAME);
 
     private static final Pattern SPECIAL = Pattern.compile("[^A-Za-z0-9._-]");
 
@@ -111,14 +113,14 @@ final class NftCarrierLayout {
 
     private void checkOuter(Shared rule) {
         String chain = addChain("outer-" + name(rule));
-        add(OUTER.name(), outer(rule.outer()).then(new Jump(chain)));
+        add(OUTER.name(), outer(rule.outer()).then(jump(chain)));
         add(chain, reject(rule, ANY.in(LINK_NAME, LINKS), DropReason.NESTED));
         add(chain, reject(rule, link(LinkProperty.NAME, tunnel), DropReason.NESTED));
         malformed(rule).forEach(match -> add(chain, reject(rule, match, DropReason.MALFORMED)));
         add(
                 chain,
                 family(Family.IPV4)
-                        .then(NftLayout.SOURCE, new JumpByMap(addSenders(rule).name())));
+                        .then(NftLayout.SOURCE, jumpByMap(addSenders(rule).name())));
         add(chain, reject(rule, family(Family.IPV4).in(NftLayout.SOURCE, NftLayout.PEERS), DropReason.SPOOFED));
         add(chain, reject(rule, ANY, DropReason.STRANGER));
     }
@@ -127,18 +129,18 @@ final class NftCarrierLayout {
     private static List<NftMatch> malformed(Shared rule) {
         boolean ipv4 = rule.inner() == Family.IPV4;
         NftMatch options = family(Family.IPV4)
-                .then(NftLayout.FIRST, NftLayout.LENGTH, Compare.u8(Comparison.NEQ, NftLayout.NO_OPTIONS));
+                .then(NftLayout.FIRST, NftLayout.LENGTH, compareU8(Comparison.NEQ, NftLayout.NO_OPTIONS));
         NftMatch otherVersion = ANY.then(
-                new Load(rule.innerOffset(), 1, NftUapi.NFT_REG_1),
+                load(rule.innerOffset(), 1),
                 NftLayout.VERSION,
-                Compare.u8(Comparison.NEQ, ipv4 ? 0x40 : 0x60));
+                compareU8(Comparison.NEQ, ipv4 ? 0x40 : 0x60));
         if (!rule.outer().equals(Outer.GRE)) {
             return List.of(options, otherVersion);
         }
         // RFC 2784 section 2.1: 16 bits of flags, which make the header longer, and the payload's EtherType.
         NftMatch otherHeader = ANY.then(
-                new Load(Family.IPV4.headerBytes(), Integer.BYTES, NftUapi.NFT_REG_1),
-                new Compare(Comparison.NEQ, ipv4 ? "00000800" : "000086dd"));
+                load(Family.IPV4.headerBytes(), Integer.BYTES),
+                compare(Comparison.NEQ, ipv4 ? "00000800" : "000086dd"));
         return List.of(options, otherHeader, otherVersion);
     }
 
@@ -183,7 +185,7 @@ final class NftCarrierLayout {
                 chainByLink.entrySet().stream()
                         .map(one -> NftElement.ofLink(one.getKey(), one.getValue()))
                         .toList());
-        add(INNER.name(), ANY.in(LINK_NAME, LINKS).then(new Jump(CHECK_SOURCE)));
+        add(INNER.name(), ANY.in(LINK_NAME, LINKS).then(jump(CHECK_SOURCE)));
         for (Prefix prefix : UNCOUNTED_DESTINATIONS) {
             add(
                     CHECK_SOURCE,
@@ -191,7 +193,7 @@ final class NftCarrierLayout {
                             .in(destination(prefix.family()), prefix)
                             .then(NftLayout.DROP));
         }
-        add(CHECK_SOURCE, ANY.then(LINK_NAME, new JumpByMap(LINK_CHAINS.name())));
+        add(CHECK_SOURCE, ANY.then(LINK_NAME, jumpByMap(LINK_CHAINS.name())));
         add(CHECK_SOURCE, ANY.drop(DropReason.SPOOFED));
     }
 
@@ -212,7 +214,7 @@ final class NftCarrierLayout {
                         chain,
                         family(subnet.family())
                                 .in(source(subnet.family(), 0), subnet)
-                                .then(new Jump(CHECK_DESTINATION)));
+                                .then(jump(CHECK_DESTINATION)));
             }
         });
         return chainByLink;
@@ -225,7 +227,7 @@ final class NftCarrierLayout {
 
     private void checkTag() {
         addChain(CHECK_TAG);
-        add(CHECK_TAG, hasTag(TAG_ALLOWED).then(new Jump(CHECK_DESTINATION)));
+        add(CHECK_TAG, hasTag(TAG_ALLOWED).then(jump(CHECK_DESTINATION)));
         for (DropReason reason : List.of(DropReason.NESTED, DropReason.STRANGER, DropReason.SPOOFED)) {
             add(CHECK_TAG, hasTag(tag(reason)).drop(reason));
         }
@@ -284,11 +286,11 @@ final class NftCarrierLayout {
     }
 
     private static NftMatch setTag(NftMatch match, int tag) {
-        return match.then(new Constant(tag), new SetMeta(NftUapi.NFT_META_PRIORITY));
+        return match.then(constant(tag), setMeta(NftUapi.NFT_META_PRIORITY));
     }
 
     private static NftMatch hasTag(int tag) {
-        return ANY.then(new LoadMeta(NftUapi.NFT_META_PRIORITY), Compare.u32(Comparison.EQ, tag));
+        return ANY.then(loadMeta(NftUapi.NFT_META_PRIORITY), compareU32(Comparison.EQ, tag));
     }
 
     private static String name(Shared rule) {

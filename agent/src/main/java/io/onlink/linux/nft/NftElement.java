@@ -105,7 +105,7 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
                 NftUapi.NFTA_SET_ELEM_KEY,
                 data -> data.bytes(NftUapi.NFTA_DATA_VALUE, HexFormat.of().parseHex(key)));
         if (!jump.isEmpty()) {
-            element.nest(NftUapi.NFTA_SET_ELEM_DATA, new NftExpression.Jump(jump)::writeVerdict);
+            element.nest(NftUapi.NFTA_SET_ELEM_DATA, data -> NftExpression.writeVerdict(data, NftUapi.NFT_JUMP, jump));
         }
         if (packets != 0) {
             element.nest(

@@ -1,25 +1,28 @@
 package io.onlink.linux.nft;
 
+import static io.onlink.linux.nft.NftExpression.loadMeta;
+import static io.onlink.linux.nft.NftExpression.addToSet;
+import static io.onlink.linux.nft.NftExpression.compareU8;
+import static io.onlink.linux.nft.NftExpression.verdict;
+import static io.onlink.linux.nft.NftExpression.lookupAnonymous;
+import static io.onlink.linux.nft.NftExpression.compareAddress;
+import static io.onlink.linux.nft.NftExpression.mask;
+import static io.onlink.linux.nft.NftExpression.jumpByMap;
+import static io.onlink.linux.nft.NftExpression.lookup;
+import static io.onlink.linux.nft.NftExpression.load;
+import static io.onlink.linux.nft.NftExpression.inputLink;
+import static io.onlink.linux.nft.NftExpression.compareType;
+import static io.onlink.linux.nft.NftExpression.count;
+import static io.onlink.linux.nft.NftExpression.setMeta;
+import static io.onlink.linux.nft.NftExpression.compareLink;
 import io.onlink.guard.DropReason;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
-import io.onlink.linux.nft.NftExpression.AddToSet;
-import io.onlink.linux.nft.NftExpression.Compare;
 import io.onlink.linux.nft.NftExpression.Comparison;
-import io.onlink.linux.nft.NftExpression.Count;
-import io.onlink.linux.nft.NftExpression.InputLink;
-import io.onlink.linux.nft.NftExpression.JumpByMap;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
-import io.onlink.linux.nft.NftExpression.Load;
-import io.onlink.linux.nft.NftExpression.LoadMeta;
-import io.onlink.linux.nft.NftExpression.Lookup;
-import io.onlink.linux.nft.NftExpression.LookupAnonymous;
-import io.onlink.linux.nft.NftExpression.Mask;
-import io.onlink.linux.nft.NftExpression.SetMeta;
-import io.onlink.linux.nft.NftExpression.Verdict;
 import io.onlink.linux.nft.NftSet.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -92,21 +95,21 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
     /** IP version 4, in the upper half of the header's first byte. */
     private static final int VERSION_4 = 0x40;
 
-    static final Mask LENGTH = new Mask("0f");
-    static final Mask VERSION = new Mask("f0");
-    static final Load FIRST = new Load(0, 1, NftUapi.NFT_REG_1);
-    static final Load PROTOCOL = new Load(9, 1, NftUapi.NFT_REG_1);
-    static final Load SOURCE = new Load(12, 4, NftUapi.NFT_REG_1);
-    private static final Load DESTINATION = new Load(16, 4, NftUapi.NFT_REG_1);
-    private static final Load INNER_FIRST = new Load(20, 1, NftUapi.NFT_REG_1);
-    private static final Load INNER_SOURCE = new Load(32, 4, NftUapi.NFT_REG_1);
-    static final Verdict ACCEPT = new Verdict(true);
-    static final Verdict DROP = new Verdict(false);
+    static final NftExpression LENGTH = mask("0f");
+    static final NftExpression VERSION = mask("f0");
+    static final NftExpression FIRST = load(0, 1);
+    static final NftExpression PROTOCOL = load(9, 1);
+    static final NftExpression SOURCE = load(12, 4);
+    private static final NftExpression DESTINATION = load(16, 4);
+    private static final NftExpression INNER_FIRST = load(20, 1);
+    private static final NftExpression INNER_SOURCE = load(32, 4);
+    static final NftExpression ACCEPT = verdict(NftUapi.NF_ACCEPT, "");
+    static final NftExpression DROP = verdict(NftUapi.NF_DROP, "");
 
     /** Start and end of each peer's rule. */
     static final List<NftExpression> LOAD_INNER_SOURCE = List.of(INNER_SOURCE);
 
-    static final List<NftExpression> ACCEPT_PEER = List.of(SOURCE, new Lookup(RECEIVED.name()), ACCEPT);
+    static final List<NftExpression> ACCEPT_PEER = List.of(SOURCE, lookup(RECEIVED.name()), ACCEPT);
 
     NftLayout {
         chains = List.copyOf(chains);
@@ -171,37 +174,37 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
         Chain inner = new Chain("inner", NftUapi.NF_INET_PRE_ROUTING, PRIORITY_RAW);
         Chain sent = new Chain("sent", NftUapi.NF_INET_LOCAL_OUT, PRIORITY_LAST);
         List<NftRule> rules = new ArrayList<>();
-        rules.add(rule(outer, PROTOCOL, Compare.u8(Comparison.NEQ, IPIP), ACCEPT));
-        rules.add(drop(outer, DropReason.MALFORMED, FIRST, LENGTH, Compare.u8(Comparison.NEQ, NO_OPTIONS)));
-        rules.add(drop(outer, DropReason.MALFORMED, INNER_FIRST, VERSION, Compare.u8(Comparison.NEQ, VERSION_4)));
-        rules.add(rule(outer, SOURCE, new JumpByMap(SENDERS.name())));
+        rules.add(rule(outer, PROTOCOL, compareU8(Comparison.NEQ, IPIP), ACCEPT));
+        rules.add(drop(outer, DropReason.MALFORMED, FIRST, LENGTH, compareU8(Comparison.NEQ, NO_OPTIONS)));
+        rules.add(drop(outer, DropReason.MALFORMED, INNER_FIRST, VERSION, compareU8(Comparison.NEQ, VERSION_4)));
+        rules.add(rule(outer, SOURCE, jumpByMap(SENDERS.name())));
         // The following rules drop the packet, so its mark is free to use.
         rules.add(rule(
                 outer,
                 INNER_SOURCE,
-                new SetMeta(NftUapi.NFT_META_MARK),
+                setMeta(NftUapi.NFT_META_MARK),
                 SOURCE,
-                new LoadMeta(NftUapi.NFT_META_MARK, NftUapi.NFT_REG32_01),
-                new AddToSet(STRAYS.name())));
-        rules.add(drop(outer, DropReason.SPOOFED, SOURCE, new Lookup(PEERS.name())));
+                loadMeta(NftUapi.NFT_META_MARK, NftUapi.NFT_REG32_01),
+                addToSet(STRAYS.name())));
+        rules.add(drop(outer, DropReason.SPOOFED, SOURCE, lookup(PEERS.name())));
         rules.add(drop(outer, DropReason.STRANGER));
         // Match by hardware type, because a tunnel may be renamed. Match by name, because tests use another kind of
         // link.
         rules.add(rule(
                 inner,
-                new InputLink(LinkProperty.TYPE),
-                Compare.type(Comparison.NEQ, NftUapi.ARPHRD_TUNNEL),
-                new InputLink(LinkProperty.NAME),
-                Compare.link(Comparison.NEQ, tunnel),
+                inputLink(LinkProperty.TYPE),
+                compareType(Comparison.NEQ, NftUapi.ARPHRD_TUNNEL),
+                inputLink(LinkProperty.NAME),
+                compareLink(Comparison.NEQ, tunnel),
                 ACCEPT));
         // Good packets end here, before the rules that only find the reason for the others.
-        rules.add(rule(inner, PROTOCOL, Compare.u8(Comparison.NEQ, IPIP), DESTINATION, new Lookup(OWN.name()), ACCEPT));
+        rules.add(rule(inner, PROTOCOL, compareU8(Comparison.NEQ, IPIP), DESTINATION, lookup(OWN.name()), ACCEPT));
         // IPsec's vti links have the same hardware type.
-        rules.add(rule(inner, new InputLink(LinkProperty.KIND), Compare.link(Comparison.EQ, "vti"), ACCEPT));
-        rules.add(drop(inner, DropReason.NESTED, PROTOCOL, Compare.u8(Comparison.EQ, IPIP)));
+        rules.add(rule(inner, inputLink(LinkProperty.KIND), compareLink(Comparison.EQ, "vti"), ACCEPT));
+        rules.add(drop(inner, DropReason.NESTED, PROTOCOL, compareU8(Comparison.EQ, IPIP)));
 
         rules.add(drop(inner, DropReason.NOT_OURS));
-        rules.add(rule(sent, PROTOCOL, Compare.u8(Comparison.EQ, IPIP), DESTINATION, new Lookup(SENT.name()), ACCEPT));
+        rules.add(rule(sent, PROTOCOL, compareU8(Comparison.EQ, IPIP), DESTINATION, lookup(SENT.name()), ACCEPT));
         return new NftLayout(List.of(outer, inner, sent), rules);
     }
 
@@ -221,13 +224,13 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
         steps.add(INNER_SOURCE);
         Prefix first = prefixes.iterator().next();
         if (prefixes.size() > 1) {
-            steps.add(new LookupAnonymous(setId));
+            steps.add(lookupAnonymous(setId));
         } else if (first.base().equals(first.last().v4())) {
             // nft rejects a range of one value.
-            steps.add(Compare.address(Comparison.EQ, first.base().v4()));
+            steps.add(compareAddress(Comparison.EQ, first.base().v4()));
         } else {
-            steps.add(Compare.address(Comparison.GTE, first.base().v4()));
-            steps.add(Compare.address(Comparison.LTE, first.last().v4()));
+            steps.add(compareAddress(Comparison.GTE, first.base().v4()));
+            steps.add(compareAddress(Comparison.LTE, first.last().v4()));
         }
         steps.addAll(ACCEPT_PEER);
         return new NftRule(chainOf(peer), steps);
@@ -239,7 +242,7 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
 
     private static NftRule drop(Chain chain, DropReason reason, NftExpression... conditions) {
         List<NftExpression> steps = new ArrayList<>(Arrays.asList(conditions));
-        steps.add(new Count(reason.label()));
+        steps.add(count(reason.label()));
         steps.add(DROP);
         return new NftRule(chain.name(), steps);
     }

@@ -1,17 +1,20 @@
 package io.onlink.linux.nft;
 
+import static io.onlink.linux.nft.NftExpression.loadMeta;
+import static io.onlink.linux.nft.NftExpression.compareU8;
+import static io.onlink.linux.nft.NftExpression.compareAddress;
+import static io.onlink.linux.nft.NftExpression.loadPort;
+import static io.onlink.linux.nft.NftExpression.lookup;
+import static io.onlink.linux.nft.NftExpression.load;
+import static io.onlink.linux.nft.NftExpression.inputLink;
+import static io.onlink.linux.nft.NftExpression.count;
+import static io.onlink.linux.nft.NftExpression.compareLink;
+import static io.onlink.linux.nft.NftExpression.compare;
 import io.onlink.guard.DropReason;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.nft.NftExpression.Compare;
 import io.onlink.linux.nft.NftExpression.Comparison;
-import io.onlink.linux.nft.NftExpression.Count;
-import io.onlink.linux.nft.NftExpression.InputLink;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
-import io.onlink.linux.nft.NftExpression.Load;
-import io.onlink.linux.nft.NftExpression.LoadMeta;
-import io.onlink.linux.nft.NftExpression.LoadPort;
-import io.onlink.linux.nft.NftExpression.Lookup;
 import io.onlink.route.Outer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -31,44 +34,44 @@ record NftMatch(List<NftExpression> steps) {
     }
 
     static NftMatch outer(Outer outer) {
-        NftMatch protocol = family(Family.IPV4).then(NftLayout.PROTOCOL, Compare.u8(Comparison.EQ, outer.protocol()));
+        NftMatch protocol = family(Family.IPV4).then(NftLayout.PROTOCOL, compareU8(Comparison.EQ, outer.protocol()));
         String port = HexFormat.of().toHexDigits((short) outer.port());
-        return outer.port() == 0 ? protocol : protocol.then(new LoadPort(), new Compare(Comparison.EQ, port));
+        return outer.port() == 0 ? protocol : protocol.then(loadPort(), compare(Comparison.EQ, port));
     }
 
     /** Packets that arrive on a link with this name or kind. */
     static NftMatch link(LinkProperty property, String value) {
-        return ANY.then(new InputLink(property), Compare.link(Comparison.EQ, value));
+        return ANY.then(inputLink(property), compareLink(Comparison.EQ, value));
     }
 
     /** Loads the source address of an IP header that starts {@code offset} bytes after the first one. */
-    static Load source(Family family, int offset) {
+    static NftExpression source(Family family, int offset) {
         int bytes = family.bits() / Byte.SIZE;
         // In both families, the header ends with the two addresses.
-        return new Load(offset + family.headerBytes() - 2 * bytes, bytes, NftUapi.NFT_REG_1);
+        return load(offset + family.headerBytes() - 2 * bytes, bytes);
     }
 
-    static Load destination(Family family) {
+    static NftExpression destination(Family family) {
         int bytes = family.bits() / Byte.SIZE;
-        return new Load(family.headerBytes() - bytes, bytes, NftUapi.NFT_REG_1);
+        return load(family.headerBytes() - bytes, bytes);
     }
 
     NftMatch of(Family family) {
-        return then(new LoadMeta(NftUapi.NFT_META_NFPROTO), Compare.u8(Comparison.EQ, protocol(family)));
+        return then(loadMeta(NftUapi.NFT_META_NFPROTO), compareU8(Comparison.EQ, protocol(family)));
     }
 
     NftMatch in(NftExpression key, NftSet set) {
-        return then(key, new Lookup(set.name()));
+        return then(key, lookup(set.name()));
     }
 
-    NftMatch in(Load address, Prefix prefix) {
+    NftMatch in(NftExpression address, Prefix prefix) {
         // nft rejects a range of one value.
         return prefix.base().equals(prefix.last())
-                ? then(address, Compare.address(Comparison.EQ, prefix.base()))
+                ? then(address, compareAddress(Comparison.EQ, prefix.base()))
                 : then(
                         address,
-                        Compare.address(Comparison.GTE, prefix.base()),
-                        Compare.address(Comparison.LTE, prefix.last()));
+                        compareAddress(Comparison.GTE, prefix.base()),
+                        compareAddress(Comparison.LTE, prefix.last()));
     }
 
     NftMatch accept() {
@@ -76,7 +79,7 @@ record NftMatch(List<NftExpression> steps) {
     }
 
     NftMatch drop(DropReason reason) {
-        return then(new Count(reason.label()), NftLayout.DROP);
+        return then(count(reason.label()), NftLayout.DROP);
     }
 
     NftMatch then(NftExpression... more) {

@@ -49,7 +49,7 @@ final class NftReader {
                     + "|lookup\\{1=(?<set>[0-9a-f]+), 2=00000001\\})"
                     + Pattern.quote(new NftRule("", NftLayout.ACCEPT_PEER).canonical()));
 
-    /** The conversion that nft 1.1 adds before {@link NftExpression.SetMeta} when it loads the table. */
+    /** The conversion that nft 1.1 adds before {@link NftExpression#setMeta} when it loads the table. */
     private static final Pattern BYTE_ORDER = Pattern.compile("byteorder\\{[^{}]*\\}");
 
     private final NetlinkConnection connection;

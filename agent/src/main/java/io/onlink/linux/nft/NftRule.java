@@ -36,7 +36,7 @@ record NftRule(String chain, List<NftExpression> steps) {
                 NftUapi.NFTA_RULE_EXPRESSIONS,
                 list -> steps.forEach(step -> list.nest(NftUapi.NFTA_LIST_ELEM, e -> {
                     e.text(NftUapi.NFTA_EXPR_NAME, step.name());
-                    e.nest(NftUapi.NFTA_EXPR_DATA, step::write);
+                    e.nest(NftUapi.NFTA_EXPR_DATA, step.attributes());
                 })));
     }
 
