@@ -18,6 +18,7 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Reservations;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.route.Carriers;
 import io.onlink.route.Kernel;
@@ -107,17 +108,18 @@ public final class Node {
         long seniority = state.seniority(subnets);
         state.keep(generation, seniority, subnets);
         this.self = new Advertisement(
-                        settings.name(),
-                        random.nextLong() | 1,
-                        generation,
-                        settings.links().nodeIp(),
-                        settings.gossipPort(),
-                        subnets,
-                        seniority,
-                        settings.version(),
-                        settings.grant(),
-                        false)
-                .offering(Stream.concat(settings.features().stream(), carriers.features().stream())
+                settings.name(),
+                random.nextLong() | 1,
+                generation,
+                settings.links().nodeIp(),
+                settings.gossipPort(),
+                subnets,
+                seniority,
+                settings.version(),
+                settings.grant(),
+                false,
+                Reservations.NONE,
+                Stream.concat(settings.features().stream(), carriers.features().stream())
                         .collect(Collectors.toSet()));
     }
 

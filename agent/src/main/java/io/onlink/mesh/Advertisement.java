@@ -67,33 +67,6 @@ public record Advertisement(
         features = Set.copyOf(features);
     }
 
-    /** Without reservations and features. */
-    public Advertisement(
-            NodeName name,
-            long boot,
-            long generation,
-            Ipv4 nodeIp,
-            int gossipPort,
-            List<Prefix> subnets,
-            long seniority,
-            String version,
-            GrantToken grant,
-            boolean established) {
-        this(
-                name,
-                boot,
-                generation,
-                nodeIp,
-                gossipPort,
-                subnets,
-                seniority,
-                version,
-                grant,
-                established,
-                Reservations.NONE,
-                Set.of());
-    }
-
     /** The same claim with another generation and seniority. */
     public Advertisement ranked(long newGeneration, long newSeniority) {
         return new Advertisement(
@@ -126,23 +99,6 @@ public record Advertisement(
                 established,
                 others,
                 features);
-    }
-
-    /** The same claim with other features. */
-    public Advertisement offering(Set<Feature> others) {
-        return new Advertisement(
-                name,
-                boot,
-                generation,
-                nodeIp,
-                gossipPort,
-                subnets,
-                seniority,
-                version,
-                grant,
-                established,
-                reservations,
-                others);
     }
 
     /** The same node with these subnets, established or not. */

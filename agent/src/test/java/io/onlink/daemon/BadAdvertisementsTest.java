@@ -15,6 +15,7 @@ import io.onlink.log.LogLines;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Reservations;
 import io.onlink.mesh.grant.Grants;
 import io.onlink.thread.InputFaults;
 import java.nio.file.Path;
@@ -37,17 +38,18 @@ class BadAdvertisementsTest {
     private static final String IPV6 = " --subnet fd42:1::/64";
     private static final Grants GRANTS = Grants.of("ours");
     private static final Advertisement GOOD = new Advertisement(
-                    new NodeName("b"),
-                    2,
-                    1,
-                    Ipv4.parse("172.16.165.244"),
-                    5114,
-                    List.of(Prefix.parse("10.42.2.0/24")),
-                    1,
-                    "test",
-                    GRANTS.token("b 172.16.165.244 10.42.2.0/24"),
-                    true)
-            .offering(Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT));
+            new NodeName("b"),
+            2,
+            1,
+            Ipv4.parse("172.16.165.244"),
+            5114,
+            List.of(Prefix.parse("10.42.2.0/24")),
+            1,
+            "test",
+            GRANTS.token("b 172.16.165.244 10.42.2.0/24"),
+            true,
+            Reservations.NONE,
+            Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT));
 
     @TempDir
     private Path state;

@@ -31,6 +31,7 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
+import io.onlink.mesh.Reservations;
 import io.onlink.mesh.SubnetChoice;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.GrantToken;
@@ -102,8 +103,19 @@ final class WiredAgent implements AutoCloseable {
         TunnelSettings links = new TunnelSettings(config.tunnel(), config.subnets(), NODE_IP, 0, "", true);
         Carriers carriers = Selection.of(config.carriers(), config.encrypt(), links, guard.coversCarriers());
         ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority);
-        Advertisement self =
-                new Advertisement(new NodeName("a"), 6, 1, NODE_IP, 5114, config.subnets(), 1, "test", grant, true);
+        Advertisement self = new Advertisement(
+                new NodeName("a"),
+                6,
+                1,
+                NODE_IP,
+                5114,
+                config.subnets(),
+                1,
+                "test",
+                grant,
+                true,
+                Reservations.NONE,
+                Set.of());
         Reconciler reconciler = new Reconciler(
                         kernel,
                         links,

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -83,17 +84,18 @@ class AdvertisementCodecTest {
 
     private static Advertisement largest(List<Prefix> subnets, GrantToken grant) {
         return new Advertisement(
-                        new NodeName("n".repeat(63)),
-                        -1,
-                        -1,
-                        Ipv4.parse("172.16.165.33"),
-                        65535,
-                        subnets,
-                        -1,
-                        "v".repeat(64),
-                        grant,
-                        true)
-                .offering(EnumSet.allOf(Feature.class));
+                new NodeName("n".repeat(63)),
+                -1,
+                -1,
+                Ipv4.parse("172.16.165.33"),
+                65535,
+                subnets,
+                -1,
+                "v".repeat(64),
+                grant,
+                true,
+                Reservations.NONE,
+                EnumSet.allOf(Feature.class));
     }
 
     @Test
@@ -135,7 +137,9 @@ class AdvertisementCodecTest {
                 3,
                 "0.1.0",
                 GrantToken.of(new byte[] {1, 2, 3}),
-                true);
+                true,
+                Reservations.NONE,
+                Set.of());
         assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(granted)))
                 .isEqualTo(granted);
         assertRejected(

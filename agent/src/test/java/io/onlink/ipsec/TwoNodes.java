@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Reservations;
+import io.onlink.mesh.grant.GrantToken;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
 import io.onlink.status.PairStatus;
@@ -143,8 +144,19 @@ final class TwoNodes {
                 agent = new EspReconciler(
                         new EspSettings(nodeIp, features, TEST_PORT, List.of(), List.of()), kernel, this, random);
             }
-            self = Advertisements.of(name, random.nextLong(), 1, nodeIp, 5114, List.of(), 1, "test")
-                    .offering(features);
+            self = new Advertisement(
+                    name,
+                    random.nextLong(),
+                    1,
+                    nodeIp,
+                    5114,
+                    List.of(),
+                    1,
+                    "test",
+                    GrantToken.NONE,
+                    false,
+                    Reservations.NONE,
+                    features);
             woken = true;
             within(20, () -> heard = other().self);
         }

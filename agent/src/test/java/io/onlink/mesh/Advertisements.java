@@ -4,6 +4,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.GrantToken;
 import java.util.List;
+import java.util.Set;
 
 /** Advertisements in a mesh without an authority. */
 public final class Advertisements {
@@ -19,6 +20,17 @@ public final class Advertisements {
             long seniority,
             String version) {
         return new Advertisement(
-                name, boot, generation, nodeIp, gossipPort, subnets, seniority, version, GrantToken.NONE, false);
+                name,
+                boot,
+                generation,
+                nodeIp,
+                gossipPort,
+                subnets,
+                seniority,
+                version,
+                GrantToken.NONE,
+                false,
+                Reservations.NONE,
+                Set.of());
     }
 }

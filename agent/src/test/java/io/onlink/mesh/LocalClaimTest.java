@@ -78,7 +78,9 @@ class LocalClaimTest {
                 0,
                 "test",
                 ours.token("a 172.16.165.33 10.42.1.0/24"),
-                false);
+                false,
+                Reservations.NONE,
+                Set.of());
         DrivenAgent agent = new DrivenAgent(0, false, self, Optional.of(ours.authority()));
         Advertisement senior = Claims.one("x 172.16.165.9 10.42.9.0/24 @" + ClaimPolicy.MAX_COUNT);
         agent.events.gossip(new MembershipSnapshot(

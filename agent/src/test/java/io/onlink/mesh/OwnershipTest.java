@@ -178,7 +178,9 @@ class OwnershipTest {
                 grant.isEmpty()
                         ? io.onlink.mesh.grant.GrantToken.NONE
                         : Grants.of("ours").token(grant),
-                false);
+                false,
+                Reservations.NONE,
+                Set.of());
     }
 
     @Test
@@ -194,7 +196,18 @@ class OwnershipTest {
                 with("z 172.16.165.68 10.42.2.0/24 @1", "z 172.16.165.68 10.42.3.0/24"),
                 stolen,
                 new Advertisement(
-                        clone.name(), 99, 99, clone.nodeIp(), 5114, clone.subnets(), 1, "test", clone.grant(), false)));
+                        clone.name(),
+                        99,
+                        99,
+                        clone.nodeIp(),
+                        5114,
+                        clone.subnets(),
+                        1,
+                        "test",
+                        clone.grant(),
+                        false,
+                        Reservations.NONE,
+                        Set.of())));
         Ownership decided = Ownership.of(signed, claims, Set.of());
         assertThat(decided.owners().values())
                 .extracting(p -> p.name() + " via " + p.nodeIp() + " " + p.subnets())
