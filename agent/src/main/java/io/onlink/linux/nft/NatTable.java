@@ -1,13 +1,13 @@
 package io.onlink.linux.nft;
 
+import static io.onlink.linux.nft.NftExpression.compareAddress;
+import static io.onlink.linux.nft.NftExpression.compareU32;
+import static io.onlink.linux.nft.NftExpression.goTo;
 import static io.onlink.linux.nft.NftExpression.loadStatus;
+import static io.onlink.linux.nft.NftExpression.mask;
 import static io.onlink.linux.nft.NftExpression.maskU32;
 import static io.onlink.linux.nft.NftExpression.masquerade;
-import static io.onlink.linux.nft.NftExpression.compareAddress;
-import static io.onlink.linux.nft.NftExpression.mask;
-import static io.onlink.linux.nft.NftExpression.goTo;
 import static io.onlink.linux.nft.NftExpression.sourceNat;
-import static io.onlink.linux.nft.NftExpression.compareU32;
 import static io.onlink.linux.nft.NftMatch.ANY;
 
 import io.onlink.guard.GuardCounts;
@@ -79,8 +79,7 @@ public final class NatTable implements AutoCloseable {
         // A pod that reaches itself through IPVS needs the masquerading of kube-proxy, but has no DNAT status.
         subnets.forEach(subnet -> add.accept(BASE, to(from(subnet), subnet).accept()));
         subnets.forEach(subnet -> add.accept(BASE, from(subnet).then(goTo(FROM_SUBNET))));
-        overlay.forEach(prefix ->
-                add.accept(FROM_SUBNET, to(ANY, prefix).then(goTo(TO_OVERLAY))));
+        overlay.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).then(goTo(TO_OVERLAY))));
         NOT_ROUTED.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).accept()));
         add.accept(FROM_SUBNET, ANY.then(masquerade()));
         // Published ports and Kubernetes services need their own masquerading when a container connects to itself.
@@ -105,10 +104,7 @@ public final class NatTable implements AutoCloseable {
     private static NftMatch within(NftMatch match, NftExpression address, Prefix prefix) {
         byte[] netmask = prefix.base().highest(0).lowest(prefix.length()).bytes();
         return match.of(prefix.family())
-                .then(
-                        address,
-                        mask(HexFormat.of().formatHex(netmask)),
-                        compareAddress(Comparison.EQ, prefix.base()));
+                .then(address, mask(HexFormat.of().formatHex(netmask)), compareAddress(Comparison.EQ, prefix.base()));
     }
 
     /**

@@ -1,15 +1,15 @@
 package io.onlink.linux.nft;
 
-import static io.onlink.linux.nft.NftExpression.loadMeta;
+import static io.onlink.linux.nft.NftExpression.compare;
+import static io.onlink.linux.nft.NftExpression.compareU32;
 import static io.onlink.linux.nft.NftExpression.compareU8;
-import static io.onlink.linux.nft.NftExpression.jumpByMap;
-import static io.onlink.linux.nft.NftExpression.load;
 import static io.onlink.linux.nft.NftExpression.constant;
 import static io.onlink.linux.nft.NftExpression.inputLink;
 import static io.onlink.linux.nft.NftExpression.jump;
-import static io.onlink.linux.nft.NftExpression.compareU32;
+import static io.onlink.linux.nft.NftExpression.jumpByMap;
+import static io.onlink.linux.nft.NftExpression.load;
+import static io.onlink.linux.nft.NftExpression.loadMeta;
 import static io.onlink.linux.nft.NftExpression.setMeta;
-import static io.onlink.linux.nft.NftExpression.compare;
 import static io.onlink.linux.nft.NftMatch.ANY;
 import static io.onlink.linux.nft.NftMatch.destination;
 import static io.onlink.linux.nft.NftMatch.family;
@@ -130,10 +130,8 @@ final class NftCarrierLayout {
         boolean ipv4 = rule.inner() == Family.IPV4;
         NftMatch options = family(Family.IPV4)
                 .then(NftLayout.FIRST, NftLayout.LENGTH, compareU8(Comparison.NEQ, NftLayout.NO_OPTIONS));
-        NftMatch otherVersion = ANY.then(
-                load(rule.innerOffset(), 1),
-                NftLayout.VERSION,
-                compareU8(Comparison.NEQ, ipv4 ? 0x40 : 0x60));
+        NftMatch otherVersion =
+                ANY.then(load(rule.innerOffset(), 1), NftLayout.VERSION, compareU8(Comparison.NEQ, ipv4 ? 0x40 : 0x60));
         if (!rule.outer().equals(Outer.GRE)) {
             return List.of(options, otherVersion);
         }

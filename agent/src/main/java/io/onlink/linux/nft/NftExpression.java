@@ -1,6 +1,5 @@
 package io.onlink.linux.nft;
 
-import java.util.function.Consumer;
 import io.onlink.inet.Ip;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.Uapi;
@@ -9,6 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.function.Consumer;
 
 /**
  * An expression of a rule ({@code linux/netfilter/nf_tables.h}). Compare rules by {@link NftRule#canonical}.
@@ -17,7 +17,6 @@ import java.util.HexFormat;
  * @param attributes writes the content of NFTA_EXPR_DATA
  */
 record NftExpression(String name, Consumer<MessageWriter> attributes) {
-
     private static byte[] inHostOrder(int value) {
         return ByteBuffer.allocate(Integer.BYTES)
                 .order(ByteOrder.nativeOrder())
@@ -35,56 +34,65 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
          */
         KIND(NftUapi.NFT_META_IIFKIND);
 
-        
         private final int key;
 
         LinkProperty(int key) {
-            
             this.key = key;
         }
     }
 
     /** Loads a property of the link on which the packet arrived. */
     static NftExpression inputLink(LinkProperty property) {
-return loadMeta(property.key);
+        return loadMeta(property.key);
     }
 
     /** Loads bytes into the first register. The offset counts from the start of the IP header and can point behind it. */
-static NftExpression load(int offset, int length) {
-return payload(NftUapi.NFT_PAYLOAD_NETWORK_HEADER, offset, length);
-}
+    static NftExpression load(int offset, int length) {
+        return payload(NftUapi.NFT_PAYLOAD_NETWORK_HEADER, offset, length);
+    }
 
-/** Loads the destination port into the first register. */
-static NftExpression loadPort() {
-return payload(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, Short.BYTES, Short.BYTES);
-}
+    /** Loads the destination port into the first register. */
+    static NftExpression loadPort() {
+        return payload(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, Short.BYTES, Short.BYTES);
+    }
 
-private static NftExpression payload(int base, int offset, int length) {
-return new NftExpression("payload", message -> message.be32(NftUapi.NFTA_PAYLOAD_DREG, NftUapi.NFT_REG_1)
-.be32(NftUapi.NFTA_PAYLOAD_BASE, base).be32(NftUapi.NFTA_PAYLOAD_OFFSET, offset).be32(NftUapi.NFTA_PAYLOAD_LEN, length));
+    private static NftExpression payload(int base, int offset, int length) {
+        return new NftExpression(
+                "payload",
+                message -> message.be32(NftUapi.NFTA_PAYLOAD_DREG, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_PAYLOAD_BASE, base)
+                        .be32(NftUapi.NFTA_PAYLOAD_OFFSET, offset)
+                        .be32(NftUapi.NFTA_PAYLOAD_LEN, length));
     }
 
     /** Loads a number into the first register, in host byte order. */
     static NftExpression constant(int value) {
-return new NftExpression("immediate", message -> message.be32(NftUapi.NFTA_IMMEDIATE_DREG, NftUapi.NFT_REG_1)
-                    .nest(NftUapi.NFTA_IMMEDIATE_DATA, data -> data.bytes(NftUapi.NFTA_DATA_VALUE, inHostOrder(value))));
+        return new NftExpression(
+                "immediate",
+                message -> message.be32(NftUapi.NFTA_IMMEDIATE_DREG, NftUapi.NFT_REG_1)
+                        .nest(
+                                NftUapi.NFTA_IMMEDIATE_DATA,
+                                data -> data.bytes(NftUapi.NFTA_DATA_VALUE, inHostOrder(value))));
     }
 
     /** Applies a mask, given in hexadecimal, to the first register. */
     static NftExpression mask(String bytes) {
-byte[] bits = HexFormat.of().parseHex(bytes);
-            return new NftExpression("bitwise", message -> message.be32(NftUapi.NFTA_BITWISE_SREG, NftUapi.NFT_REG_1)
-                    .be32(NftUapi.NFTA_BITWISE_DREG, NftUapi.NFT_REG_1)
-                    .be32(NftUapi.NFTA_BITWISE_LEN, bits.length)
-                    .nest(NftUapi.NFTA_BITWISE_MASK, mask -> mask.bytes(NftUapi.NFTA_DATA_VALUE, bits))
-                    .nest(NftUapi.NFTA_BITWISE_XOR, xor -> xor.bytes(NftUapi.NFTA_DATA_VALUE, new byte[bits.length])));
+        byte[] bits = HexFormat.of().parseHex(bytes);
+        return new NftExpression(
+                "bitwise",
+                message -> message.be32(NftUapi.NFTA_BITWISE_SREG, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_BITWISE_DREG, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_BITWISE_LEN, bits.length)
+                        .nest(NftUapi.NFTA_BITWISE_MASK, mask -> mask.bytes(NftUapi.NFTA_DATA_VALUE, bits))
+                        .nest(
+                                NftUapi.NFTA_BITWISE_XOR,
+                                xor -> xor.bytes(NftUapi.NFTA_DATA_VALUE, new byte[bits.length])));
     }
 
-        /** A mask for a number in host byte order. */
-        static NftExpression maskU32(int bits) {
-            return mask(HexFormat.of().formatHex(inHostOrder(bits)));
-        }
-
+    /** A mask for a number in host byte order. */
+    static NftExpression maskU32(int bits) {
+        return mask(HexFormat.of().formatHex(inHostOrder(bits)));
+    }
 
     /** Comparison operators ({@code enum nft_cmp_ops}). */
     enum Comparison {
@@ -102,129 +110,151 @@ byte[] bits = HexFormat.of().parseHex(bytes);
 
     /** Continues with the rule only if the first register matches the bytes, given in hexadecimal. */
     static NftExpression compare(Comparison how, String bytes) {
-byte[] value = HexFormat.of().parseHex(bytes);
-            return new NftExpression("cmp", message -> message.be32(NftUapi.NFTA_CMP_SREG, NftUapi.NFT_REG_1)
-                    .be32(NftUapi.NFTA_CMP_OP, how.code)
-                    .nest(NftUapi.NFTA_CMP_DATA, data -> data.bytes(NftUapi.NFTA_DATA_VALUE, value)));
+        byte[] value = HexFormat.of().parseHex(bytes);
+        return new NftExpression(
+                "cmp",
+                message -> message.be32(NftUapi.NFTA_CMP_SREG, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_CMP_OP, how.code)
+                        .nest(NftUapi.NFTA_CMP_DATA, data -> data.bytes(NftUapi.NFTA_DATA_VALUE, value)));
     }
 
-        static NftExpression compareU8(Comparison how, int value) {
-            return compare(how, HexFormat.of().toHexDigits((byte) value));
-        }
+    static NftExpression compareU8(Comparison how, int value) {
+        return compare(how, HexFormat.of().toHexDigits((byte) value));
+    }
 
-        /** Compares a number in host byte order. */
-        static NftExpression compareU32(Comparison how, int value) {
-            return compare(how, HexFormat.of().formatHex(inHostOrder(value)));
-        }
+    /** Compares a number in host byte order. */
+    static NftExpression compareU32(Comparison how, int value) {
+        return compare(how, HexFormat.of().formatHex(inHostOrder(value)));
+    }
 
-        static NftExpression compareAddress(Comparison how, Ip address) {
-            return compare(how, HexFormat.of().formatHex(address.bytes()));
-        }
+    static NftExpression compareAddress(Comparison how, Ip address) {
+        return compare(how, HexFormat.of().formatHex(address.bytes()));
+    }
 
-        /** Compares the hardware type of a link. */
-        static NftExpression compareType(Comparison how, int type) {
-            byte[] bytes = ByteBuffer.allocate(Short.BYTES)
-                    .order(ByteOrder.nativeOrder())
-                    .putShort((short) type)
-                    .array();
-            return compare(how, HexFormat.of().formatHex(bytes));
-        }
+    /** Compares the hardware type of a link. */
+    static NftExpression compareType(Comparison how, int type) {
+        byte[] bytes = ByteBuffer.allocate(Short.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .putShort((short) type)
+                .array();
+        return compare(how, HexFormat.of().formatHex(bytes));
+    }
 
-        /** Compares the name or kind of a link, padded with zeros to IFNAMSIZ. */
-        static NftExpression compareLink(Comparison how, String name) {
-            byte[] padded = Arrays.copyOf(name.getBytes(StandardCharsets.UTF_8), Uapi.IFNAMSIZ);
-            return compare(how, HexFormat.of().formatHex(padded));
-        }
-
+    /** Compares the name or kind of a link, padded with zeros to IFNAMSIZ. */
+    static NftExpression compareLink(Comparison how, String name) {
+        byte[] padded = Arrays.copyOf(name.getBytes(StandardCharsets.UTF_8), Uapi.IFNAMSIZ);
+        return compare(how, HexFormat.of().formatHex(padded));
+    }
 
     /** Continues with the rule only if the set contains the key in the first registers. */
     static NftExpression lookup(String set) {
-return new NftExpression("lookup", message -> message.text(NftUapi.NFTA_LOOKUP_SET, set).be32(NftUapi.NFTA_LOOKUP_SREG, NftUapi.NFT_REG_1));
+        return new NftExpression(
+                "lookup",
+                message ->
+                        message.text(NftUapi.NFTA_LOOKUP_SET, set).be32(NftUapi.NFTA_LOOKUP_SREG, NftUapi.NFT_REG_1));
     }
 
     /** Continues with the rule only if an anonymous set of the same transaction contains the key in the first register. */
     static NftExpression lookupAnonymous(int setId) {
-return new NftExpression("lookup", message -> message.text(NftUapi.NFTA_LOOKUP_SET, NftSet.ANONYMOUS)
-                    .be32(NftUapi.NFTA_LOOKUP_SREG, NftUapi.NFT_REG_1)
-                    .be32(NftUapi.NFTA_LOOKUP_SET_ID, setId));
+        return new NftExpression(
+                "lookup",
+                message -> message.text(NftUapi.NFTA_LOOKUP_SET, NftSet.ANONYMOUS)
+                        .be32(NftUapi.NFTA_LOOKUP_SREG, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_LOOKUP_SET_ID, setId));
     }
 
     static NftExpression jump(String chain) {
-return verdict(NftUapi.NFT_JUMP, chain);
-}
+        return verdict(NftUapi.NFT_JUMP, chain);
+    }
 
-/** A jump without return. */
-static NftExpression goTo(String chain) {
-return verdict(NftUapi.NFT_GOTO, chain);
+    /** A jump without return. */
+    static NftExpression goTo(String chain) {
+        return verdict(NftUapi.NFT_GOTO, chain);
     }
 
     /** Jumps to the chain that the map has for the key in the first register, if any. */
     static NftExpression jumpByMap(String map) {
-return new NftExpression("lookup", message -> message.text(NftUapi.NFTA_LOOKUP_SET, map)
-                    .be32(NftUapi.NFTA_LOOKUP_SREG, NftUapi.NFT_REG_1)
-                    .be32(NftUapi.NFTA_LOOKUP_DREG, NftUapi.NFT_REG_VERDICT));
+        return new NftExpression(
+                "lookup",
+                message -> message.text(NftUapi.NFTA_LOOKUP_SET, map)
+                        .be32(NftUapi.NFTA_LOOKUP_SREG, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_LOOKUP_DREG, NftUapi.NFT_REG_VERDICT));
     }
 
     /** Sets a property of the packet ({@code NFT_META_*}) to the first register. */
     static NftExpression setMeta(int key) {
-return new NftExpression("meta", message -> message.be32(NftUapi.NFTA_META_KEY, key).be32(NftUapi.NFTA_META_SREG, NftUapi.NFT_REG_1));
+        return new NftExpression(
+                "meta",
+                message -> message.be32(NftUapi.NFTA_META_KEY, key).be32(NftUapi.NFTA_META_SREG, NftUapi.NFT_REG_1));
     }
 
     /** Loads a property of the packet ({@code NFT_META_*}) into the first register. */
-static NftExpression loadMeta(int key) {
-return loadMeta(key, NftUapi.NFT_REG_1);
-}
+    static NftExpression loadMeta(int key) {
+        return loadMeta(key, NftUapi.NFT_REG_1);
+    }
 
-/** The same, into any register. */
+    /** The same, into any register. */
     static NftExpression loadMeta(int key, int register) {
-return new NftExpression("meta", message -> message.be32(NftUapi.NFTA_META_KEY, key).be32(NftUapi.NFTA_META_DREG, register));
+        return new NftExpression(
+                "meta", message -> message.be32(NftUapi.NFTA_META_KEY, key).be32(NftUapi.NFTA_META_DREG, register));
     }
 
     /** Adds the key in the first registers to a set, or renews its timeout. If the set is full, the rule ends here. */
     static NftExpression addToSet(String set) {
-return new NftExpression("dynset", message -> message.text(NftUapi.NFTA_DYNSET_SET_NAME, set)
-                    .be32(NftUapi.NFTA_DYNSET_OP, NftUapi.NFT_DYNSET_OP_UPDATE)
-                    .be32(NftUapi.NFTA_DYNSET_SREG_KEY, NftUapi.NFT_REG_1));
+        return new NftExpression(
+                "dynset",
+                message -> message.text(NftUapi.NFTA_DYNSET_SET_NAME, set)
+                        .be32(NftUapi.NFTA_DYNSET_OP, NftUapi.NFT_DYNSET_OP_UPDATE)
+                        .be32(NftUapi.NFTA_DYNSET_SREG_KEY, NftUapi.NFT_REG_1));
     }
 
     /** Increments a named counter. */
     static NftExpression count(String counter) {
-return new NftExpression("objref", message -> message.be32(NftUapi.NFTA_OBJREF_IMM_TYPE, NftUapi.NFT_OBJECT_COUNTER)
-                    .text(NftUapi.NFTA_OBJREF_IMM_NAME, counter));
+        return new NftExpression(
+                "objref",
+                message -> message.be32(NftUapi.NFTA_OBJREF_IMM_TYPE, NftUapi.NFT_OBJECT_COUNTER)
+                        .text(NftUapi.NFTA_OBJREF_IMM_NAME, counter));
     }
 
     /** Loads the status bits of the packet's connection into the first register. */
     static NftExpression loadStatus() {
-return new NftExpression("ct", message -> message.be32(NftUapi.NFTA_CT_KEY, NftUapi.NFT_CT_STATUS).be32(NftUapi.NFTA_CT_DREG, NftUapi.NFT_REG_1));
+        return new NftExpression(
+                "ct",
+                message -> message.be32(NftUapi.NFTA_CT_KEY, NftUapi.NFT_CT_STATUS)
+                        .be32(NftUapi.NFTA_CT_DREG, NftUapi.NFT_REG_1));
     }
 
     /** Translates the source to the address in the first register. {@code family} is its {@code NFPROTO_*}. */
     static NftExpression sourceNat(int family) {
-// The kernel would add the last two attributes, and its rule would then differ from this one.
-            return new NftExpression("nat", message -> message.be32(NftUapi.NFTA_NAT_TYPE, NftUapi.NFT_NAT_SNAT)
-                    .be32(NftUapi.NFTA_NAT_FAMILY, family)
-                    .be32(NftUapi.NFTA_NAT_REG_ADDR_MIN, NftUapi.NFT_REG_1)
-                    .be32(NftUapi.NFTA_NAT_REG_ADDR_MAX, NftUapi.NFT_REG_1)
-                    .be32(NftUapi.NFTA_NAT_FLAGS, NftUapi.NF_NAT_RANGE_MAP_IPS));
+        // The kernel would add the last two attributes, and its rule would then differ from this one.
+        return new NftExpression(
+                "nat",
+                message -> message.be32(NftUapi.NFTA_NAT_TYPE, NftUapi.NFT_NAT_SNAT)
+                        .be32(NftUapi.NFTA_NAT_FAMILY, family)
+                        .be32(NftUapi.NFTA_NAT_REG_ADDR_MIN, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_NAT_REG_ADDR_MAX, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_NAT_FLAGS, NftUapi.NF_NAT_RANGE_MAP_IPS));
     }
 
     /** Translates the source to an address of the outgoing link. */
     static NftExpression masquerade() {
-return new NftExpression("masq", message -> {});
+        return new NftExpression("masq", message -> {});
     }
 
     /** Ends the rule. {@code code} is {@code NF_*} or {@code NFT_*}; {@code chain} is empty unless it is a jump. */
-static NftExpression verdict(int code, String chain) {
-return new NftExpression("immediate", message -> message.be32(NftUapi.NFTA_IMMEDIATE_DREG, NftUapi.NFT_REG_VERDICT)
-.nest(NftUapi.NFTA_IMMEDIATE_DATA, data -> writeVerdict(data, code, chain)));
-}
+    static NftExpression verdict(int code, String chain) {
+        return new NftExpression(
+                "immediate",
+                message -> message.be32(NftUapi.NFTA_IMMEDIATE_DREG, NftUapi.NFT_REG_VERDICT)
+                        .nest(NftUapi.NFTA_IMMEDIATE_DATA, data -> writeVerdict(data, code, chain)));
+    }
 
-static void writeVerdict(MessageWriter data, int code, String chain) {
-data.nest(NftUapi.NFTA_DATA_VERDICT, verdict -> {
-verdict.be32(NftUapi.NFTA_VERDICT_CODE, code);
-if (!chain.isEmpty()) {
-verdict.text(NftUapi.NFTA_VERDICT_CHAIN, chain);
-}
-});
+    static void writeVerdict(MessageWriter data, int code, String chain) {
+        data.nest(NftUapi.NFTA_DATA_VERDICT, verdict -> {
+            verdict.be32(NftUapi.NFTA_VERDICT_CODE, code);
+            if (!chain.isEmpty()) {
+                verdict.text(NftUapi.NFTA_VERDICT_CHAIN, chain);
+            }
+        });
     }
 }

@@ -1,15 +1,16 @@
 package io.onlink.linux.nft;
 
-import static io.onlink.linux.nft.NftExpression.loadMeta;
-import static io.onlink.linux.nft.NftExpression.compareU8;
+import static io.onlink.linux.nft.NftExpression.compare;
 import static io.onlink.linux.nft.NftExpression.compareAddress;
+import static io.onlink.linux.nft.NftExpression.compareLink;
+import static io.onlink.linux.nft.NftExpression.compareU8;
+import static io.onlink.linux.nft.NftExpression.count;
+import static io.onlink.linux.nft.NftExpression.inputLink;
+import static io.onlink.linux.nft.NftExpression.load;
+import static io.onlink.linux.nft.NftExpression.loadMeta;
 import static io.onlink.linux.nft.NftExpression.loadPort;
 import static io.onlink.linux.nft.NftExpression.lookup;
-import static io.onlink.linux.nft.NftExpression.load;
-import static io.onlink.linux.nft.NftExpression.inputLink;
-import static io.onlink.linux.nft.NftExpression.count;
-import static io.onlink.linux.nft.NftExpression.compareLink;
-import static io.onlink.linux.nft.NftExpression.compare;
+
 import io.onlink.guard.DropReason;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
