@@ -127,11 +127,9 @@ public final class Firewall {
         }
         Name name = new Name(table, set);
         Answer<?> result = connection.dumpUntil(answer, into(rules), () -> !set.isEmpty() && rules.set(name) == null);
-        NetlinkError error = result.error();
+
         // ENOENT: the table or set was deleted meanwhile, in a new generation.
-        if (error != null && error.errno() != Errno.ENOENT) {
-            throw error.toException("read the firewall");
-        }
+        result.orThrow("read the firewall", Errno.ENOENT);
         return !result.interrupted();
     }
 

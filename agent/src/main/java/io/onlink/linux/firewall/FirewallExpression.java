@@ -4,7 +4,6 @@ import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.nft.NftUapi;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,19 +20,12 @@ final class FirewallExpression {
     }
 
     static FirewallExpression decode(AttributeReader element) throws NetlinkException {
-        String name = "";
         Map<Integer, byte[]> attributes = new HashMap<>();
-        while (element.next()) {
-            if (element.type() == NftUapi.NFTA_EXPR_NAME) {
-                name = FirewallRules.text(element);
-            } else if (element.type() == NftUapi.NFTA_EXPR_DATA) {
-                AttributeReader data = element.nest();
-                while (data.next()) {
-                    attributes.put(data.type(), data.bytes());
-                }
-            }
+        AttributeReader data = element.findNest(NftUapi.NFTA_EXPR_DATA);
+        while (data.next()) {
+            attributes.put(data.type(), data.bytes());
         }
-        return new FirewallExpression(name, attributes);
+        return new FirewallExpression(NftUapi.findName(element, NftUapi.NFTA_EXPR_NAME), attributes);
     }
 
     boolean has(int type) {
@@ -71,7 +63,6 @@ final class FirewallExpression {
     }
 
     private AttributeReader nest(int type) {
-        byte[] bytes = bytes(type);
-        return new AttributeReader(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()), 0, bytes.length);
+        return new AttributeReader(bytes(type));
     }
 }

@@ -7,8 +7,6 @@ import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.nft.NftGuard;
 import io.onlink.linux.nft.NftUapi;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,8 +77,7 @@ final class FirewallRules {
         }
 
         AttributeReader expressions() {
-            ByteBuffer buffer = ByteBuffer.wrap(expressions).order(ByteOrder.nativeOrder());
-            return new AttributeReader(buffer, 0, expressions.length);
+            return new AttributeReader(expressions);
         }
     }
 
@@ -155,78 +152,43 @@ final class FirewallRules {
     /** Adds what a message of the kernel describes. A table's rules must come before its sets. */
     void add(MessageReader message) throws NetlinkException {
         AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
-        int family = message.u8(0);
+        if (message.type() == NftUapi.NFT_MSG_NEWGEN) {
+            generation = attributes.find(NftUapi.NFTA_GEN_ID) ? OptionalInt.of(attributes.be32()) : generation;
+            return;
+        }
+        Table table = new Table(message.u8(0), NftUapi.findName(attributes, NftUapi.NFTA_TABLE));
         switch (message.type()) {
-            case NftUapi.NFT_MSG_NEWGEN -> addGeneration(attributes);
-            case NftUapi.NFT_MSG_NEWCHAIN -> addChain(family, attributes);
-            case NftUapi.NFT_MSG_NEWRULE -> addRule(family, attributes);
-            case NftUapi.NFT_MSG_NEWSET -> addSet(family, attributes);
-            case NftUapi.NFT_MSG_NEWSETELEM -> addElements(family, attributes);
+            case NftUapi.NFT_MSG_NEWCHAIN -> addChain(name(table, attributes, NftUapi.NFTA_CHAIN_NAME), attributes);
+            case NftUapi.NFT_MSG_NEWRULE -> addRule(name(table, attributes, NftUapi.NFTA_RULE_CHAIN), attributes);
+            case NftUapi.NFT_MSG_NEWSET -> addSet(name(table, attributes, NftUapi.NFTA_SET_NAME), attributes);
+            case NftUapi.NFT_MSG_NEWSETELEM ->
+                addElements(name(table, attributes, NftUapi.NFTA_SET_ELEM_LIST_SET), attributes);
             default -> throw new NetlinkException("message type " + message.type() + " in a dump of the firewall");
         }
     }
 
-    private void addGeneration(AttributeReader attributes) throws NetlinkException {
-        while (attributes.next()) {
-            if (attributes.type() == NftUapi.NFTA_GEN_ID) {
-                generation = OptionalInt.of(attributes.be32());
-            }
-        }
+    private static Name name(Table table, AttributeReader attributes, int type) throws NetlinkException {
+        return new Name(table, NftUapi.findName(attributes, type));
     }
 
-    private void addChain(int family, AttributeReader attributes) throws NetlinkException {
-        String table = "";
-        String name = "";
-        String type = "";
-        int hook = -1;
-        int uses = 0;
-        boolean drops = false;
-        while (attributes.next()) {
-            switch (attributes.type()) {
-                case NftUapi.NFTA_TABLE -> table = text(attributes);
-                case NftUapi.NFTA_CHAIN_NAME -> name = text(attributes);
-                case NftUapi.NFTA_CHAIN_TYPE -> type = text(attributes);
-                case NftUapi.NFTA_CHAIN_USE -> uses = attributes.be32();
-                case NftUapi.NFTA_CHAIN_POLICY -> drops = attributes.be32() == NftUapi.NF_DROP;
-                case NftUapi.NFTA_CHAIN_HOOK -> {
-                    AttributeReader at = attributes.nest();
-                    while (at.next()) {
-                        hook = at.type() == NftUapi.NFTA_HOOK_HOOKNUM ? at.be32() : hook;
-                    }
-                }
-                default -> {
-                    // Handle and counters.
-                }
-            }
-        }
-        Table of = new Table(family, table);
-        chains.add(new Name(of, name));
-        sizes.merge(of, uses, Integer::sum);
+    private void addChain(Name name, AttributeReader attributes) throws NetlinkException {
+        Table of = name.table();
+        String type = NftUapi.findName(attributes, NftUapi.NFTA_CHAIN_TYPE);
+        int hook = attributes.findNest(NftUapi.NFTA_CHAIN_HOOK).findBe32(NftUapi.NFTA_HOOK_HOOKNUM, -1);
+        boolean drops = attributes.findBe32(NftUapi.NFTA_CHAIN_POLICY, NftUapi.NF_ACCEPT) == NftUapi.NF_DROP;
+        chains.add(name);
+        sizes.merge(of, attributes.findBe32(NftUapi.NFTA_CHAIN_USE, 0), Integer::sum);
         // Chains of type nat translate addresses. Only a changed source matters to the mesh.
         boolean relevant = type.equals("nat") == (hook == NftUapi.NF_INET_POST_ROUTING);
-        boolean isGuard = table.equals(NftGuard.TABLE);
+        boolean isGuard = of.name().equals(NftGuard.TABLE);
         if (hook >= 0 && (of.filters(Family.IPV4) || of.filters(Family.IPV6)) && relevant && !isGuard) {
-            baseChains.add(new BaseChain(new Name(of, name), hook, drops));
+            baseChains.add(new BaseChain(name, hook, drops));
         }
     }
 
-    private void addRule(int family, AttributeReader attributes) throws NetlinkException {
-        String table = "";
-        String chain = "";
-        long handle = 0;
-        byte[] expressions = {};
-        while (attributes.next()) {
-            switch (attributes.type()) {
-                case NftUapi.NFTA_TABLE -> table = text(attributes);
-                case NftUapi.NFTA_RULE_CHAIN -> chain = text(attributes);
-                case NftUapi.NFTA_RULE_HANDLE -> handle = attributes.be64();
-                case NftUapi.NFTA_RULE_EXPRESSIONS -> expressions = attributes.bytes();
-                default -> {
-                    // Position and comments.
-                }
-            }
-        }
-        Name name = new Name(new Table(family, table), chain);
+    private void addRule(Name name, AttributeReader attributes) throws NetlinkException {
+        long handle = attributes.find(NftUapi.NFTA_RULE_HANDLE) ? attributes.be64() : 0;
+        byte[] expressions = attributes.find(NftUapi.NFTA_RULE_EXPRESSIONS) ? attributes.bytes() : new byte[0];
         Rule rule = new Rule(name, handle, expressions);
         rules.computeIfAbsent(name, any -> new ArrayList<>()).add(rule);
         AttributeReader list = rule.expressions();
@@ -238,50 +200,20 @@ final class FirewallRules {
         }
     }
 
-    private void addSet(int family, AttributeReader attributes) throws NetlinkException {
-        String table = "";
-        String name = "";
-        int flags = 0;
-        while (attributes.next()) {
-            switch (attributes.type()) {
-                case NftUapi.NFTA_TABLE -> table = text(attributes);
-                case NftUapi.NFTA_SET_NAME -> name = text(attributes);
-                case NftUapi.NFTA_SET_FLAGS -> flags = attributes.be32();
-                default -> {
-                    // The elements contain what matters.
-                }
-            }
-        }
-        Name set = new Name(new Table(family, table), name);
+    private void addSet(Name set, AttributeReader attributes) throws NetlinkException {
+        int flags = attributes.findBe32(NftUapi.NFTA_SET_FLAGS, 0);
         if (usedSets.contains(set)) {
             sets.put(set, new FirewallSet((flags & NftUapi.NFT_SET_INTERVAL) != 0));
             hasChangingSet |= (flags & (NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL)) != 0;
         }
     }
 
-    private void addElements(int family, AttributeReader attributes) throws NetlinkException {
-        String table = "";
-        String name = "";
-        while (attributes.next()) {
-            switch (attributes.type()) {
-                case NftUapi.NFTA_TABLE -> table = text(attributes);
-                case NftUapi.NFTA_SET_ELEM_LIST_SET -> name = text(attributes);
-                case NftUapi.NFTA_SET_ELEM_LIST_ELEMENTS -> {
-                    FirewallSet set = sets.get(new Name(new Table(family, table), name));
-                    AttributeReader list = attributes.nest();
-                    while (set != null && !set.isTooLarge() && list.next()) {
-                        set.add(list.nest());
-                    }
-                }
-                default -> {
-                    // No other attributes are known.
-                }
-            }
+    private void addElements(Name name, AttributeReader attributes) throws NetlinkException {
+        FirewallSet set = sets.get(name);
+        AttributeReader list = attributes.findNest(NftUapi.NFTA_SET_ELEM_LIST_ELEMENTS);
+        while (set != null && !set.isTooLarge() && list.next()) {
+            set.add(list.nest());
         }
-    }
-
-    static String text(AttributeReader attribute) throws NetlinkException {
-        return attribute.text(NftUapi.MAX_NAME_BYTES);
     }
 
     /** The value of a {@code NFTA_DATA_VALUE} inside an attribute. */

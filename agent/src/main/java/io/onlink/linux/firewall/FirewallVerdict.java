@@ -17,16 +17,8 @@ record FirewallVerdict(int code, String chain) {
         if (!data.next() || data.type() != NftUapi.NFTA_DATA_VERDICT) {
             return null;
         }
-        int code = 0;
-        String chain = "";
         AttributeReader verdict = data.nest();
-        while (verdict.next()) {
-            if (verdict.type() == NftUapi.NFTA_VERDICT_CODE) {
-                code = verdict.be32();
-            } else if (verdict.type() == NftUapi.NFTA_VERDICT_CHAIN) {
-                chain = FirewallRules.text(verdict);
-            }
-        }
-        return new FirewallVerdict(code, chain);
+        return new FirewallVerdict(
+                verdict.findBe32(NftUapi.NFTA_VERDICT_CODE, 0), NftUapi.findName(verdict, NftUapi.NFTA_VERDICT_CHAIN));
     }
 }

@@ -18,15 +18,22 @@ public final class AttributeReader {
     private static final int HEADER_BYTES = 4;
 
     private final ByteBuffer buffer;
+    private final int start;
     private final int end;
     private int next;
     private int value;
     private int length;
     private int type;
 
+    /** Reads attributes that {@link #bytes} has copied. */
+    public AttributeReader(byte[] bytes) {
+        this(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()), 0, bytes.length);
+    }
+
     /** Reads the bytes from {@code from} to {@code end} of the buffer. Both must be within the buffer. */
     public AttributeReader(ByteBuffer buffer, int from, int end) {
         this.buffer = buffer;
+        this.start = from;
         this.next = from;
         this.end = end;
     }
@@ -45,6 +52,27 @@ public final class AttributeReader {
         length = size - HEADER_BYTES;
         next += size + 3 & ~3;
         return true;
+    }
+
+    /** Moves to the last attribute of a type. Returns false if there is none. Each call reads all attribute headers. */
+    public boolean find(int wanted) throws NetlinkException {
+        int found = end;
+        next = start;
+        for (int at = next; next(); at = next) {
+            found = type == wanted ? at : found;
+        }
+        next = found;
+        return next();
+    }
+
+    /** The attributes nested in the one of a type. None if it is missing. */
+    public AttributeReader findNest(int wanted) throws NetlinkException {
+        return find(wanted) ? nest() : new AttributeReader(buffer, end, end);
+    }
+
+    /** The {@link #be32()} of the attribute of a type, or {@code missing}. */
+    public int findBe32(int wanted, int missing) throws NetlinkException {
+        return find(wanted) ? be32() : missing;
     }
 
     /** The attribute type without the flags NLA_F_NESTED and NLA_F_NET_BYTEORDER. */
@@ -133,8 +161,7 @@ public final class AttributeReader {
 
     /** The value as an IPv4 address. */
     public Ipv4 address() throws NetlinkException {
-        int bits = u32();
-        return new Ipv4(buffer.order() == ByteOrder.BIG_ENDIAN ? bits : Integer.reverseBytes(bits));
+        return new Ipv4(be32());
     }
 
     /** The value as an address of that family. */
@@ -168,9 +195,7 @@ public final class AttributeReader {
             throw new NetlinkException("attribute " + type + " has more than " + limit + " bytes of text");
         }
         byte[] bytes = new byte[size];
-        for (int i = 0; i < size; i++) {
-            bytes[i] = buffer.get(value + i);
-        }
+        buffer.get(value, bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }
 

@@ -111,14 +111,46 @@ public final class NetlinkConnection implements AutoCloseable {
     }
 
     /**
-     * The result of a dump.
+     * The result of a dump or of a single request.
      *
      * @param values one per message that the decoder did not ignore; empty after an error
      * @param error why the kernel rejected the request, or null
      * @param interrupted whether the kernel's tables changed during the dump, so that entries may be missing or
      *     duplicated
      */
-    public record Answer<T>(List<T> values, @Nullable NetlinkError error, boolean interrupted) {}
+    public record Answer<T>(List<T> values, @Nullable NetlinkError error, boolean interrupted) {
+        /**
+         * The values. An error is thrown as "cannot {@code what}", unless its number is one of {@code harmless}.
+         */
+        public List<T> orThrow(String what, int... harmless) throws KernelException {
+            if (error == null) {
+                return values;
+            }
+            for (int errno : harmless) {
+                if (errno == error.errno()) {
+                    return values;
+                }
+            }
+            throw error.toException(what);
+        }
+    }
+
+    /** Sends the single request that was written, and reads its answer. */
+    public <T> Answer<T> ask(Decoder<T> decoder) throws KernelException {
+        return ask(decoder, error -> false);
+    }
+
+    /** Like {@link #ask(Decoder)}, but an expected error only gives no values, and is not counted in {@link #counts()}. */
+    public <T> Answer<T> ask(Decoder<T> decoder, Predicate<NetlinkError> expected) throws KernelException {
+        List<T> values = new ArrayList<>();
+        writer.acknowledge();
+        Decoder<Boolean> collect = message -> {
+            T value = decoder.decode(message);
+            return value != null && values.add(value);
+        };
+        NetlinkError error = execute(writer.sequence(), collect, expected).get(0);
+        return new Answer<>(values, error == null || expected.test(error) ? null : error, false);
+    }
 
     /**
      * Sends the dump request that was written and reads the complete answer. Repeats an interrupted dump.
@@ -213,14 +245,8 @@ public final class NetlinkConnection implements AutoCloseable {
      * @return the errors by the position of their request in the batch, from 0
      */
     public Map<Integer, NetlinkError> execute(Decoder<?> answers) throws KernelException {
-        return execute(answers, error -> false);
-    }
-
-    /** Like {@link #execute(Decoder)}, but does not count expected errors in {@link #counts()}. */
-    public Map<Integer, NetlinkError> execute(Decoder<?> answers, Predicate<NetlinkError> expected)
-            throws KernelException {
         writer.acknowledge();
-        return execute(writer.sequence(), answers, expected);
+        return execute(writer.sequence(), answers);
     }
 
     /**

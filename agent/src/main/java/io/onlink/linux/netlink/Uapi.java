@@ -88,7 +88,6 @@ public final class Uapi {
     public static final int RT_TABLE_MAIN = 254;
     public static final int RT_SCOPE_UNIVERSE = 0;
     public static final int RT_SCOPE_LINK = 253;
-    static final int RT_SCOPE_NOWHERE = 255;
     public static final int RTN_UNICAST = 1;
     public static final int RTN_UNREACHABLE = 7;
     public static final int RTPROT_KERNEL = 2;
@@ -123,7 +122,6 @@ public final class Uapi {
     // if_link.h, if_tunnel.h, if_addr.h, if.h
     public static final int IFLA_INFO_DATA = 2;
     public static final int IFLA_IPTUN_LOCAL = 2;
-    public static final int IFLA_IPTUN_REMOTE = 3;
     public static final int IFLA_IPTUN_PMTUDISC = 10;
     public static final int IFLA_ADDRESS = 1;
     public static final int IFLA_IFNAME = 3;

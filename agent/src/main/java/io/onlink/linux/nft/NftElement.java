@@ -126,67 +126,33 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
     }
 
     static NftElement decode(AttributeReader attributes) throws NetlinkException {
-        // A catch-all element has no key.
-        String key = "0".repeat(IPV4_DIGITS);
-        String jump = "";
-        boolean end = false;
-        long[] counted = new long[2];
-        while (attributes.next()) {
-            switch (attributes.type()) {
-                case NftUapi.NFTA_SET_ELEM_KEY -> key = key(attributes.nest());
-                case NftUapi.NFTA_SET_ELEM_DATA -> jump = jump(attributes.nest());
-                case NftUapi.NFTA_SET_ELEM_FLAGS -> end = (attributes.be32() & NftUapi.NFT_SET_ELEM_INTERVAL_END) != 0;
-                case NftUapi.NFTA_SET_ELEM_EXPR -> counted = counter(attributes.nest());
-                default -> {
-                    // Padding, or attributes added by another program. Only the key decides which packets pass.
-                }
-            }
-        }
-        return new NftElement(key, jump, end, counted[0], counted[1]);
+        int flags = attributes.findBe32(NftUapi.NFTA_SET_ELEM_FLAGS, 0);
+        AttributeReader counter =
+                attributes.findNest(NftUapi.NFTA_SET_ELEM_EXPR).findNest(NftUapi.NFTA_EXPR_DATA);
+        return new NftElement(
+                key(attributes.findNest(NftUapi.NFTA_SET_ELEM_KEY)),
+                jump(attributes.findNest(NftUapi.NFTA_SET_ELEM_DATA)),
+                (flags & NftUapi.NFT_SET_ELEM_INTERVAL_END) != 0,
+                counted(counter, NftUapi.NFTA_COUNTER_PACKETS),
+                counted(counter, NftUapi.NFTA_COUNTER_BYTES));
     }
 
     /** The chain to which a verdict jumps. Empty for other verdicts. */
     private static String jump(AttributeReader data) throws NetlinkException {
-        int code = 0;
-        String chain = "";
-        while (data.next()) {
-            AttributeReader verdict = data.nest();
-            while (verdict.next()) {
-                if (verdict.type() == NftUapi.NFTA_VERDICT_CODE) {
-                    code = verdict.be32();
-                } else if (verdict.type() == NftUapi.NFTA_VERDICT_CHAIN) {
-                    chain = verdict.text(NftUapi.MAX_NAME_BYTES);
-                }
-            }
-        }
-        return code == NftUapi.NFT_JUMP ? chain : "";
+        AttributeReader verdict = data.findNest(NftUapi.NFTA_DATA_VERDICT);
+        return verdict.findBe32(NftUapi.NFTA_VERDICT_CODE, 0) == NftUapi.NFT_JUMP
+                ? NftUapi.findName(verdict, NftUapi.NFTA_VERDICT_CHAIN)
+                : "";
     }
 
-    /** Pads short keys with zeros: another program may have replaced the set with one of another type. */
+    /** Pads short keys with zeros: a catch-all element has no key, and another program may have replaced the set with one of another type. */
     private static String key(AttributeReader data) throws NetlinkException {
         byte[] bytes = data.next() ? data.bytes() : new byte[0];
         return HexFormat.of().formatHex(Arrays.copyOf(bytes, Math.max(bytes.length, Integer.BYTES)));
     }
 
-    private static long[] counter(AttributeReader expression) throws NetlinkException {
-        while (expression.next()) {
-            if (expression.type() == NftUapi.NFTA_EXPR_DATA) {
-                return counted(expression.nest());
-            }
-        }
-        return new long[2];
-    }
-
-    /** Packets and bytes of a counter, in this order. */
-    static long[] counted(AttributeReader data) throws NetlinkException {
-        long[] counted = new long[2];
-        while (data.next()) {
-            if (data.type() == NftUapi.NFTA_COUNTER_PACKETS) {
-                counted[0] = data.be64();
-            } else if (data.type() == NftUapi.NFTA_COUNTER_BYTES) {
-                counted[1] = data.be64();
-            }
-        }
-        return counted;
+    /** The packets or bytes of a counter. 0 if there is none. */
+    static long counted(AttributeReader counter, int type) throws NetlinkException {
+        return counter.find(type) ? counter.be64() : 0;
     }
 }

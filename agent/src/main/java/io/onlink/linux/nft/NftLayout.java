@@ -1,20 +1,21 @@
 package io.onlink.linux.nft;
 
-import static io.onlink.linux.nft.NftExpression.loadMeta;
 import static io.onlink.linux.nft.NftExpression.addToSet;
-import static io.onlink.linux.nft.NftExpression.compareU8;
-import static io.onlink.linux.nft.NftExpression.verdict;
-import static io.onlink.linux.nft.NftExpression.lookupAnonymous;
 import static io.onlink.linux.nft.NftExpression.compareAddress;
-import static io.onlink.linux.nft.NftExpression.mask;
-import static io.onlink.linux.nft.NftExpression.jumpByMap;
-import static io.onlink.linux.nft.NftExpression.lookup;
-import static io.onlink.linux.nft.NftExpression.load;
-import static io.onlink.linux.nft.NftExpression.inputLink;
-import static io.onlink.linux.nft.NftExpression.compareType;
-import static io.onlink.linux.nft.NftExpression.count;
-import static io.onlink.linux.nft.NftExpression.setMeta;
 import static io.onlink.linux.nft.NftExpression.compareLink;
+import static io.onlink.linux.nft.NftExpression.compareType;
+import static io.onlink.linux.nft.NftExpression.compareU8;
+import static io.onlink.linux.nft.NftExpression.count;
+import static io.onlink.linux.nft.NftExpression.inputLink;
+import static io.onlink.linux.nft.NftExpression.jumpByMap;
+import static io.onlink.linux.nft.NftExpression.load;
+import static io.onlink.linux.nft.NftExpression.loadMeta;
+import static io.onlink.linux.nft.NftExpression.lookup;
+import static io.onlink.linux.nft.NftExpression.lookupAnonymous;
+import static io.onlink.linux.nft.NftExpression.mask;
+import static io.onlink.linux.nft.NftExpression.setMeta;
+import static io.onlink.linux.nft.NftExpression.verdict;
+
 import io.onlink.guard.DropReason;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -139,20 +140,10 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
 
         /** Whether the kernel's chain has the same hook, priority, policy and type. */
         boolean matches(AttributeReader attributes) throws NetlinkException {
-            boolean same = true;
-            boolean hooked = false;
-            while (attributes.next()) {
-                switch (attributes.type()) {
-                    case NftUapi.NFTA_CHAIN_HOOK -> hooked = hasHook(attributes.nest());
-                    case NftUapi.NFTA_CHAIN_POLICY -> same &= attributes.be32() == NftUapi.NF_ACCEPT;
-                    case NftUapi.NFTA_CHAIN_TYPE ->
-                        same &= attributes.text(NftUapi.MAX_NAME_BYTES).equals(type);
-                    default -> {
-                        // The request contained the name. The other attributes are set by the kernel.
-                    }
-                }
-            }
-            return same && hooked;
+            return attributes.find(NftUapi.NFTA_CHAIN_HOOK)
+                    && hasHook(attributes.nest())
+                    && attributes.findBe32(NftUapi.NFTA_CHAIN_POLICY, NftUapi.NF_ACCEPT) == NftUapi.NF_ACCEPT
+                    && NftUapi.findName(attributes, NftUapi.NFTA_CHAIN_TYPE).equals(type);
         }
 
         private boolean hasHook(AttributeReader attributes) throws NetlinkException {

@@ -11,12 +11,10 @@ import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,10 +23,10 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -79,28 +77,34 @@ final class NftReader {
         this.retryInterrupted = retryInterrupted;
     }
 
-    private <T> NetlinkConnection.Answer<T> dump(int type, NetlinkConnection.Decoder<T> decoder)
-            throws KernelException {
-        return retryInterrupted ? connection.dump(type, decoder) : connection.dumpOnce(type, decoder);
+    /** Starts a request about the table. */
+    private MessageWriter request(int type, int flags) {
+        return connection.request().start(type, flags).bytes(family, 0, 0, 0).text(NftUapi.NFTA_TABLE, table);
+    }
+
+    /** Sends the request for one object. Empty if it does not exist. */
+    private <T> Optional<T> get(NetlinkConnection.Decoder<T> decoder) throws KernelException {
+        return values(connection.ask(decoder)).stream().findFirst();
+    }
+
+    /** Sends the request for a dump. Empty if the table or set does not exist. */
+    private <T> List<T> dump(int type, NetlinkConnection.Decoder<T> decoder) throws KernelException {
+        return values(retryInterrupted ? connection.dump(type, decoder) : connection.dumpOnce(type, decoder));
+    }
+
+    private <T> List<T> values(NetlinkConnection.Answer<T> answer) throws KernelException {
+        return answer.orThrow("read the nftables table " + table, Errno.ENOENT);
     }
 
     /** The generation ID of nf_tables, which grows by one with each transaction in this network namespace. */
     int generation() throws KernelException {
         connection.request().start(NftUapi.NFT_MSG_GETGEN, 0).bytes(family, 0, 0, 0);
-        int[] generation = new int[1];
-        Map<Integer, NetlinkError> errors = connection.execute(message -> {
-            AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
-            while (attributes.next()) {
-                if (attributes.type() == NftUapi.NFTA_GEN_ID) {
-                    generation[0] = attributes.be32();
-                }
-            }
-            return null;
-        });
-        for (NetlinkError error : errors.values()) {
-            throw error.toException("read the generation of nf_tables");
-        }
-        return generation[0];
+        return connection
+                .ask(message -> message.attributes(NftUapi.NFGENMSG_BYTES).findBe32(NftUapi.NFTA_GEN_ID, 0))
+                .orThrow("read the generation of nf_tables")
+                .stream()
+                .findFirst()
+                .orElse(0);
     }
 
     /** Reads the complete table and compares it with the layout. */
@@ -183,25 +187,15 @@ final class NftReader {
 
     /** The names of the table's chains or sets. The kernel may also send those of other tables. */
     private Set<String> names(int request, int answer, int nameAttribute) throws KernelException {
-        connection
-                .request()
-                .start(request, Uapi.NLM_F_DUMP)
-                .bytes(family, 0, 0, 0)
-                .text(NftUapi.NFTA_TABLE, table);
-        NetlinkConnection.Answer<String> names = dump(answer, message -> {
-            String of = "";
-            String name = "";
+        request(request, Uapi.NLM_F_DUMP);
+        return new HashSet<>(dump(answer, message -> {
             AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
-            while (attributes.next()) {
-                if (attributes.type() == NftUapi.NFTA_TABLE) {
-                    of = attributes.text(NftUapi.MAX_NAME_BYTES);
-                } else if (attributes.type() == nameAttribute) {
-                    name = attributes.text(NftUapi.MAX_NAME_BYTES);
-                }
-            }
-            return of.equals(table) ? name : null;
-        });
-        return new HashSet<>(values(names));
+            return isOurs(attributes) ? NftUapi.findName(attributes, nameAttribute) : null;
+        }));
+    }
+
+    private boolean isOurs(AttributeReader attributes) throws NetlinkException {
+        return NftUapi.findName(attributes, NftUapi.NFTA_TABLE).equals(table);
     }
 
     private Set<NftElement> withoutCounters(String set) throws KernelException {
@@ -283,22 +277,13 @@ final class NftReader {
 
     /** Number of chains, sets and counters. -1 if the table is inactive, null if there is none. */
     private @Nullable Integer objects() throws KernelException {
-        Integer[] objects = new Integer[1];
-        get(NftUapi.NFT_MSG_GETTABLE, request -> {}, message -> {
-            int use = 0;
-            boolean active = true;
-            AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
-            while (attributes.next()) {
-                if (attributes.type() == NftUapi.NFTA_TABLE_FLAGS) {
-                    active = attributes.be32() == 0;
-                } else if (attributes.type() == NftUapi.NFTA_TABLE_USE) {
-                    use = attributes.be32();
-                }
-            }
-            objects[0] = active ? use : -1;
-            return null;
-        });
-        return objects[0];
+        request(NftUapi.NFT_MSG_GETTABLE, 0);
+        return get(message -> {
+                    AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
+                    boolean active = attributes.findBe32(NftUapi.NFTA_TABLE_FLAGS, 0) == 0;
+                    return active ? attributes.findBe32(NftUapi.NFTA_TABLE_USE, 0) : -1;
+                })
+                .orElse(null);
     }
 
     private boolean hasLayout(NftLayout layout, Map<String, List<byte[]>> rules) throws KernelException {
@@ -322,12 +307,9 @@ final class NftReader {
 
     private boolean hasSetsAndCounters(Iterable<NftSet> sets, List<DropReason> counters) throws KernelException {
         for (NftSet set : sets) {
-            boolean[] same = new boolean[1];
-            get(NftUapi.NFT_MSG_GETSET, request -> request.text(NftUapi.NFTA_SET_NAME, set.name()), message -> {
-                same[0] = set.matches(message.attributes(NftUapi.NFGENMSG_BYTES));
-                return null;
-            });
-            if (!same[0]) {
+            request(NftUapi.NFT_MSG_GETSET, 0).text(NftUapi.NFTA_SET_NAME, set.name());
+            if (!get(message -> set.matches(message.attributes(NftUapi.NFGENMSG_BYTES)))
+                    .orElse(false)) {
                 return false;
             }
         }
@@ -335,12 +317,9 @@ final class NftReader {
     }
 
     private boolean hasChain(NftLayout.Chain chain) throws KernelException {
-        boolean[] same = new boolean[1];
-        get(NftUapi.NFT_MSG_GETCHAIN, request -> request.text(NftUapi.NFTA_CHAIN_NAME, chain.name()), message -> {
-            same[0] = chain.matches(message.attributes(NftUapi.NFGENMSG_BYTES));
-            return null;
-        });
-        return same[0];
+        request(NftUapi.NFT_MSG_GETCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, chain.name());
+        return get(message -> chain.matches(message.attributes(NftUapi.NFGENMSG_BYTES)))
+                .orElse(false);
     }
 
     /** Whether marks in the set of dropped sources are in host byte order, because nft has loaded the table. */
@@ -357,30 +336,16 @@ final class NftReader {
      */
     Map<String, List<byte[]>> rules(String chain) throws KernelException {
         Map<String, List<byte[]>> rules = new HashMap<>();
-        MessageWriter request = connection
-                .request()
-                .start(NftUapi.NFT_MSG_GETRULE, Uapi.NLM_F_DUMP)
-                .bytes(family, 0, 0, 0)
-                .text(NftUapi.NFTA_TABLE, table);
+        MessageWriter request = request(NftUapi.NFT_MSG_GETRULE, Uapi.NLM_F_DUMP);
         if (!chain.isEmpty()) {
             request.text(NftUapi.NFTA_RULE_CHAIN, chain);
         }
-        NetlinkConnection.Answer<Map.Entry<String, byte[]>> answer = dump(NftUapi.NFT_MSG_NEWRULE, message -> {
-            byte[] expressions = {};
-            String in = "";
+        List<Map.Entry<String, byte[]>> found = dump(NftUapi.NFT_MSG_NEWRULE, message -> {
             AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
-            while (attributes.next()) {
-                switch (attributes.type()) {
-                    case NftUapi.NFTA_RULE_CHAIN -> in = attributes.text(NftUapi.MAX_NAME_BYTES);
-                    case NftUapi.NFTA_RULE_EXPRESSIONS -> expressions = attributes.bytes();
-                    default -> {
-                        // Handle and position are assigned by the kernel.
-                    }
-                }
-            }
-            return Map.entry(in, expressions);
+            byte[] expressions = attributes.find(NftUapi.NFTA_RULE_EXPRESSIONS) ? attributes.bytes() : new byte[0];
+            return Map.entry(NftUapi.findName(attributes, NftUapi.NFTA_RULE_CHAIN), expressions);
         });
-        for (Map.Entry<String, byte[]> rule : values(answer)) {
+        for (Map.Entry<String, byte[]> rule : found) {
             rules.computeIfAbsent(rule.getKey(), name -> new ArrayList<>()).add(rule.getValue());
         }
         return rules;
@@ -389,8 +354,7 @@ final class NftReader {
     /** The rule in the form of {@link NftRule#canonical}. */
     private static String canonical(byte[] rule) {
         try {
-            ByteBuffer bytes = ByteBuffer.wrap(rule).order(ByteOrder.nativeOrder());
-            return NftRule.canonical(new AttributeReader(bytes, 0, rule.length));
+            return NftRule.canonical(new AttributeReader(rule));
         } catch (NetlinkException e) {
             return "undecodable: " + e.getMessage();
         }
@@ -426,26 +390,17 @@ final class NftReader {
 
     /** The elements of a set. Empty if the set does not exist. */
     List<NftElement> elements(String set) throws KernelException {
-        connection
-                .request()
-                .start(NftUapi.NFT_MSG_GETSETELEM, Uapi.NLM_F_DUMP)
-                .bytes(family, 0, 0, 0)
-                .text(NftUapi.NFTA_TABLE, table)
-                .text(NftUapi.NFTA_SET_ELEM_LIST_SET, set);
-        NetlinkConnection.Answer<List<NftElement>> answer = dump(NftUapi.NFT_MSG_NEWSETELEM, message -> {
+        request(NftUapi.NFT_MSG_GETSETELEM, Uapi.NLM_F_DUMP).text(NftUapi.NFTA_SET_ELEM_LIST_SET, set);
+        List<List<NftElement>> parts = dump(NftUapi.NFT_MSG_NEWSETELEM, message -> {
             List<NftElement> part = new ArrayList<>();
-            AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
-            while (attributes.next()) {
-                if (attributes.type() == NftUapi.NFTA_SET_ELEM_LIST_ELEMENTS) {
-                    AttributeReader list = attributes.nest();
-                    while (list.next()) {
-                        part.add(NftElement.decode(list.nest()));
-                    }
-                }
+            AttributeReader list =
+                    message.attributes(NftUapi.NFGENMSG_BYTES).findNest(NftUapi.NFTA_SET_ELEM_LIST_ELEMENTS);
+            while (list.next()) {
+                part.add(NftElement.decode(list.nest()));
             }
             return part;
         });
-        return values(answer).stream().flatMap(List::stream).toList();
+        return parts.stream().flatMap(List::stream).toList();
     }
 
     /** The table's counters, with the traffic of each peer if {@code peers} is true. */
@@ -466,32 +421,17 @@ final class NftReader {
     /** Dropped packets by reason. Reasons whose counter does not exist are omitted. */
     Map<DropReason, Long> counters() throws KernelException {
         Map<String, Long> found = new HashMap<>();
-        connection
-                .request()
-                .start(NftUapi.NFT_MSG_GETOBJ, Uapi.NLM_F_DUMP)
-                .bytes(family, 0, 0, 0)
-                .text(NftUapi.NFTA_TABLE, table)
-                .be32(NftUapi.NFTA_OBJ_TYPE, NftUapi.NFT_OBJECT_COUNTER);
-        values(dump(NftUapi.NFT_MSG_NEWOBJ, message -> {
-            String of = "";
-            String name = "";
-            long packets = 0;
+        request(NftUapi.NFT_MSG_GETOBJ, Uapi.NLM_F_DUMP).be32(NftUapi.NFTA_OBJ_TYPE, NftUapi.NFT_OBJECT_COUNTER);
+        dump(NftUapi.NFT_MSG_NEWOBJ, message -> {
             AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
-            while (attributes.next()) {
-                switch (attributes.type()) {
-                    case NftUapi.NFTA_TABLE -> of = attributes.text(NftUapi.MAX_NAME_BYTES);
-                    case NftUapi.NFTA_OBJ_NAME -> name = attributes.text(NftUapi.MAX_NAME_BYTES);
-                    case NftUapi.NFTA_OBJ_DATA -> packets = NftElement.counted(attributes.nest())[0];
-                    default -> {
-                        // Use count and handle.
-                    }
-                }
-            }
-            if (of.equals(table)) {
-                found.put(name, packets);
+            if (isOurs(attributes)) {
+                AttributeReader counter = attributes.findNest(NftUapi.NFTA_OBJ_DATA);
+                found.put(
+                        NftUapi.findName(attributes, NftUapi.NFTA_OBJ_NAME),
+                        NftElement.counted(counter, NftUapi.NFTA_COUNTER_PACKETS));
             }
             return null;
-        }));
+        });
         Map<DropReason, Long> counters = new HashMap<>();
         for (DropReason reason : DropReason.values()) {
             Long packets = found.get(reason.label());
@@ -500,27 +440,5 @@ final class NftReader {
             }
         }
         return counters;
-    }
-
-    /** Requests one object. Calls the decoder only if the object exists. */
-    private void get(int type, Consumer<MessageWriter> name, NetlinkConnection.Decoder<Object> decoder)
-            throws KernelException {
-        MessageWriter request =
-                connection.request().start(type, 0).bytes(family, 0, 0, 0).text(NftUapi.NFTA_TABLE, table);
-        name.accept(request);
-        for (NetlinkError error : connection.execute(decoder).values()) {
-            if (error.errno() != Errno.ENOENT) {
-                throw error.toException("read the nftables table " + table);
-            }
-        }
-    }
-
-    /** The entries of a dump. Empty if the table or set does not exist. */
-    private <T> List<T> values(NetlinkConnection.Answer<T> answer) throws KernelException {
-        NetlinkError error = answer.error();
-        if (error != null && error.errno() != Errno.ENOENT) {
-            throw error.toException("read the nftables table " + table);
-        }
-        return answer.values();
     }
 }

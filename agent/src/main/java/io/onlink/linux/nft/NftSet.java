@@ -119,18 +119,8 @@ record NftSet(String name, Kind kind, Key key) {
 
     /** Whether the kernel's set has the same flags, key length and counters. */
     boolean matches(AttributeReader attributes) throws NetlinkException {
-        boolean counts = false;
-        boolean same = true;
-        while (attributes.next()) {
-            switch (attributes.type()) {
-                case NftUapi.NFTA_SET_FLAGS -> same &= attributes.be32() == kind.flags;
-                case NftUapi.NFTA_SET_KEY_LEN -> same &= attributes.be32() == key.bytes;
-                case NftUapi.NFTA_SET_EXPR -> counts = true;
-                default -> {
-                    // The request contained the name. The other attributes are set by the kernel.
-                }
-            }
-        }
-        return same && counts == (kind == Kind.COUNTERS);
+        return attributes.findBe32(NftUapi.NFTA_SET_FLAGS, kind.flags) == kind.flags
+                && attributes.findBe32(NftUapi.NFTA_SET_KEY_LEN, key.bytes) == key.bytes
+                && attributes.find(NftUapi.NFTA_SET_EXPR) == (kind == Kind.COUNTERS);
     }
 }

@@ -1,5 +1,8 @@
 package io.onlink.linux.nft;
 
+import io.onlink.linux.netlink.AttributeReader;
+import io.onlink.linux.netlink.NetlinkException;
+
 /** Constants of nf_tables. Each group names its header below {@code include/uapi/linux}. */
 public final class NftUapi {
     /** {@code sizeof(struct nfgenmsg)}. */
@@ -110,7 +113,6 @@ public final class NftUapi {
     public static final int NFTA_OBJREF_IMM_NAME = 2;
     public static final int NFTA_IMMEDIATE_DREG = 1;
     public static final int NFTA_IMMEDIATE_DATA = 2;
-    public static final int NFTA_PAYLOAD_SREG = 5;
     public static final int NFTA_BITWISE_OP = 6;
     public static final int NFTA_LOOKUP_FLAGS = 5;
     public static final int NFTA_RANGE_SREG = 1;
@@ -204,4 +206,9 @@ public final class NftUapi {
     public static final int BYTEORDER_BIG_ENDIAN = 2;
 
     private NftUapi() {}
+
+    /** The text in the attribute of a type, such as the name of a chain. Empty if it is missing. */
+    public static String findName(AttributeReader attributes, int type) throws NetlinkException {
+        return attributes.find(type) ? attributes.text(MAX_NAME_BYTES) : "";
+    }
 }

@@ -2,12 +2,9 @@ package io.onlink.linux.rtnetlink;
 
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The MAC address of a bridge. Unless it was set, it is the lowest one of the ports, and changes with them. */
@@ -19,18 +16,13 @@ public final class BridgeAddress {
     /** Makes the present address permanent. Does nothing if the bridge does not exist. */
     public static void pin(String bridge) throws KernelException {
         try (NetlinkConnection connection = NetlinkConnection.open()) {
-            List<byte[]> found = new ArrayList<>();
+
             LinkMessage.request(connection.request(), bridge);
-            connection.execute(message -> {
+            NetlinkConnection.Answer<byte[]> found = connection.ask(message -> {
                 AttributeReader attributes = message.attributes(IFINFOMSG_BYTES);
-                while (attributes.next()) {
-                    if (attributes.type() == Uapi.IFLA_ADDRESS) {
-                        found.add(attributes.bytes());
-                    }
-                }
-                return null;
+                return attributes.find(Uapi.IFLA_ADDRESS) ? attributes.bytes() : null;
             });
-            for (byte[] address : found) {
+            for (byte[] address : found.values()) {
                 connection
                         .request()
                         .start(Uapi.RTM_NEWLINK, 0)
@@ -40,10 +32,7 @@ public final class BridgeAddress {
                         .u32(0)
                         .text(Uapi.IFLA_IFNAME, bridge)
                         .bytes(Uapi.IFLA_ADDRESS, usable(address));
-                NetlinkError error = connection.execute(message -> null).get(0);
-                if (error != null) {
-                    throw error.toException("set the MAC address of " + bridge);
-                }
+                connection.ask(message -> null).orThrow("set the MAC address of " + bridge);
             }
         }
     }

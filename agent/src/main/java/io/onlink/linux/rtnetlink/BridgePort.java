@@ -40,11 +40,9 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
             NetlinkConnection.Answer<Veth> links = connection.dump(
                     Uapi.RTM_NEWLINK,
                     message -> LinkMessage.master(message) == index.getAsInt() ? veth(message) : null);
-            if (links.error() != null) {
-                throw links.error().toException("list the ports of " + bridge);
-            }
+
             List<BridgePort> ports = new ArrayList<>();
-            for (Veth port : links.values()) {
+            for (Veth port : links.orThrow("list the ports of " + bridge)) {
                 ports.add(new BridgePort(port.link.name(), port.link.mtu(), peerAddresses(connection, port)));
             }
             return ports;
@@ -53,16 +51,9 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
 
     private static Veth veth(MessageReader message) throws NetlinkException {
         LinkMessage link = LinkMessage.decode(message);
-        int namespace = -1;
-        int peerIndex = link.index();
         AttributeReader attributes = message.attributes(IFINFOMSG_BYTES);
-        while (attributes.next()) {
-            if (attributes.type() == Uapi.IFLA_LINK_NETNSID && link.kind().equals("veth")) {
-                namespace = attributes.u32();
-            } else if (attributes.type() == Uapi.IFLA_LINK) {
-                peerIndex = attributes.u32();
-            }
-        }
+        int namespace = link.kind().equals("veth") && attributes.find(Uapi.IFLA_LINK_NETNSID) ? attributes.u32() : -1;
+        int peerIndex = attributes.find(Uapi.IFLA_LINK) ? attributes.u32() : link.index();
         return new Veth(link, namespace, peerIndex);
     }
 

@@ -4,7 +4,6 @@ import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
@@ -79,11 +78,7 @@ final class Ipv6Use {
 
     /** A kernel without IPv6 rejects the request or returns IPv4 entries, which the decoders ignore. */
     static <T> List<T> values(NetlinkConnection.Answer<T> answer, String what) throws KernelException {
-        NetlinkError error = answer.error();
-        if (error != null && error.errno() != Errno.EOPNOTSUPP) {
-            throw error.toException("list the IPv6 " + what);
-        }
-        return answer.values();
+        return answer.orThrow("list the IPv6 " + what, Errno.EOPNOTSUPP);
     }
 
     private static @Nullable Address address(MessageReader message) throws NetlinkException {

@@ -1,12 +1,12 @@
 package io.onlink.linux.rtnetlink;
 
 import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.Dump;
@@ -124,36 +124,26 @@ record KernelDump(
      * The gateways of the default route. Uses a route look-up instead of a dump: a router can have a million routes.
      */
     private static Set<Ipv4> gateways(NetlinkConnection connection, int tunnel) throws KernelException {
-        List<RouteMessage> found = new ArrayList<>();
-        RouteMessage.requestLookup(connection.request(), UNASSIGNED);
-        NetlinkError error = connection
-                .execute(message -> found.add(RouteMessage.decode(message)), RouteMessage::isUnreachable)
-                .get(0);
-        if (error != null && !RouteMessage.isUnreachable(error)) {
-            throw error.toException("look up the default route");
-        }
-        return found.stream()
+        return lookUp(connection, UNASSIGNED).orThrow("look up the default route").stream()
                 .filter(route -> route.oif() != tunnel)
                 .flatMap(route -> Optional.ofNullable(route.gateway()).stream())
                 .collect(Collectors.toSet());
     }
 
+    /** The route that packets to a destination take. No value and no error if the host has none. */
+    static NetlinkConnection.Answer<RouteMessage> lookUp(NetlinkConnection connection, Ip dst) throws KernelException {
+        RouteMessage.requestLookup(connection.request(), dst);
+        return connection.ask(RouteMessage::decode, RouteMessage::isUnreachable);
+    }
+
     private static List<LinkMessage> links(NetlinkConnection connection) throws KernelException {
         LinkMessage.requestDump(connection.request());
-        NetlinkConnection.Answer<LinkMessage> links = connection.dump(Uapi.RTM_NEWLINK, LinkMessage::decode);
-        if (links.error() != null) {
-            throw links.error().toException("list the links");
-        }
-        return links.values();
+        return connection.dump(Uapi.RTM_NEWLINK, LinkMessage::decode).orThrow("list the links");
     }
 
     static List<AddressMessage> addresses(NetlinkConnection connection) throws KernelException {
         AddressMessage.requestDump(connection.request(), Family.IPV4);
-        NetlinkConnection.Answer<AddressMessage> addresses = connection.dump(Uapi.RTM_NEWADDR, AddressMessage::decode);
-        if (addresses.error() != null) {
-            throw addresses.error().toException("list the addresses");
-        }
-        return addresses.values();
+        return connection.dump(Uapi.RTM_NEWADDR, AddressMessage::decode).orThrow("list the addresses");
     }
 
     private static List<AddressMessage> ipv6Addresses(NetlinkConnection connection) throws KernelException {
@@ -198,14 +188,8 @@ record KernelDump(
 
     /** Whether the kernel supports nexthop objects (Linux 5.3). Older kernels reject the request. */
     static boolean hasNexthopObjects(NetlinkConnection.Answer<NexthopMessage> nexthops) throws KernelException {
-        NetlinkError error = nexthops.error();
-        if (error == null) {
-            return true;
-        }
-        if (error.errno() == Errno.EOPNOTSUPP || error.errno() == Errno.EINVAL) {
-            return false;
-        }
-        throw error.toException("list the nexthop objects");
+        nexthops.orThrow("list the nexthop objects", Errno.EOPNOTSUPP, Errno.EINVAL);
+        return nexthops.error() == null;
     }
 
     private static List<RouteMessage> routes(NetlinkConnection connection, Family family) throws KernelException {
@@ -214,14 +198,10 @@ record KernelDump(
                 Uapi.RTM_NEWROUTE,
                 message ->
                         OwnershipMark.isManaged(message) && is(family, message) ? RouteMessage.decode(message) : null);
-        NetlinkError error = routes.error();
         // ENOENT: a new network namespace has no main table until a route is added.
-        if (error != null
-                && error.errno() != Errno.ENOENT
-                && (family == Family.IPV4 || error.errno() != Errno.EOPNOTSUPP)) {
-            throw error.toException("list the routes");
-        }
-        return routes.values();
+        return family == Family.IPV4
+                ? routes.orThrow("list the routes", Errno.ENOENT)
+                : routes.orThrow("list the routes", Errno.ENOENT, Errno.EOPNOTSUPP);
     }
 
     /**

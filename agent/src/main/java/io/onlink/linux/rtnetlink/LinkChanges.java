@@ -86,29 +86,15 @@ final class LinkChanges {
 
     /** The link that has this name or, since Linux 5.5, this alternative name. */
     Optional<LinkMessage> find(String name) throws KernelException {
-        LinkMessage[] link = new LinkMessage[1];
         LinkMessage.request(connection.request(), name);
-        NetlinkError error = connection
-                .execute(message -> {
-                    link[0] = LinkMessage.decode(message);
-                    return null;
-                })
-                .get(0);
-        if (error != null && error.errno() != Errno.ENODEV) {
-            throw error.toException("look up the link " + name);
-        }
-        return Optional.ofNullable(link[0]);
+        return connection.ask(LinkMessage::decode).orThrow("look up the link " + name, Errno.ENODEV).stream()
+                .findFirst();
     }
 
     /** The name of a link, or empty if no link has that index. */
     Optional<String> name(int index) throws KernelException {
-        String[] name = new String[1];
         LinkMessage.request(connection.request(), index);
-        var unused = connection.execute(message -> {
-            name[0] = LinkMessage.decode(message).name();
-            return null;
-        });
-        return Optional.ofNullable(name[0]);
+        return connection.ask(LinkMessage::decode).values().stream().findFirst().map(LinkMessage::name);
     }
 
     private @Nullable NetlinkError changeAddress(int type, String link, Link.Address address, int ignoredErrno)
@@ -228,10 +214,7 @@ final class LinkChanges {
         LinkMessage.requestDump(connection.request());
         NetlinkConnection.Answer<String> upper =
                 connection.dump(Uapi.RTM_NEWLINK, message -> LinkMessage.nameIfStackedOn(message, index));
-        if (upper.error() != null) {
-            throw upper.error().toException("list the links");
-        }
-        return upper.values().stream().findFirst().map(name -> "link " + name);
+        return upper.orThrow("list the links").stream().findFirst().map(name -> "link " + name);
     }
 
     private Optional<String> foreignNexthop(int oif) throws KernelException {
@@ -256,10 +239,7 @@ final class LinkChanges {
             RouteMessage route = RouteMessage.decode(message);
             return OwnershipMark.isForeign(route) && fits.test(route) ? route : null;
         });
-        if (routes.error() != null) {
-            throw routes.error().toException("list the foreign routes");
-        }
-        return routes.values().stream().findFirst();
+        return routes.orThrow("list the foreign routes").stream().findFirst();
     }
 
     private static String text(RouteMessage route) {
@@ -332,9 +312,7 @@ final class LinkChanges {
             throw NetlinkSocket.exception("open a socket", fd);
         }
         LibC.Block request = new LibC.Block(IFREQ_BYTES);
-        for (int i = 0; i < nameBytes.length; i++) {
-            request.buffer.put(i, nameBytes[i]);
-        }
+        request.buffer.put(0, nameBytes);
         // The caller checks whether the link exists now.
         LibC.ioctl(fd, Uapi.SIOCGIFFLAGS, request);
         LibC.close(fd);

@@ -87,30 +87,21 @@ public record LinkMessage(
         static final Kind NONE = new Kind("", null);
     }
 
-    /** Relies on the kernel's order: IFLA_IFNAME, IFLA_INFO_KIND, IFLA_INFO_DATA. */
+    /** Relies on the kernel's order: IFLA_IFNAME comes before IFLA_LINKINFO. */
     private static Kind kind(String link, AttributeReader attributes) throws NetlinkException {
-        Kind kind = Kind.NONE;
-        while (attributes.next()) {
-            if (attributes.type() == Uapi.IFLA_INFO_KIND) {
-                kind = new Kind(attributes.text(MAX_KIND_BYTES), null);
-            } else if (attributes.type() == Uapi.IFLA_INFO_DATA) {
-                kind = new Kind(kind.name, TunnelData.read(link, kind.name, attributes.nest()));
-            }
-        }
-        return kind;
+        String kind = kindName(attributes);
+        return new Kind(
+                kind, attributes.find(Uapi.IFLA_INFO_DATA) ? TunnelData.read(link, kind, attributes.nest()) : null);
+    }
+
+    private static String kindName(AttributeReader info) throws NetlinkException {
+        return info.find(Uapi.IFLA_INFO_KIND) ? info.text(MAX_KIND_BYTES) : "";
     }
 
     /** A reader at IFLA_INET_CONF; null if there is none. */
     private static @Nullable AttributeReader ipv4Settings(AttributeReader families) throws NetlinkException {
-        while (families.next()) {
-            AttributeReader inet = families.nest();
-            while (families.type() == Uapi.AF_INET && inet.next()) {
-                if (inet.type() == IFLA_INET_CONF) {
-                    return inet;
-                }
-            }
-        }
-        return null;
+        AttributeReader inet = families.findNest(Uapi.AF_INET);
+        return inet.find(IFLA_INET_CONF) ? inet : null;
     }
 
     /** The kernel sends IFLA_INET_CONF as an array that starts with setting 1. */
@@ -192,11 +183,7 @@ public record LinkMessage(
     /** Index of the bridge or bond that the link is a port of (IFLA_MASTER); 0 for none. */
     public static int master(MessageReader message) throws NetlinkException {
         AttributeReader attributes = message.attributes(IFINFOMSG_BYTES);
-        int master = 0;
-        while (attributes.next()) {
-            master = attributes.type() == Uapi.IFLA_MASTER ? attributes.u32() : master;
-        }
-        return master;
+        return attributes.find(Uapi.IFLA_MASTER) ? attributes.u32() : 0;
     }
 
     /**
@@ -229,18 +216,10 @@ public record LinkMessage(
      * data.
      */
     private static int lowerLink(AttributeReader info, int iflaLink) throws NetlinkException {
-        String kind = "";
-        while (info.next()) {
-            if (info.type() == Uapi.IFLA_INFO_KIND) {
-                kind = info.text(MAX_KIND_BYTES);
-            } else if (info.type() == Uapi.IFLA_INFO_DATA && kind.equals("vxlan")) {
-                AttributeReader data = info.nest();
-                while (data.next()) {
-                    if (data.type() == Uapi.IFLA_VXLAN_LINK) {
-                        return data.u32();
-                    }
-                }
-            }
+        String kind = kindName(info);
+        AttributeReader data = info.findNest(Uapi.IFLA_INFO_DATA);
+        if (kind.equals("vxlan") && data.find(Uapi.IFLA_VXLAN_LINK)) {
+            return data.u32();
         }
         return kind.equals("veth") ? -1 : iflaLink;
     }

@@ -115,20 +115,9 @@ public final class LinuxKernel implements Kernel, Links {
      * @return empty if the host has no route to the destination
      */
     public Optional<Ipv4> sourceFor(Ipv4 dst) throws KernelException {
-        List<RouteMessage> found = new ArrayList<>();
-        RouteMessage.requestLookup(connection.request(), dst);
-        NetlinkError error = connection
-                .execute(message -> found.add(RouteMessage.decode(message)), RouteMessage::isUnreachable)
-                .get(0);
-        if (error == null) {
-            return found.stream()
-                    .flatMap(route -> Optional.ofNullable(route.source()).stream())
-                    .findFirst();
-        }
-        if (RouteMessage.isUnreachable(error)) {
-            return Optional.empty();
-        }
-        throw error.toException("look up the route to " + dst);
+        return KernelDump.lookUp(connection, dst).orThrow("look up the route to " + dst).stream()
+                .flatMap(route -> Optional.ofNullable(route.source()).stream())
+                .findFirst();
     }
 
     /**
@@ -148,10 +137,7 @@ public final class LinuxKernel implements Kernel, Links {
                                 && RouteMessage.destination(message).length() > 0
                         ? RouteMessage.decode(message)
                         : null);
-        if (routes.error() != null) {
-            throw routes.error().toException("list the routes");
-        }
-        return routes.values().stream()
+        return routes.orThrow("list the routes").stream()
                 .filter(route -> route.protocol() != Route.PROTOCOL && !excluded.contains(route.oif()))
                 // A route of this type around the overlay keeps its packets off the default route.
                 .filter(route -> route.type() != Uapi.RTN_UNREACHABLE)
@@ -187,12 +173,7 @@ public final class LinuxKernel implements Kernel, Links {
     }
 
     private Optional<RouteMessage> route(Ip dst) throws KernelException {
-        List<RouteMessage> found = new ArrayList<>();
-        RouteMessage.requestLookup(connection.request(), dst);
-        NetlinkError error = connection
-                .execute(message -> found.add(RouteMessage.decode(message)), RouteMessage::isUnreachable)
-                .get(0);
-        return error == null ? found.stream().findFirst() : Optional.empty();
+        return KernelDump.lookUp(connection, dst).values().stream().findFirst();
     }
 
     /** Whether the kernel could decapsulate IPIP in UDP when this connection was opened. */

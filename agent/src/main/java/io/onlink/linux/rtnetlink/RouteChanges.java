@@ -187,12 +187,9 @@ final class RouteChanges {
         RouteMessage.requestDumpOfAll(connection.request(), device);
         NetlinkConnection.Answer<RouteMessage> routes = connection.dump(
                 Uapi.RTM_NEWROUTE, message -> OwnershipMark.isManaged(message) ? null : RouteMessage.decode(message));
-        NetlinkError error = routes.error();
-        if (error != null) {
-            throw error.toException("list the foreign routes");
-        }
+
         Map<Long, RouteMessage> found = new HashMap<>();
-        routes.values().forEach(route -> found.putIfAbsent(route.nexthop(), route));
+        routes.orThrow("list the foreign routes").forEach(route -> found.putIfAbsent(route.nexthop(), route));
         return found;
     }
 

@@ -37,7 +37,7 @@ final class UdpPorts implements AutoCloseable {
     /** Null if the module fou is not loaded, or a security policy forbids generic netlink. */
     static @Nullable UdpPorts open() {
         NetlinkConnection connection = null;
-        int[] family = {0};
+
         try {
             connection = new NetlinkConnection(() -> NetlinkConnection.connect(NETLINK_GENERIC));
             connection
@@ -45,15 +45,12 @@ final class UdpPorts implements AutoCloseable {
                     .start(GENL_ID_CTRL, 0)
                     .bytes(CTRL_CMD_GETFAMILY, 1, 0, 0)
                     .text(CTRL_ATTR_FAMILY_NAME, "fou");
-            var unused = connection.execute(message -> {
+            NetlinkConnection.Answer<Integer> family = connection.ask(message -> {
                 AttributeReader attributes = message.attributes(GENLMSGHDR_BYTES);
-                while (attributes.next()) {
-                    family[0] = attributes.type() == CTRL_ATTR_FAMILY_ID ? attributes.u16At(0) : family[0];
-                }
-                return null;
+                return attributes.find(CTRL_ATTR_FAMILY_ID) ? attributes.u16At(0) : null;
             });
-            if (family[0] != 0) {
-                return new UdpPorts(connection, family[0]);
+            if (!family.values().isEmpty()) {
+                return new UdpPorts(connection, family.values().get(0));
             }
         } catch (KernelException e) {
             LoggerFactory.getLogger(UdpPorts.class).debug("IPIP in UDP is not available: {}", e.text());

@@ -26,12 +26,7 @@ record GactMessage(int index, int verdict, long packets) {
 
     /** Decodes the answer to a request for one action. Null if it is no generic action. */
     static @Nullable GactMessage decode(MessageReader message) throws NetlinkException {
-        AttributeReader attributes = message.attributes(TCAMSG_BYTES);
-        GactMessage found = null;
-        while (attributes.next()) {
-            found = attributes.type() == TcUapi.TCA_ACT_TAB ? first(attributes.nest()) : found;
-        }
-        return found;
+        return first(message.attributes(TCAMSG_BYTES).findNest(TcUapi.TCA_ACT_TAB));
     }
 
     /** The first action of a list, or null if that is no generic action. */
@@ -40,29 +35,15 @@ record GactMessage(int index, int verdict, long packets) {
     }
 
     private static @Nullable GactMessage one(AttributeReader action) throws NetlinkException {
-        String kind = "";
-        int index = 0;
-        int verdict = -1;
-        long packets = 0;
-        while (action.next()) {
-            switch (action.type()) {
-                case TcUapi.TCA_ACT_KIND -> kind = action.text(QdiscMessage.MAX_KIND_BYTES);
-                case TcUapi.TCA_ACT_STATS -> packets = packets(action.nest());
-                case TcUapi.TCA_ACT_OPTIONS -> {
-                    AttributeReader options = action.nest();
-                    while (kind.equals(KIND) && options.next()) {
-                        if (options.type() == TcUapi.TCA_GACT_PARMS) {
-                            index = options.u32At(0);
-                            verdict = options.u32At(8);
-                        }
-                    }
-                }
-                default -> {
-                    // Cookies, flags and times.
-                }
-            }
+        if (!action.find(TcUapi.TCA_ACT_KIND)
+                || !action.text(QdiscMessage.MAX_KIND_BYTES).equals(KIND)) {
+            return null;
         }
-        return kind.equals(KIND) ? new GactMessage(index, verdict, packets) : null;
+        long packets = packets(action.findNest(TcUapi.TCA_ACT_STATS));
+        AttributeReader options = action.findNest(TcUapi.TCA_ACT_OPTIONS);
+        return options.find(TcUapi.TCA_GACT_PARMS)
+                ? new GactMessage(options.u32At(0), options.u32At(8), packets)
+                : new GactMessage(0, -1, packets);
     }
 
     /** The kernel sends the 64-bit counter only after the 32-bit one has overflowed. */

@@ -3,7 +3,6 @@ package io.onlink.linux.tc;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.rtnetlink.LinkMessage;
@@ -57,10 +56,10 @@ record TcDevice(
      */
     static List<TcDevice> all(NetlinkConnection connection, String tunnel) throws KernelException {
         LinkMessage.requestDump(connection.request());
-        List<Port> ports = values(connection.dump(Uapi.RTM_NEWLINK, Port::decode), "list the links");
+        List<Port> ports = connection.dump(Uapi.RTM_NEWLINK, Port::decode).orThrow("list the links");
         QdiscMessage.requestDump(connection.request());
         List<QdiscMessage> qdiscs =
-                values(connection.dump(TcUapi.RTM_NEWQDISC, QdiscMessage::decode), "list the qdiscs");
+                connection.dump(TcUapi.RTM_NEWQDISC, QdiscMessage::decode).orThrow("list the qdiscs");
         Map<Integer, Boolean> hooks = new HashMap<>();
         qdiscs.forEach(qdisc -> hooks.merge(qdisc.device(), qdisc.takesIngressFilters(), Boolean::logicalOr));
         Map<Integer, String> kinds = new HashMap<>();
@@ -89,7 +88,7 @@ record TcDevice(
      */
     static int findProbeDevice(NetlinkConnection connection) throws KernelException {
         LinkMessage.requestDump(connection.request());
-        return values(connection.dump(Uapi.RTM_NEWLINK, Port::decode), "list the links").stream()
+        return connection.dump(Uapi.RTM_NEWLINK, Port::decode).orThrow("list the links").stream()
                 .filter(port -> !port.has(Uapi.IFF_UP))
                 .findFirst()
                 .map(Port::index)
@@ -122,18 +121,8 @@ record TcDevice(
     /** All filters of a device's hook. Empty if the device does not exist. */
     static List<FilterMessage> filters(NetlinkConnection connection, int device, int parent) throws KernelException {
         FilterMessage.requestDump(connection.request(), device, parent);
-        NetlinkConnection.Answer<FilterMessage> answer = connection.dump(TcUapi.RTM_NEWTFILTER, FilterMessage::decode);
-        NetlinkError error = answer.error();
-        if (error != null && (error.errno() == Errno.ENODEV || error.errno() == Errno.EINVAL)) {
-            return List.of();
-        }
-        return values(answer, "list the filters of device " + device);
-    }
-
-    private static <T> List<T> values(NetlinkConnection.Answer<T> answer, String what) throws KernelException {
-        if (answer.error() != null) {
-            throw answer.error().toException(what);
-        }
-        return answer.values();
+        return connection
+                .dump(TcUapi.RTM_NEWTFILTER, FilterMessage::decode)
+                .orThrow("list the filters of device " + device, Errno.ENODEV, Errno.EINVAL);
     }
 }

@@ -46,7 +46,6 @@ final class TcUapi {
     static final int TCA_ACT_OPTIONS = 2;
     static final int TCA_ACT_INDEX = 3;
     static final int TCA_ACT_STATS = 4;
-    static final int TC_ACT_OK = 0;
     static final int TC_ACT_SHOT = 2;
 
     // tc_act/tc_gact.h, gen_stats.h

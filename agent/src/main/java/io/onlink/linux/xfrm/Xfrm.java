@@ -117,12 +117,7 @@ public final class Xfrm implements EspKernel, AutoCloseable {
 
     private <T> List<T> dump(int request, int reply, NetlinkConnection.Decoder<T> decoder) throws KernelException {
         connection.request().start(request, Uapi.NLM_F_DUMP);
-        NetlinkConnection.Answer<T> answer = connection.dump(reply, decoder);
-        NetlinkError error = answer.error();
-        if (error != null) {
-            throw error.toException("read the IPsec tables");
-        }
-        return answer.values();
+        return connection.dump(reply, decoder).orThrow("read the IPsec tables");
     }
 
     @Override
