@@ -231,14 +231,14 @@ groups:
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkTunnelLoop.md
       - alert: OnlinkPathProtocol4Dropped
         expr: |-
-          max by (job, instance, peer) (onlink_peer_verdict{verdict="protocol_4_dropped"}) == 1
-          or on (job, instance) sum by (job, instance) (onlink_paths{verdict="protocol_4_dropped"}) > 0
+          max by (job, instance, peer) (onlink_peer_verdict{verdict=~"protocol_4_dropped|indirect_only|no_keys"}) == 1
+          or on (job, instance) sum by (job, instance) (onlink_paths{verdict=~"protocol_4_dropped|indirect_only|no_keys"}) > 0
         for: 5m
         labels:
           severity: critical
         annotations:
           summary: 'Tunnel packets to a peer are blocked.'
-          description: 'Between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} no tunnel packet arrives, although gossip does. All traffic between them is lost. A firewall probably blocks IP protocol 4. First: onlink paths'
+          description: 'Between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} no tunnel packet arrives, although both agents run. All traffic between them is lost. A firewall blocks the tunnel, the hosts cannot reach each other, or they lack IPsec keys. First: onlink paths'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathProtocol4Dropped.md
       - alert: OnlinkPathBlackHole
         expr: |-

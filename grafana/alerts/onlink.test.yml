@@ -859,7 +859,7 @@ tests:
           - exp_labels: { severity: 'critical', job: 'onlink', instance: 'a', peer: 'b' }
             exp_annotations:
               summary: 'Tunnel packets to a peer are blocked.'
-              description: 'Between a and b no tunnel packet arrives, although gossip does. All traffic between them is lost. A firewall probably blocks IP protocol 4. First: onlink paths'
+              description: 'Between a and b no tunnel packet arrives, although both agents run. All traffic between them is lost. A firewall blocks the tunnel, the hosts cannot reach each other, or they lack IPsec keys. First: onlink paths'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathProtocol4Dropped.md
     promql_expr_test:
       - eval_time: 20m
@@ -1010,12 +1010,37 @@ tests:
           - exp_labels: { severity: 'critical', job: 'onlink', instance: 'a' }
             exp_annotations:
               summary: 'Tunnel packets to a peer are blocked.'
-              description: 'Between a and 2 peers no tunnel packet arrives, although gossip does. All traffic between them is lost. A firewall probably blocks IP protocol 4. First: onlink paths'
+              description: 'Between a and 2 peers no tunnel packet arrives, although both agents run. All traffic between them is lost. A firewall blocks the tunnel, the hosts cannot reach each other, or they lack IPsec keys. First: onlink paths'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathProtocol4Dropped.md
     promql_expr_test:
       - eval_time: 20m
         expr: 'count(ALERTS{alertname!="OnlinkPathProtocol4Dropped"})'
         exp_samples: []
+  - name: OnlinkPathProtocol4Dropped fires without keys and without a direct path
+    interval: 30s
+    input_series:
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="b", verdict="no_keys"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="c", verdict="indirect_only"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="d", verdict="ok"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="x", verdict="no_keys"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="y", verdict="indirect_only"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count by (instance, peer) (ALERTS{alertname="OnlinkPathProtocol4Dropped", alertstate="firing"})'
+        exp_samples:
+          - { labels: '{instance="a", peer="b"}', value: 1 }
+          - { labels: '{instance="a", peer="c"}', value: 1 }
+          - { labels: '{instance="x"}', value: 1 }
+          - { labels: '{instance="y"}', value: 1 }
+  - name: OnlinkPathProtocol4Dropped fires on time while the verdict changes
+    interval: 30s
+    input_series:
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="b", verdict="protocol_4_dropped"}', values: '1x5 stale' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="b", verdict="indirect_only"}', values: '_x6 1x60' }
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (peer) (ALERTS{alertname="OnlinkPathProtocol4Dropped", alertstate="firing"})'
+        exp_samples: [{ labels: '{peer="b"}', value: 1 }]
   - name: OnlinkPathProtocol4Dropped names each peer once
     interval: 30s
     input_series:
