@@ -28,8 +28,7 @@ class SettingTest {
     void tableHasARowForEachSetting() {
         assertThat(SettingsTable.markdown().lines())
                 .hasSize(Setting.values().length + 2)
-                .contains("| `--bind` `ADDRESS` | node-ip |  | The local address on which gossip listens. *Leave it at"
-                        + " node-ip. 0.0.0.0 listens on every address of the host.* |");
+                .contains("| `--bind` `ADDRESS` | node-ip |  | The local address on which gossip listens. |");
     }
 
     @ParameterizedTest

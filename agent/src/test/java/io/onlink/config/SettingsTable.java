@@ -8,14 +8,13 @@ public final class SettingsTable {
     private SettingsTable() {}
 
     public static String markdown() {
-        return "| setting | default | unit | what it is and how to choose |\n|---|---|---|---|\n"
+        return "| setting | default | unit | what it is |\n|---|---|---|---|\n"
                 + Arrays.stream(Setting.values()).map(SettingsTable::row).collect(Collectors.joining());
     }
 
     private static String row(Setting setting) {
         String list = setting.repeatable() ? ", repeatable" : "";
         return "| `" + setting.flag() + "` `" + setting.placeholder().replace("|", "\\|") + "`" + list + " | "
-                + setting.defaultText() + " | " + setting.unit() + " | " + setting.help() + " *" + setting.advice()
-                + "* |\n";
+                + setting.defaultText() + " | " + setting.unit() + " | " + setting.help() + " |\n";
     }
 }

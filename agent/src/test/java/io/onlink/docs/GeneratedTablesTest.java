@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.config.SettingsTable;
 import io.onlink.monitoring.AlertTable;
 import io.onlink.observe.metrics.MetricTable;
+import io.onlink.status.Code;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tables of settings, metrics and alerts in docs/ match the code. With the system property {@code update.docs} the
- * tables are written instead of compared.
+ * The tables of settings, metrics, alerts and problem codes in docs/ match the code. With the system property
+ * {@code update.docs} the tables are written instead of compared.
  */
 class GeneratedTablesTest {
     private static final Path DOCS = Path.of("..", "docs");
@@ -30,6 +33,18 @@ class GeneratedTablesTest {
     @Test
     void alertsAreDocumented() throws IOException {
         check("monitoring.md", "Alerts", AlertTable.markdown());
+    }
+
+    @Test
+    void problemCodesAreDocumented() throws IOException {
+        String rows = Stream.of(Code.values()).map(GeneratedTablesTest::row).collect(Collectors.joining());
+        check("troubleshooting.md", "Problem codes", "| code | meaning | hidden by |\n|---|---|---|\n" + rows);
+    }
+
+    private static String row(Code code) {
+        String causes =
+                code.causes().stream().map(cause -> "`" + cause.label() + "`").collect(Collectors.joining(", "));
+        return "| `" + code.label() + "` | " + code.meaning() + " | " + causes + " |\n";
     }
 
     /** Compares or replaces the first table below a heading. */
