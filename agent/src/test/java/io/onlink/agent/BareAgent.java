@@ -11,6 +11,7 @@ import io.onlink.mesh.PeerView;
 import io.onlink.mesh.Reachability;
 import io.onlink.mesh.SubnetChoice;
 import io.onlink.route.KernelException;
+import io.onlink.route.PathFacts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,10 +52,13 @@ public final class BareAgent {
         }
     }
 
-    /** Creates the loop. {@code keep} stores the peers for the next run. */
-    public void join(Membership membership, Consumer<List<Advertisement>> keep) {
+    /** Creates the loop. {@code keep} stores the peers for the next run, and {@code afterPass} gets each report. */
+    public void join(Membership membership, Consumer<List<Advertisement>> keep, PathFacts paths, Consumer<PassReport> afterPass) {
         agent = node.agent(
-                node.context(membership, events, clock).storePeers(keep).reportTo(report -> last = report));
+                node.context(membership, events, clock).storePeers(keep).paths(paths).reportTo(report -> {
+last = report;
+afterPass.accept(report);
+}));
         due = clock.getAsLong();
     }
 
@@ -110,6 +114,10 @@ public final class BareAgent {
 
     public void kernelChanged() {
         events.kernelChanged();
+    }
+
+    public void pathsChanged() {
+        events.pathsChanged();
     }
 
     public void overrun() {

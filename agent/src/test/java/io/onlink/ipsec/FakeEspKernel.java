@@ -1,7 +1,5 @@
 package io.onlink.ipsec;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.onlink.crypto.EspKey;
 import io.onlink.route.KernelException;
 import java.util.HashMap;
@@ -13,40 +11,53 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** States and policies in memory, and what Linux does with a packet under them. */
-final class FakeEspKernel implements EspKernel {
+public final class FakeEspKernel implements EspKernel {
     final Map<EspState, EspState.Usage> states = new LinkedHashMap<>();
     final Map<EspPolicy.Selector, EspPolicy> policies = new LinkedHashMap<>();
     private final Map<EspState, String> keysEver = new HashMap<>();
 
     /** Asked before each change; true refuses it. */
-    BooleanSupplier refuses = () -> false;
+    public BooleanSupplier refuses = () -> false;
+
+    /** Runs after each change. */
+    public Runnable changed = () -> {};
 
     /** The header is a selector without wildcards. State and key are null if the packet is not encrypted. */
-    record Packet(EspPolicy.Selector header, EspState state, String key) {}
+    public record Packet(EspPolicy.Selector header, EspState state, String key) {}
 
     /** Empty if the packet is dropped. */
-    Optional<Packet> send(EspPolicy.Selector header) {
+    public Optional<Packet> send(EspPolicy.Selector header) {
         EspPolicy policy = policy(true, header);
         if (policy == null) {
             return Optional.of(new Packet(header, null, null));
         }
         EspState state = policy.template();
-        return policy.block() || !states.containsKey(state)
+        return policy.block() || !states.containsKey(state) || !state.src().equals(header.src())
                 ? Optional.empty()
                 : Optional.of(new Packet(header, state, keysEver.get(state)));
     }
 
-    /** Whether the packet is accepted. */
-    boolean receive(Packet packet) {
-        if (packet.state == null) {
-            return policy(false, packet.header) == null;
-        }
-        boolean authentic =
-                states.containsKey(packet.state) && keysEver.get(packet.state).equals(packet.key);
-        if (authentic) {
+    /** Whether the packet would be accepted. */
+    public boolean accepts(Packet packet) {
+        return packet.state == null
+                ? policy(false, packet.header) == null
+                : states.containsKey(packet.state) && keysEver.get(packet.state).equals(packet.key);
+    }
+
+    /** The same, and its state counts it. */
+    public boolean receive(Packet packet) {
+        boolean accepted = accepts(packet);
+        if (accepted && packet.state != null) {
             states.put(packet.state, new EspState.Usage(states.get(packet.state).bytes() + 100, 1));
         }
-        return authentic;
+        return accepted;
+    }
+
+    /** Deletes all states and policies. */
+    public void flush() {
+        states.clear();
+        policies.clear();
+        changed.run();
     }
 
     private EspPolicy policy(boolean out, EspPolicy.Selector header) {
@@ -83,33 +94,42 @@ final class FakeEspKernel implements EspKernel {
     public void add(EspState state, EspKey key) throws KernelException {
         change();
         String text = HexFormat.of().formatHex(key.material());
-        assertThat(keysEver.containsValue(text)).as("a key is installed twice").isFalse();
+        if (keysEver.containsValue(text)) {
+            throw new AssertionError("a key is installed twice");
+        }
         keysEver.put(state, text);
         states.put(state, new EspState.Usage(0, 1));
+        changed.run();
     }
 
     @Override
     public void add(EspPolicy policy) throws KernelException {
         change();
-        assertThat(policies.put(policy.selector(), policy)).isNull();
+        if (policies.put(policy.selector(), policy) != null) {
+            throw new AssertionError("a policy is added twice: " + policy);
+        }
+        changed.run();
     }
 
     @Override
     public void replace(EspPolicy policy) throws KernelException {
         change();
         policies.put(policy.selector(), policy);
+        changed.run();
     }
 
     @Override
     public void delete(EspState state) throws KernelException {
         change();
         states.remove(state);
+        changed.run();
     }
 
     @Override
     public void delete(EspPolicy policy) throws KernelException {
         change();
         policies.remove(policy.selector());
+        changed.run();
     }
 
     private void change() throws KernelException {

@@ -24,6 +24,8 @@ public final class FakeKernel implements Kernel, Links {
     private final Map<String, String> alternativeNames = new HashMap<>();
     private final Set<Prefix> refused = new HashSet<>();
     private final Set<Long> usedByOldRoutes = new HashSet<>();
+    private final Set<Prefix> unreachable = new HashSet<>();
+    private final Set<Integer> udpPorts = new HashSet<>();
     private final List<String> log = new ArrayList<>();
     private final boolean nexthopObjects;
     private boolean forwarding;
@@ -152,7 +154,7 @@ public final class FakeKernel implements Kernel, Links {
     }
 
     private static Link with(Link link, int mtu, boolean up, List<Link.Address> addresses) {
-        return new Link(link.name(), link.kind(), mtu, up, addresses, link.local(), link.remote());
+        return new Link(link.name(), link.kind(), mtu, up, addresses, link.local(), link.remote(), List.of(), link.tunnel());
     }
 
     private void rename(String name, String to) {
@@ -232,12 +234,17 @@ public final class FakeKernel implements Kernel, Links {
             brokenDumps--;
             throw new KernelException("the dump of routes was interrupted 5 times", "EINTR");
         }
+        return state();
+    }
+
+    /** What a dump returns. It never fails. */
+    public Dump state() {
         return new Dump(
                 links.values().stream().map(this::asDumped).toList(),
-                tables.table(tunnel),
+                tables.table(tunnel, links).withUnreachable(unreachable),
                 tables.foreignHops(),
                 nexthopObjects,
-                forwarding);
+                Set.of(), forwarding, false, Set.of(), Set.copyOf(udpPorts));
     }
 
     private Link asDumped(Link link) {
@@ -276,7 +283,11 @@ public final class FakeKernel implements Kernel, Links {
     private String make(Change change) {
         if (change instanceof Change.AddRoute add) {
             String no = refusal(add.route());
-            return no.isEmpty() ? tables.add(fib(add.route(), tunnel)) : no;
+            FakeTables.Fib fib = fib(add.route(), tunnel);
+            return !no.isEmpty() ? no : add.route().standby() ? tables.append(fib) : tables.add(fib);
+        }
+        if (change instanceof Change.SetUnreachable set) {
+            return set(unreachable, set.dst(), set.present());
         }
         if (change instanceof Change.ReplaceRoute replace) {
             return replace(replace);
@@ -302,6 +313,14 @@ public final class FakeKernel implements Kernel, Links {
         return makeLink(change);
     }
 
+    private static <T> String set(Set<T> all, T one, boolean present) {
+        if (present) {
+            return all.add(one) ? "" : "EEXIST";
+        }
+        all.remove(one);
+        return "";
+    }
+
     private String replace(Change.ReplaceRoute change) {
         String refusal = refusal(change.after());
         String no = refusal.isEmpty() ? tables.append(fib(change.after(), tunnel)) : refusal;
@@ -317,7 +336,7 @@ public final class FakeKernel implements Kernel, Links {
         if (refused.contains(route.dst())) {
             return "EINVAL";
         }
-        return route.nexthop() == 0 || !links.containsKey(tunnel) ? down(tunnel) : "";
+        return route.nexthop() == 0 || !links.containsKey(tunnel) ? down(route.via().linkOr(tunnel)) : "";
     }
 
     private String down(String device) {
@@ -325,10 +344,11 @@ public final class FakeKernel implements Kernel, Links {
         return link == null ? "ENODEV" : link.up() ? "" : "ENETDOWN";
     }
 
-    private static FakeTables.Fib fib(Route route, String device) {
+    private static FakeTables.Fib fib(Route route, String tunnel) {
         boolean plain = route.nexthop() == 0;
-        Ipv4 gateway = plain ? route.gateway() : Ipv4.ANY;
-        return new FakeTables.Fib(route.dst(), 0, "onlink", route.nexthop(), gateway, plain ? device : "", plain);
+        Via via = route.via();
+        return new FakeTables.Fib(route.dst(), route.standby() ? Route.STANDBY_METRIC : 0, "onlink", route.nexthop(),
+                plain && via.form() != Via.Form.LINK ? route.gateway() : Ipv4.ANY, plain ? via.linkOr(tunnel) : "", plain && via.isTunnel(), via.source(), route.mtu());
     }
 
     private FakeTables.Hop hop(Nexthop nexthop) {
@@ -337,13 +357,11 @@ public final class FakeKernel implements Kernel, Links {
 
     /** Whether a dump returns {@code route} for this entry. */
     private boolean matches(Route route, FakeTables.Fib fib) {
-        boolean asWritten =
-                fib.metric() == 0 && (fib.nhid() != 0 || (fib.device().equals(tunnel) && fib.onlink()));
-        return fib.protocol().equals("onlink")
-                && fib.dst().equals(route.dst())
-                && fib.nhid() == route.nexthop()
-                && (fib.nhid() != 0 || fib.gateway().equals(route.gateway()))
-                && (route.nexthop() != 0 || asWritten == route.intact());
+        if (!fib.protocol().equals("onlink") || !fib.dst().equals(route.dst()) || fib.nhid() != route.nexthop()) {
+            return false;
+        }
+        Route dumped = tables.value(fib, tunnel, links);
+        return fib.nhid() != 0 ? dumped.mtu() == route.mtu() : dumped.equals(route);
     }
 
     private String makeLink(Change change) {
@@ -376,8 +394,36 @@ public final class FakeKernel implements Kernel, Links {
             linkGone(delete.link());
         } else if (change instanceof Change.EnableForwarding) {
             forwarding = true;
+        } else if (change instanceof Change.WriteDevice write) {
+            return writeDevice(write);
+        } else if (change instanceof Change.SetLooseFilter set) {
+            links.computeIfPresent(set.link(), (n, l) -> with(l, l.local(), l.remote(), new Link.Tunnel(l.tunnel().header(), l.tunnel().device(), true)));
+        } else if (change instanceof Change.SetUdpPort port) {
+            return set(udpPorts, port.port(), port.open());
         }
         return "";
+    }
+
+    /** A changed link keeps its routes. */
+    private String writeDevice(Change.WriteDevice write) {
+        Device device = write.device();
+        if (links.containsKey(device.name()) != write.exists()) {
+            return write.exists() ? "ENODEV" : "EEXIST";
+        }
+        if (links.values().stream()
+                .flatMap(link -> link.tunnel().device().stream())
+                .anyMatch(other -> !other.name().equals(device.name()) && other.endpoints().equals(device.endpoints()))) {
+            return "EEXIST";
+        }
+        if (!write.exists()) {
+            add(new Link(device.name(), device.kind(), 1480, false, List.of()));
+        }
+        links.computeIfPresent(device.name(), (n, l) -> with(l, device.local(), device.remote(), new Link.Tunnel(device.header(), Optional.of(device), l.tunnel().loose())));
+        return "";
+    }
+
+    private static Link with(Link link, Ipv4 local, Ipv4 remote, Link.Tunnel details) {
+        return new Link(link.name(), link.kind(), link.mtu(), link.up(), link.addresses(), local, remote, List.of(), details);
     }
 
     /** Whether there is an ipip link with the same local and remote address. The kernel allows only one. */

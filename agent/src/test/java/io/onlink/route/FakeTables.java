@@ -25,7 +25,11 @@ final class FakeTables {
     private final Map<Long, Hop> hops = new TreeMap<>();
 
     /** A route. Its key is destination and metric. With a nexthop object it has no device and gateway of its own. */
-    record Fib(Prefix dst, int metric, String protocol, long nhid, Ipv4 gateway, String device, boolean onlink) {
+    record Fib(Prefix dst, int metric, String protocol, long nhid, Ipv4 gateway, String device, boolean onlink, Ipv4 source, int mtu) {
+        Fib(Prefix dst, int metric, String protocol, long nhid, Ipv4 gateway, String device, boolean onlink) {
+            this(dst, metric, protocol, nhid, gateway, device, onlink, Ipv4.ANY, 0);
+        }
+
         boolean sameKey(Fib other) {
             return dst.equals(other.dst) && metric == other.metric;
         }
@@ -151,7 +155,7 @@ final class FakeTables {
 
     void rename(String device, String to) {
         routes.replaceAll(fib -> fib.device().equals(device)
-                ? new Fib(fib.dst(), fib.metric(), fib.protocol(), fib.nhid(), fib.gateway(), to, fib.onlink())
+                ? new Fib(fib.dst(), fib.metric(), fib.protocol(), fib.nhid(), fib.gateway(), to, fib.onlink(), fib.source(), fib.mtu())
                 : fib);
         hops.replaceAll((id, hop) ->
                 hop.device().equals(device) ? new Hop(id, hop.protocol(), hop.gateway(), to, hop.member()) : hop);
@@ -180,7 +184,7 @@ final class FakeTables {
     }
 
     /** The agent's dump. */
-    Table table(String tunnel) {
+    Table table(String tunnel, Map<String, Link> links) {
         List<Nexthop> nexthops = new ArrayList<>();
         for (Hop hop : hops.values()) {
             if (hop.protocol().equals("onlink")) {
@@ -190,20 +194,33 @@ final class FakeTables {
         List<Route> ours = new ArrayList<>();
         for (Fib route : routes) {
             if (route.protocol().equals("onlink")) {
-                ours.add(value(route, tunnel));
+                ours.add(value(route, tunnel, links));
             }
         }
         return Table.of(ours, nexthops);
     }
 
-    private Route value(Fib route, String tunnel) {
+    /** One of our routes as a dump returns it. */
+    Route value(Fib route, String tunnel, Map<String, Link> links) {
         if (route.nhid() == 0) {
-            boolean intact = route.onlink() && route.device().equals(tunnel) && route.metric() == 0;
-            return new Route(route.dst(), route.gateway(), 0, intact);
+            return plain(route, tunnel, links.get(route.device()));
         }
         Hop hop = hops.get(route.nhid());
         boolean ours = hop.protocol().equals("onlink") && hop.device().equals(tunnel);
-        return new Route(route.dst(), hop.gateway(), route.nhid(), ours && route.metric() == 0);
+        return new Route(route.dst(), hop.gateway(), route.nhid(), route.mtu(), ours && route.metric() == 0);
+    }
+
+    private static Route plain(Fib route, String tunnel, @Nullable Link link) {
+        boolean standby = route.metric() == Route.STANDBY_METRIC;
+        if (!route.source().equals(Ipv4.ANY)) {
+            Via via = Via.gateway(route.device(), route.source());
+            return new Route(route.dst(), route.gateway(), 0, route.mtu(), true, via, standby);
+        }
+        if (link != null && link.tunnel().device().isPresent() && route.gateway().equals(Ipv4.ANY)) {
+            return new Route(route.dst(), link.remote(), 0, route.mtu(), true, Via.peerLink(link.name()), standby);
+        }
+        boolean intact = route.onlink() && route.device().equals(tunnel) && (route.metric() == 0 || standby);
+        return new Route(route.dst(), route.gateway(), 0, route.mtu(), intact, Via.TUNNEL, intact && standby);
     }
 
     Set<Long> foreignHops() {
@@ -227,8 +244,10 @@ final class FakeTables {
                 + " dev " + (hop == null ? route.device() : hop.device())
                 + " proto " + route.protocol()
                 + (scopeLink ? " scope link" : "")
+                + (route.source().equals(Ipv4.ANY) ? "" : " src " + route.source())
                 + (route.metric() == 0 ? "" : " metric " + route.metric())
                 + (route.onlink() || hop != null ? " onlink" : "")
+                + (route.mtu() == 0 ? "" : " mtu lock " + route.mtu())
                 + "\n";
     }
 

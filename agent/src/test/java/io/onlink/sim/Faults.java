@@ -29,6 +29,9 @@ final class Faults {
         all.addAll(new MaliciousMember(world, this).kinds());
         int odds = random.nextInt(1, 5);
         all.stream().filter(kind -> random.nextInt(odds) == 0).forEach(kinds::add);
+        if (world.plan().hasCarriers()) {
+            kinds.addAll(new CarrierFaults(world, this).kinds());
+        }
         if (!kinds.isEmpty()) {
             scheduleNext();
         }

@@ -1,19 +1,31 @@
 package io.onlink.sim;
 
 import io.onlink.guard.AllowedSource;
+import io.onlink.guard.CarrierTable;
 import io.onlink.guard.GuardTable;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.route.Change;
+import io.onlink.route.Device;
+import io.onlink.route.Dump;
+import io.onlink.route.Outer;
+import io.onlink.route.Route;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Checks invariant I6: the packet guard admits what the routes need, and nothing else. */
 final class GuardChecks {
     private static final long SECOND = VirtualTime.SECOND;
 
     private final World world;
+
+    /** What {@link #gaps} found after each host's last change. */
+    private final Map<SimHost, Set<String>> knownGaps = new HashMap<>();
 
     GuardChecks(World world) {
         this.world = world;
@@ -50,11 +62,43 @@ final class GuardChecks {
         });
     }
 
+    /** Called after each change of a host's guard, links or routes. Other programs may open a gap, an agent must not. */
+    void changed(SimHost host, boolean byAgent) {
+        if (!world.plan().hasCarriers()) {
+            return;
+        }
+        Set<String> gaps = gaps(host);
+        Set<String> before = knownGaps.getOrDefault(host, Set.of());
+        knownGaps.put(host, gaps);
+        gaps.stream().filter(gap -> byAgent && !before.contains(gap)).forEach(gap -> violated(host + " " + gap));
+    }
+
+    /** Links and ports without a rule, and routes whose replies the guard drops. A peer replies by the same carrier. */
+    private static Set<String> gaps(SimHost host) {
+        Dump state = host.kernel.state();
+        Set<String> gaps = new TreeSet<>();
+        Set<String> checked = host.guard.checkedLinks();
+        state.devices().stream()
+                .filter(device -> !checked.contains(device.name()))
+                .forEach(device -> gaps.add("has no rule for the link " + device.name()));
+        if (!state.udpPorts().isEmpty() && !host.guard.checksUdp()) {
+            gaps.add("has no rule for its UDP port");
+        }
+        for (Route route : state.table().all()) {
+            Outer outer = Packets.outer(state, route);
+            if (route.intact() && !host.guard.passes(outer, Packets.linkFrom(host, route.gateway(), outer), route.gateway(), route.dst())) {
+                gaps.add("drops what comes back by its route " + route);
+            }
+        }
+        return gaps;
+    }
+
     /** Whether the change can let packets in through the tunnel. */
     private static boolean letsPacketsIn(Change change) {
         return !(change instanceof Change.DeleteRoute
                 || change instanceof Change.DeleteNexthop
                 || change instanceof Change.DeleteAddress
+                || change instanceof Change.SetUnreachable
                 || change instanceof Change.EnableForwarding);
     }
 
@@ -73,7 +117,7 @@ final class GuardChecks {
             if (quiet
                     && same
                     && host.kernelHealth.since() == changedAt
-                    && (!host.guard.isIntact() || host.guard.hasUnknownSource())) {
+                    && (!host.guard.isIntact() || host.guard.hasUnknownSource() || !gaps(host).isEmpty())) {
                 violated(host + " has not repaired its guard after 3 s: " + host.guard.table());
             }
         });
@@ -88,5 +132,11 @@ final class GuardChecks {
         if (!host.guard.table().equals(want)) {
             violated(host + " admits " + host.guard.table() + " at the end, expected " + want);
         }
+        CarrierTable carriers = host.guard.carriers();
+        Set<String> links = host.kernel.state().devices().stream().map(Device::name).collect(Collectors.toSet());
+        if (!host.guard.checkedLinks().equals(links) || !(carriers.rules().isEmpty() || carriers.addresses().equals(want))) {
+            violated(host + " has " + carriers + " at the end, expected " + links + " and " + want);
+        }
+        gaps(host).forEach(gap -> violated(host + " " + gap + " at the end"));
     }
 }

@@ -40,14 +40,16 @@ import java.util.TreeMap;
  *   <li>I5: no agent installs a route that overlaps its own subnets or the underlay, or that is outside the overlay.
  *   <li>I6: the guard is installed before any change that lets packets in. It admits the source of a route before the
  *       route is added and until after it is removed. It is repaired within 3 s. At the end it admits the sources of
- *       the routes and no others.
+ *       the routes and no others. All this holds for each carrier and for standby routes. A carrier's link or UDP port
+ *       has its rule before it exists and until it is gone.
  *   <li>I7: a kill changes nothing in the kernel, and an agent that has ended writes nothing.
  *   <li>I8: no agent removes a route to a host that has power, has not left, and has been reachable ever since gossip
  *       lost it, while at most 5 % of packets are lost. The route stays while the peer's tunnel answers, if the agent
  *       has heard of the peer or has it in its state directory. In all other cases it stays for at least {@code hold}
  *       less 5 s. A route that exists only because of a false claim does not count.
  *   <li>I9: no agent's loop spins, and false messages never make it hold more than {@value #MAX_MEMBERS} members.
- *   <li>I10: nothing is written later than {@code hold} and 45 s after the last fault.
+ *   <li>I10: nothing is written later than {@code hold} and 45 s after the last fault, also no IPsec state or policy.
+ *       The exception is closing a UDP port, which waits for six minutes after its last use.
  *   <li>I11: at the end all agents, if there are at least two, have equal views and are ready. They have exactly the
  *       routes to each other and to hosts without an agent whose tunnels answer.
  *   <li>I12: while no path is cut, the first view that an agent considers complete contains every agent that has been
@@ -56,6 +58,12 @@ import java.util.TreeMap;
  *   <li>I13: a host that hears no other one, and has routes to four peers or more, removes none.
  *   <li>I14: no host chooses a subnet that another one has, or that a third one routes, if they have been connected for
  *       10 s. Hosts that were not connected may choose the same; then one of them gives it up.
+ *   <li>I15: with {@code encrypt: require}, a packet for a subnet that the host has routed to its owner never leaves
+ *       unencrypted: the outer packets of each route meet a policy that encrypts or blocks, and without a route there is
+ *       an unreachable one. After a reboot this holds from the agent's start. It ends when the host leaves.
+ *   <li>I16: at the end each pair of agents is on its best carrier, and packets pass in both directions. If both
+ *       encrypt, these are encrypted and others are dropped. If one requires encryption and the other has it off, none
+ *       passes. No link is left without a route.
  * </ul>
  */
 final class Invariants {
@@ -81,6 +89,8 @@ final class Invariants {
     private final World world;
     private final GuardChecks guardChecks;
     private final RouteRetentionChecks retentionChecks;
+    private final CarrierChecks carrierChecks;
+    private final EncryptionChecks encryptionChecks;
     private long lastFalseMessage = NEVER;
     private final Map<List<SimHost>, Long> silentSince = new HashMap<>();
     private final Map<List<SimHost>, Long> tunnelSilentSince = new HashMap<>();
@@ -90,6 +100,8 @@ final class Invariants {
         this.world = world;
         this.guardChecks = new GuardChecks(world);
         this.retentionChecks = new RouteRetentionChecks(world);
+        this.carrierChecks = new CarrierChecks(world);
+        this.encryptionChecks = new EncryptionChecks(world);
     }
 
     List<String> violations() {
@@ -180,6 +192,17 @@ final class Invariants {
             }
 
             @Override
+            public void guardChanged(boolean byAgent) {
+                guardChecks.changed(host, byAgent);
+            }
+
+            @Override
+            public void kernelChanged(boolean byAgent) {
+                guardChecks.changed(host, byAgent);
+                encryptionChecks.changed(host);
+            }
+
+            @Override
             public void interrupted() {
                 host.kernelHealth.restart(now());
             }
@@ -201,8 +224,31 @@ final class Invariants {
         };
     }
 
+    /** Called after each change of a state or policy. Only agents make those. */
+    void ipsecChanged(SimHost host) {
+        world.log(() -> host + " has IPsec policies: " + host.ipsec.policies().size() + ", states: " + host.ipsec.states().size());
+        world.time().addToHash(host.ipsec.policies().size());
+        if (host.agent == null) {
+            violated("I7: " + host + " changes IPsec without an agent");
+        }
+        if (isSettled()) {
+            violated("I10: " + host + " still changes IPsec");
+        }
+        encryptionChecks.changed(host);
+    }
+
+    /** Called when a host has lost all kernel state. */
+    void rebooted(SimHost host) {
+        guardChecks.changed(host, false);
+        encryptionChecks.rebooted(host);
+    }
+
+    private boolean isSettled() {
+        return now() > world.plan().faultsEnd() + SETTLING_LIMIT;
+    }
+
     private void checkSettled(SimHost host, List<Change> changes) {
-        if (now() > world.plan().faultsEnd() + SETTLING_LIMIT) {
+        if (isSettled() && !changes.stream().allMatch(change -> change instanceof Change.SetUdpPort port && !port.open())) {
             violated("I10: " + host + " still writes " + changes);
         }
     }
@@ -390,6 +436,10 @@ final class Invariants {
                         && world.network().path(host, other).healthyFor(now()) >= bound + RECOVERY);
     }
 
+    EncryptionChecks encryptionChecks() {
+        return encryptionChecks;
+    }
+
     GuardChecks guardChecks() {
         return guardChecks;
     }
@@ -481,6 +531,7 @@ final class Invariants {
                         + agentOf(host).agent().text());
             }
             guardChecks.checkEnd(host, want);
+            carrierChecks.checkEnd(host, running);
             SimAgent agent = agentOf(host);
             views.add(agent.agent().viewHash());
             if (!agent.agent().ready()) {

@@ -1,6 +1,7 @@
 package io.onlink.sim;
 
 import io.onlink.guard.AllowedSource;
+import io.onlink.guard.CarrierTable;
 import io.onlink.guard.Guard;
 import io.onlink.guard.GuardChange;
 import io.onlink.guard.GuardCounts;
@@ -9,19 +10,28 @@ import io.onlink.guard.GuardTable;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.route.GuardRule;
 import io.onlink.route.KernelException;
+import io.onlink.route.Outer;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Model of a host's packet guard. Each write is applied completely or not at all. The guard survives the agent but not
  * a power cut.
  */
 final class ModelGuard {
-    /** Called before each change that an agent makes. */
+    /** Receives the changes of the guard. */
     interface Watcher {
+        /** Before an agent changes the table for plain IPIP. */
         void guardChanges(InstalledGuard before, InstalledGuard after);
+
+        /** After a change of either table, whoever made it. */
+        void guardChanged(boolean byAgent);
 
         void violated(String what);
     }
@@ -30,6 +40,7 @@ final class ModelGuard {
 
     private final Watcher watcher;
     private InstalledGuard installed = InstalledGuard.ABSENT;
+    private CarrierTable carriers = CarrierTable.NONE;
     private boolean refusing;
 
     ModelGuard(Watcher watcher) {
@@ -44,11 +55,14 @@ final class ModelGuard {
     /** Models {@code nft flush ruleset}. */
     void flush() {
         installed = InstalledGuard.ABSENT;
+        carriers = CarrierTable.NONE;
+        watcher.guardChanged(false);
     }
 
     /** Another program deletes a rule. */
     void deleteRule() {
         installed = installed.standing() == InstalledGuard.Standing.INTACT ? InstalledGuard.ALTERED : installed;
+        watcher.guardChanged(false);
     }
 
     /** Another program admits an unknown source. */
@@ -89,6 +103,53 @@ final class ModelGuard {
         return !isIntact() || admits(outer, inner);
     }
 
+    CarrierTable carriers() {
+        return carriers;
+    }
+
+    /**
+     * Whether a packet passes both tables, as in {@code NftLayout} and {@code NftCarrierLayout}.
+     *
+     * @param outer its encapsulation; null for none
+     * @param link the link for one peer on which it arrives; empty for any other
+     */
+    boolean passes(@Nullable Outer outer, String link, Ipv4 sender, Prefix inner) {
+        if (outer == null) {
+            return carriers.tunnelOnly().stream().noneMatch(subnet -> subnet.contains(inner));
+        }
+        if (outer.equals(Outer.IPIP) && !passes(sender, inner)) {
+            return false;
+        }
+        if (outer.equals(Outer.FOU) && checksUdp() && !admits(carriers.addresses(), sender, inner)) {
+            return false;
+        }
+        boolean checked = false;
+        for (GuardRule rule : carriers.rules()) {
+            if (rule instanceof GuardRule.PeerLink peer && peer.link().equals(link)) {
+                if (admits(carriers.addresses(), peer.nodeIp(), inner)) {
+                    return true;
+                }
+                checked = true;
+            }
+        }
+        return !checked;
+    }
+
+    /** Whether a rule checks IPIP in UDP. */
+    boolean checksUdp() {
+        for (GuardRule rule : carriers.rules()) {
+            if (rule instanceof GuardRule.Shared shared && shared.outer().equals(Outer.FOU)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The links for one peer that a rule checks. */
+    Set<String> checkedLinks() {
+        return carriers.rulesOf(GuardRule.PeerLink.class).stream().map(GuardRule.PeerLink::link).collect(Collectors.toSet());
+    }
+
     static boolean admits(GuardTable table, Ipv4 outer, Prefix inner) {
         return table.pairs().contains(new AllowedSource(outer, inner))
                 || table.pairs().stream()
@@ -118,20 +179,42 @@ final class ModelGuard {
 
         @Override
         public void apply(GuardChange change) throws KernelException {
+            checkWrite(change);
+            InstalledGuard after = InstalledGuard.intact(GuardDiff.after(installed.table(), change));
+            watcher.guardChanges(installed, after);
+            installed = after;
+            watcher.guardChanged(true);
+        }
+
+        @Override
+        public boolean coversCarriers() {
+            return true;
+        }
+
+        @Override
+        public boolean hasCarriers(CarrierTable table) {
+            return carriers.equals(table);
+        }
+
+        @Override
+        public void replaceCarriers(CarrierTable table) throws KernelException {
+            checkWrite(table);
+            carriers = table;
+            watcher.guardChanged(true);
+        }
+
+        private void checkWrite(Object change) throws KernelException {
             if (!alive.getAsBoolean()) {
                 watcher.violated("I7: an agent that has ended writes the guard: " + change);
             }
             if (refusing) {
                 throw new KernelException("cannot update the packet guard: ENOSPC", "ENOSPC");
             }
-            InstalledGuard after = InstalledGuard.intact(GuardDiff.after(installed.table(), change));
-            watcher.guardChanges(installed, after);
-            installed = after;
         }
 
         @Override
         public void remove() {
-            installed = InstalledGuard.ABSENT;
+            flush();
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.LinkCounters;
 import io.onlink.route.Route;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +40,9 @@ final class ModelKernel {
 
         void wrote(List<Change> changes, Map<Prefix, Ipv4> before, Map<Prefix, Ipv4> after);
 
+        /** Links, ports or routes have changed, whoever did it. */
+        void kernelChanged(boolean byAgent);
+
         void violated(String what);
     }
 
@@ -47,6 +51,8 @@ final class ModelKernel {
     private @Nullable Listener agent;
     private @Nullable Map<Prefix, Ipv4> gateways;
     private @Nullable Dump dump;
+    private @Nullable Dump state;
+    private final Map<Prefix, Route> lastRoutes = new HashMap<>();
 
     private boolean dropping;
     private boolean dropped;
@@ -89,7 +95,7 @@ final class ModelKernel {
             Map<Prefix, Ipv4> before = gateways();
             List<?> foreign = tables.foreign();
             List<Failure> failures = tables.apply(changes);
-            changed();
+            changed(true);
             tables.written();
             if (!tables.foreign().equals(foreign)) {
                 watcher.violated("I3: " + changes + " changes other programs' routes from\n" + foreign + "\nto\n"
@@ -108,9 +114,52 @@ final class ModelKernel {
         public void close() {}
     }
 
-    private void changed() {
+    private void changed(boolean byAgent) {
         gateways = null;
         dump = null;
+        state = null;
+        watcher.kernelChanged(byAgent);
+    }
+
+    /** What the kernel has. Unlike a dump it is never interrupted. */
+    Dump state() {
+        Dump cached = state;
+        if (cached == null) {
+            cached = tables.state();
+            state = cached;
+            cached.table().routes().stream().filter(Route::intact).forEach(route -> lastRoutes.put(route.dst(), route));
+        }
+        return cached;
+    }
+
+    /** Onlink's route in use to that destination or, if there is none, the last one; null if there never was one. */
+    @Nullable
+    Route lastRoute(Prefix dst) {
+        state();
+        return lastRoutes.get(dst);
+    }
+
+    /** Onlink's route in use to that destination; null if there is none. */
+    @Nullable
+    Route route(Prefix dst) {
+        for (Route route : state().table().routes()) {
+            if (route.intact() && route.dst().equals(dst)) {
+                return route;
+            }
+        }
+        return null;
+    }
+
+    /** Onlink's route through that link, in use or standby; null if there is none. The tunnel's name is empty. */
+    @Nullable
+    Route route(Prefix dst, String link) {
+        for (Route route : state().table().standby()) {
+            if (route.dst().equals(dst) && route.via().link().equals(link)) {
+                return route;
+            }
+        }
+        Route inUse = route(dst);
+        return inUse != null && inUse.via().link().equals(link) ? inUse : null;
     }
 
     /** Cached, because most passes find no change. */
@@ -165,7 +214,7 @@ final class ModelKernel {
     void run(String command) {
         boolean conflicting = agent != null && agent.blocked().stream().anyMatch(dst -> command.contains(dst + " "));
         tables.hand(command);
-        changed();
+        changed(false);
         boolean route = command.startsWith("ip route");
         boolean foreign = route && !command.contains("114");
         boolean adds = command.startsWith("ip route add") || command.startsWith("ip route append");
@@ -178,8 +227,8 @@ final class ModelKernel {
 
     /** Models {@code modprobe -r ipip}. */
     void unloadModule() {
-        tables.linkGone("tunl0");
-        changed();
+        tables.state().links().stream().filter(link -> link.kind().equals("ipip")).forEach(link -> tables.linkGone(link.name()));
+        changed(false);
         notifyAgent();
     }
 

@@ -6,9 +6,12 @@ import io.onlink.gossip.swim.Member;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.route.Outer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,11 @@ final class Network {
     private final SplittableRandom random;
     private final int[][] cuts;
     private final HealthTimer[][] paths;
+    private final List<Filter> filters = new ArrayList<>();
+    private final HealthTimer[][] unfiltered;
+
+    /** A firewall that drops one kind of packet in one direction. */
+    record Filter(SimHost from, SimHost to, Outer drops) {}
 
     /** Healthy while loss and delay are within the limits of {@link Invariants}. */
     final HealthTimer withinLimits = new HealthTimer(true);
@@ -49,10 +57,13 @@ final class Network {
         this.maxDelay = usualDelay;
         this.cuts = new int[hosts + 1][hosts + 1];
         this.paths = new HealthTimer[hosts + 1][hosts + 1];
+        this.unfiltered = new HealthTimer[hosts + 1][hosts + 1];
         for (int a = 1; a <= hosts; a++) {
             for (int b = a + 1; b <= hosts; b++) {
                 paths[a][b] = new HealthTimer(true);
                 paths[b][a] = paths[a][b];
+                unfiltered[a][b] = new HealthTimer(true);
+                unfiltered[b][a] = unfiltered[a][b];
             }
         }
     }
@@ -76,6 +87,33 @@ final class Network {
     void restore(SimHost from, SimHost to) {
         cuts[from.number][to.number]--;
         updatePath(from, to);
+    }
+
+    /** Filters add up too: each needs its own {@link #remove}. */
+    void add(Filter filter) {
+        filters.add(filter);
+        unfiltered(filter.from, filter.to).set(false, world.time().now());
+    }
+
+    void remove(Filter filter) {
+        filters.remove(filter);
+        HealthTimer pair = unfiltered(filter.from, filter.to);
+        pair.set(filters.stream().noneMatch(other -> unfiltered(other.from, other.to) == pair), world.time().now());
+    }
+
+    /** Healthy while there is no filter between two hosts. Gossip passes all filters. */
+    HealthTimer unfiltered(SimHost a, SimHost b) {
+        return unfiltered[a.number][b.number];
+    }
+
+    /** Whether such packets get from one host to the other. Ignores random loss. */
+    boolean carries(SimHost from, SimHost to, Outer outer) {
+        return isOpen(from, to) && (filters.isEmpty() || !filters.contains(new Filter(from, to, outer)));
+    }
+
+    /** Draws whether a packet and its reply both escape random loss. */
+    boolean escapesLoss() {
+        return random.nextDouble() < (1 - loss) * (1 - loss);
     }
 
     /** Called when the power or the link of a host has changed. */
@@ -120,21 +158,30 @@ final class Network {
         int size = size(message);
         boolean stream = size > MAX_DATAGRAM;
         world.time().addToHash(((long) from.number << 40) + ((long) to.ip().bits() << 16) + size);
-        SimHost target = host(to.ip());
+        send(from, to.ip(), stream, target -> target.receive(to, as, message));
+    }
+
+    /** Sends a datagram other than gossip. {@code arrival} runs for each copy that arrives. */
+    void send(SimHost from, Ipv4 to, Consumer<SimHost> arrival) {
+        send(from, to, false, arrival);
+    }
+
+    private void send(SimHost from, Ipv4 to, boolean stream, Consumer<SimHost> arrival) {
+        SimHost target = host(to);
         if (target == null || target == from || !isOpen(from, target) || (!stream && random.nextDouble() < loss)) {
             return;
         }
-        deliver(from, target, as, to, message, stream);
+        deliver(from, target, stream, arrival);
         if (!stream && duplication > 0 && random.nextDouble() < duplication) {
-            deliver(from, target, as, to, message, false);
+            deliver(from, target, false, arrival);
         }
     }
 
-    private void deliver(SimHost from, SimHost target, Contact as, Contact to, Message message, boolean stream) {
+    private void deliver(SimHost from, SimHost target, boolean stream, Consumer<SimHost> arrival) {
         long delay = delay();
         world.time().in(stream ? 3 * delay : delay, () -> {
             if (isOpen(from, target)) {
-                target.receive(to, as, message);
+                arrival.accept(target);
             }
         });
     }
@@ -170,7 +217,7 @@ final class Network {
                 return target.subnet().base().equals(tunnelAddress)
                         && answersThroughTunnel(from, target)
                         && from.guard.passes(target.ip, route.getKey())
-                        && random.nextDouble() < (1 - loss) * (1 - loss);
+                        && escapesLoss();
             }
         }
         return false;
@@ -186,7 +233,8 @@ final class Network {
         Prefix source = host.subnet();
         return answers(host, peer)
                 && peer.guard.passes(host.ip, source)
-                && host.ip.equals(peer.kernel.gateways().get(source));
+                && host.ip.equals(peer.kernel.gateways().get(source))
+ && (!world.plan().hasCarriers() || world.packets().isAnswered(host, peer));
     }
 
     long roundTrip() {

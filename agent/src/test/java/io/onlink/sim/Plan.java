@@ -21,6 +21,9 @@ record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, 
 
     static final long TEN_MINUTES = 600 * VirtualTime.SECOND;
 
+    private static final int MAX_HOSTS_WITH_CARRIERS = 16;
+    private static final int MAX_HOSTS_WITH_ENCRYPTION = 8;
+
     /**
      * A ten-minute run with at most that many hosts. Most runs are small: of 50 hosts at most, half of the runs have up
      * to 4, a fifth have more than 16, and one in 20 has more than 37.
@@ -54,6 +57,16 @@ record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, 
     /** The same run with {@code subnet: auto} on all hosts. */
     Plan withAutoSubnets() {
         return new Plan(seed, hosts, seedHosts, faultPeriod, length, true);
+    }
+
+    /** Whether the hosts have other carriers than the tunnel: in four runs of ten, unless the mesh is large. */
+    boolean hasCarriers() {
+        return hosts <= MAX_HOSTS_WITH_CARRIERS && (seed % 10 == 3 || seed % 10 == 6 || encrypts());
+    }
+
+    /** Whether hosts encrypt: in two of those four, if the mesh is small. Each pair needs several key exchanges. */
+    boolean encrypts() {
+        return hosts <= MAX_HOSTS_WITH_ENCRYPTION && (seed % 10 == 5 || seed % 10 == 8);
     }
 
     /** Prefix length of the subnets that hosts choose. The overlay, a /15, has at most four for each host. */

@@ -107,6 +107,7 @@ final class RouteRetentionChecks {
                 && world.network().lowLoss.healthyFor(now()) > REACHABLE
                 && agent.sinceProbeLost(peer.ip) > REACHABLE;
         boolean answers = world.network().answersThroughTunnel(host, peer)
+                && world.network().unfiltered(host, peer).healthyFor(now()) > REACHABLE
                 && agent.knows(peer.name)
                 && host.kernelHealth.healthyFor(now()) > Invariants.KERNEL_RECOVERY
                 && peer.kernelHealth.healthyFor(now()) > Invariants.KERNEL_RECOVERY;

@@ -1,6 +1,7 @@
 package io.onlink.sim;
 
 import io.onlink.agent.BareAgent;
+import io.onlink.agent.PassReport;
 import io.onlink.daemon.Node;
 import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipIo;
@@ -17,7 +18,11 @@ import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
 import io.onlink.mesh.SubnetChoice;
-import io.onlink.route.Carriers;
+import io.onlink.route.Kernel;
+import io.onlink.route.KernelException;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Protection;
+import io.onlink.route.carrier.Selection;
 import io.onlink.state.BareFiles;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
@@ -63,6 +68,15 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private final long clockBase;
     private final BareAgent agent;
     private final GossipDriver membership;
+    private final Kernel kernel;
+    private final SimUnreachable unreachable;
+
+    /** Null unless the host encrypts. */
+    private final @Nullable SimEncryption encryption;
+
+    /** Null in a run without carriers. */
+    private final @Nullable ModelProbes probes;
+
     private @Nullable Receiver receiver;
     private final List<Runnable> received = new ArrayList<>();
     private final List<Runnable> overdue = new ArrayList<>();
@@ -98,24 +112,34 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         this.clockBase = random.nextLong() >> random.nextInt(2, 40);
         this.startedAt = world.time().now();
         this.cachedPeers = PeerCacheFile.read(host.disk());
+        this.kernel = host.kernel.open(this, () -> !ended);
+        this.unreachable = new SimUnreachable(host);
+        this.encryption = host.setup.encrypts() && !searching ? new SimEncryption(world, host, this, random.split()) : null;
+        this.probes = world.plan().hasCarriers() && !searching ? new ModelProbes(world, host, this, encryption) : null;
+        Node.Settings settings = host.settings();
+        Protection guard = new GuardReconciler(host.guard.open(() -> !ended), host.subnets, was -> {});
         this.node = new Node(
-                host.settings(),
-                host.kernel.open(this, () -> !ended),
-                Carriers.PLAIN,
-                List.of(new GuardReconciler(host.guard.open(() -> !ended), host.subnets, was -> {})),
+                settings,
+                kernel,
+                Selection.of(host.setup.carriers(), host.setup.encrypt(), settings.links(), true),
+                encryption == null ? List.of(guard) : List.of(encryption.protection, guard),
                 new NodeStateFile(host.disk(), host.name),
                 cachedPeers,
                 random);
+        node.reconciler().with(unreachable);
         this.agent = new BareAgent(node, this::now);
         this.membership = node.gossip(this, rejoinStore(), this);
     }
 
     /** Creates the tunnel and joins the mesh. Returns false if the tunnel cannot be created. */
     boolean start() {
+        if (!protect()) {
+            return false;
+        }
         if (searching) {
             search();
         } else if (agent.setUp()) {
-            agent.join(membership, view::keep);
+            agent.join(membership, view::keep, probes == null ? PathFacts.NONE : probes, this::afterPass);
         } else {
             return false;
         }
@@ -126,6 +150,50 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         }
         schedulePass(0);
         return true;
+    }
+
+    /** What the daemon does before the tunnel. Returns false if the kernel fails. */
+    private boolean protect() {
+        try {
+            unreachable.install(kernel);
+            if (host.setup.requires()) {
+                world.invariants().encryptionChecks().started(host);
+            }
+            if (encryption != null) {
+                encryption.start();
+            }
+            if (probes != null) {
+                probes.start();
+            }
+            return true;
+        } catch (KernelException e) {
+            return false;
+        }
+    }
+
+    private void afterPass(PassReport report) {
+        if (encryption != null) {
+            encryption.afterPass(report);
+        }
+        if (probes != null) {
+            probes.afterPass(report);
+        }
+    }
+
+    @Nullable
+    SimEncryption encryption() {
+        return encryption;
+    }
+
+    @Nullable
+    ModelProbes probes() {
+        return probes;
+    }
+
+    /** Called when the result of a probe or the encryption of a pair has changed. */
+    void pathsChanged() {
+        agent.pathsChanged();
+        schedulePass(0);
     }
 
     private void search() {
@@ -212,7 +280,11 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     void leave() {
         membership.leave();
-        var unused = agent.withdraw(); // routes that cannot be removed stay
+        host.storedSubnets = List.of();
+        // Routes that cannot be removed stay, and so do their policies.
+        if (agent.withdraw() && encryption != null) {
+            host.ipsec.flush();
+        }
     }
 
     void pause() {

@@ -8,6 +8,7 @@ import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.ipsec.FakeEspKernel;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.grant.GrantToken;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A host: its kernel, its disk, and its agent, if one runs. */
@@ -46,6 +46,12 @@ final class SimHost {
 
     ModelKernel kernel;
     ModelGuard guard;
+    FakeEspKernel ipsec;
+    final Setup setup;
+
+    /** The state file with the subnets of peers. Faults of the disk leave it alone. */
+    List<Prefix> storedSubnets = List.of();
+
     boolean power = true;
 
     @Nullable
@@ -100,6 +106,8 @@ final class SimHost {
                 : number % 3 == 0 ? List.of(first, Prefix.parse("10.43." + number + ".128/25")) : List.of(first);
         this.kernel = newKernel();
         this.guard = new ModelGuard(world.invariants().watcher(this));
+        this.ipsec = newIpsec();
+        this.setup = version == AgentVersion.OLDER ? Setup.PLAIN : Setup.of(world.plan(), number);
     }
 
     /** Different names with the same hash code: these hosts all want the same subnet first. */
@@ -139,6 +147,12 @@ final class SimHost {
         return new ModelKernel(ip + "/16", nexthopObjects, world.invariants().watcher(this));
     }
 
+    private FakeEspKernel newIpsec() {
+        FakeEspKernel fresh = new FakeEspKernel();
+        fresh.changed = () -> world.invariants().ipsecChanged(this);
+        return fresh;
+    }
+
     /** Sets the underlay's link up or down. */
     void setLink(boolean up) {
         world.log(() -> this + (up ? ": underlay link up" : ": underlay link down"));
@@ -160,6 +174,8 @@ final class SimHost {
         power = false;
         kernel = newKernel();
         guard = new ModelGuard(world.invariants().watcher(this));
+        ipsec = newIpsec();
+        world.invariants().rebooted(this);
         linkUp = true;
         world.network().hostChanged(this);
     }
@@ -316,7 +332,7 @@ final class SimHost {
                 VIEW_MAX_AGE,
                 true,
                 "sim",
-                Set.of());
+                setup.features());
     }
 
     @Override

@@ -25,6 +25,7 @@ final class World {
     private final SplittableRandom random;
     private final VirtualTime time = new VirtualTime();
     private final Network network;
+    private final Packets packets = new Packets(this);
     private final Invariants invariants;
     private final Faults faults;
     private final List<SimHost> hosts = new ArrayList<>();
@@ -84,6 +85,10 @@ final class World {
 
     Network network() {
         return network;
+    }
+
+    Packets packets() {
+        return packets;
     }
 
     Invariants invariants() {

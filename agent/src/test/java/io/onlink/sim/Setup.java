@@ -1,0 +1,69 @@
+package io.onlink.sim;
+
+import io.onlink.config.CarrierSettings;
+import io.onlink.config.CarrierSettings.Direct;
+import io.onlink.config.CarrierSettings.Links;
+import io.onlink.config.CarrierSettings.Mode;
+import io.onlink.config.CarrierSettings.Udp;
+import io.onlink.config.Config.Encrypt;
+import io.onlink.mesh.Feature;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * The settings of one host for carriers and encryption. They stay for the whole run.
+ *
+ * @param segment hosts with the same number are neighbours on a link
+ */
+record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
+    /** The tunnel only. */
+    static final Setup PLAIN = new Setup(carriers(Direct.OFF, Udp.NEVER, Links.SHARED, Mode.IPIP), Encrypt.OFF, 0);
+
+    private static final List<CarrierSettings> CARRIERS = List.of(
+            CarrierSettings.DEFAULT,
+            CarrierSettings.DEFAULT,
+            carriers(Direct.OFF, Udp.ALWAYS, Links.SHARED, Mode.IPIP),
+            carriers(Direct.OFF, Udp.AUTO, Links.PER_PEER, Mode.IPIP),
+            carriers(Direct.OFF, Udp.AUTO, Links.PER_PEER, Mode.GRE),
+            carriers(Direct.AUTO, Udp.AUTO, Links.SHARED, Mode.IPIP));
+
+    private static CarrierSettings carriers(Direct direct, Udp udp, Links links, Mode mode) {
+        return new CarrierSettings(direct, udp, links, mode, 0, Optional.empty());
+    }
+
+    /** Three hosts of four have the settings of their mesh. The others have any, as while these are changed. */
+    static Setup of(Plan plan, int host) {
+        if (!plan.hasCarriers()) {
+            return PLAIN;
+        }
+        SplittableRandom mesh = new SplittableRandom(plan.seed()).split().split().split();
+        SplittableRandom own = new SplittableRandom(mesh.nextLong() + host);
+        CarrierSettings usual = any(CARRIERS, mesh);
+        CarrierSettings carriers = own.nextInt(4) > 0 ? usual : any(CARRIERS, own);
+        Encrypt encrypt = own.nextInt(4) > 0 ? any(List.of(Encrypt.PREFER, Encrypt.REQUIRE), mesh) : any(List.of(Encrypt.values()), own);
+        return new Setup(carriers, plan.encrypts() ? encrypt : Encrypt.OFF, own.nextInt(4) / 3);
+    }
+
+    private static <T> T any(List<T> all, SplittableRandom random) {
+        return all.get(random.nextInt(all.size()));
+    }
+
+    boolean encrypts() {
+        return encrypt != Encrypt.OFF;
+    }
+
+    boolean requires() {
+        return encrypt == Encrypt.REQUIRE;
+    }
+
+    /** What the host advertises, besides the features of its carriers. */
+    Set<Feature> features() {
+        return switch (encrypt) {
+            case OFF -> Set.of();
+            case PREFER -> Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT);
+            case REQUIRE -> Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED);
+        };
+    }
+}

@@ -1,0 +1,47 @@
+package io.onlink.sim;
+
+import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.PeerView;
+import io.onlink.route.Dump;
+import io.onlink.route.Kernel;
+import io.onlink.route.KernelException;
+import io.onlink.route.KnownSubnets;
+import io.onlink.route.UnreachableRoutes;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The unreachable routes of {@code encrypt: require}, like {@code UnreachablePrefixes} without its files. */
+final class SimUnreachable implements UnreachableRoutes {
+    private final SimHost host;
+    private final KnownSubnets known;
+
+    SimUnreachable(SimHost host) {
+        this.host = host;
+        this.known = new KnownSubnets(host.storedSubnets);
+    }
+
+    @Override
+    public Set<Prefix> desired(Dump dump, PeerView view) {
+        if (!host.setup.requires()) {
+            return Set.of();
+        }
+        NavigableSet<Ip> underlay = new TreeSet<>(List.of(host.ip));
+        view.peers().forEach(peer -> underlay.add(peer.nodeIp()));
+        Set<Prefix> networks = new HashSet<>(host.subnets);
+        networks.addAll(dump.networksWithout(List.of("tunl0")));
+        host.storedSubnets = known.update(view, networks, underlay);
+        return Set.copyOf(host.storedSubnets);
+    }
+
+    /** Writes the routes before there are passes. The model kernel refuses none. */
+    void install(Kernel kernel) throws KernelException {
+        if (host.setup.requires()) {
+            Dump dump = kernel.dump();
+            var unused = kernel.apply(UnreachableRoutes.changes(dump, desired(dump, PeerView.EMPTY)));
+        }
+    }
+}
