@@ -123,7 +123,7 @@ public final class Reconciler {
 
     private void ensure(Dump dump) throws KernelException {
         for (Protection protection : protections) {
-            protection.ensure(Plan.EMPTY.keeping(dump.table().routes()));
+            protection.ensure(Plan.EMPTY.keeping(dump.table().all()));
         }
     }
 
@@ -232,7 +232,7 @@ public final class Reconciler {
 
     /** Our routes that are still in the kernel although they are not desired. */
     private static List<Route> remaining(Table before, Table desired, List<Change> applied, List<Failure> failures) {
-        if (before.routes().isEmpty()) {
+        if (before.all().isEmpty()) {
             return List.of();
         }
         Set<Route> deleted = new HashSet<>();
@@ -246,7 +246,7 @@ public final class Reconciler {
         if (failures.isEmpty()) {
             desired.routes().forEach(route -> replaced.add(route.dst()));
         }
-        return before.routes().stream()
+        return before.all().stream()
                 .filter(route -> !deleted.contains(route) && !replaced.contains(route.dst()))
                 .toList();
     }
