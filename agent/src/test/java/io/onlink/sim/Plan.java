@@ -64,7 +64,7 @@ record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, 
         return hosts <= MAX_HOSTS_WITH_CARRIERS && (seed % 10 == 3 || seed % 10 == 6 || encrypts());
     }
 
-    /** Whether hosts encrypt: in two of those four, if the mesh is small. Each pair needs several key exchanges. */
+    /** Whether hosts encrypt: in two of these four runs, if the mesh is small. Each pair needs several key exchanges. */
     boolean encrypts() {
         return hosts <= MAX_HOSTS_WITH_ENCRYPTION && (seed % 10 == 5 || seed % 10 == 8);
     }

@@ -52,6 +52,9 @@ final class World {
 
     private void simulate() {
         long stagger = random.nextLong(1, 10) * VirtualTime.SECOND;
+        if (plan.hasCarriers()) {
+            hosts.forEach(host -> log(() -> host + " has " + host.setup));
+        }
         hosts.forEach(host -> time.in(random.nextLong(stagger), host::start));
         faults.start();
         for (long at = CHECK; at <= plan.length() && invariants.violations().isEmpty(); at += CHECK) {
