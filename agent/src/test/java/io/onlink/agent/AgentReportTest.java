@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
 import io.onlink.mesh.Claims;
 import io.onlink.observe.HistoryRecorder;
 import io.onlink.observe.PassMetrics;
@@ -9,7 +10,6 @@ import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.AgentMetrics;
-import io.onlink.route.LinkCounters;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -25,14 +25,14 @@ class AgentReportTest {
 
     private final DrivenAgent driven;
     private Instant wall = Instant.EPOCH;
-    private final AgentMetrics metrics =
-            new AgentMetrics("0", "0", () -> LinkCounters.ZERO, (InstantSource) () -> wall);
-    private final PassMetrics passMetrics = new PassMetrics(metrics, "tunl0");
+    private final AgentMetrics metrics = new AgentMetrics("0", "0", 128);
+    private final PassMetrics passMetrics = new PassMetrics(metrics, "tunl0", () -> wall);
     private final History history = new History(InstantSource.system());
     private final HistoryRecorder recorder = new HistoryRecorder(history, new ChangeAttribution());
 
     AgentReportTest(boolean nexthopObjects) {
         driven = new DrivenAgent(0, nexthopObjects);
+        metrics.add(passMetrics);
     }
 
     private void step(int seconds) throws InterruptedException {
@@ -125,7 +125,7 @@ class AgentReportTest {
         assertThat(kernelFigures()).isEqualTo(before);
         assertThat(shown("onlink_members{state=\"alive\"}")).containsExactly("onlink_members{state=\"alive\"} 3.0");
         assertThat(shown("onlink_reconciles_total{result=\"error\"}")).hasSize(1);
-        assertThat(driven.status().text())
+        assertThat(Statuses.text(driven.status()))
                 .contains(
                         "tunnel    up\n",
                         "routes    1 of 2\n",

@@ -2,10 +2,12 @@ package io.onlink.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.control.Statuses;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.Advertisements;
+import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.MembershipSnapshot;
@@ -144,7 +146,7 @@ class AgentTest {
         step(0.1);
         assertThat(routes()).isEqualTo(BOTH);
         assertThat(driven.lastReport().members()).isEqualTo(new PassReport.Members(1, 1, 0, 0));
-        assertThat(status().text())
+        assertThat(Statuses.text(status()))
                 .contains(
                         "b  172.16.165.244  10.42.2.0/24  (its agent is silent; its host answers through the tunnel)");
         step(2);
@@ -177,14 +179,14 @@ class AgentTest {
         step(1);
         assertThat(routes()).isEqualTo(BOTH);
         assertThat(status().ready()).isFalse();
-        assertThat(status().trouble()).isEqualTo("the dump of routes was interrupted 5 times");
+        assertThat(status().problems().get(0).text()).isEqualTo("the dump of routes was interrupted 5 times");
     }
 
     @Test
     void aRestartKeepsTheRankOfTheClaim() throws InterruptedException {
         Advertisement former = Claims.one("a 172.16.165.33 10.42.1.0/24 @3");
         Advertisement old =
-                new Advertisement(former.name(), 1234, 8, former.nodeIp(), 5114, former.subnets(), 3, former.version());
+                Advertisements.of(former.name(), 1234, 8, former.nodeIp(), 5114, former.subnets(), 3, former.version());
         List<Advertisement> alive = new ArrayList<>(Claims.of("b 172.16.165.244 10.42.2.0/24 @6"));
         alive.add(old);
         events.gossip(new MembershipSnapshot(alive, Set.of(), List.of(), true));
@@ -222,7 +224,7 @@ class AgentTest {
         Advertisement b = Claims.one("b 172.16.165.244 10.42.2.0/24");
         LocalConstraints atB = new LocalConstraints(
                 b,
-                new ClaimPolicy(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
+                ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty()),
                 Set.of(),
                 Set.of(),
                 Set.of());
@@ -234,7 +236,7 @@ class AgentTest {
     void hostWithTakenSubnetIsToldToChange() throws InterruptedException {
         events.gossip(Claims.alive("b 172.16.165.244 10.42.1.0/24 @1"));
         step(0);
-        assertThat(status().text())
+        assertThat(Statuses.text(status()))
                 .containsPattern(
                         "refused   a: 10.42.1.0/24 overlaps .*; no host routes to this one, choose another --subnet");
     }
@@ -245,7 +247,7 @@ class AgentTest {
         step(0);
         step(10);
         assertThat(routes()).isEqualTo("");
-        assertThat(status().text()).contains("refused   a: the host at 172.16.165.99 has this host's name");
+        assertThat(Statuses.text(status())).contains("refused   a: the host at 172.16.165.99 has this host's name");
     }
 
     @Test
@@ -262,14 +264,14 @@ class AgentTest {
         answer(three, Reachability.SILENT_ALONE);
         step(2);
         assertThat(routes()).isEqualTo(routes);
-        assertThat(status().text()).contains("isolated  no other node is heard; keeping the routes of 3 peers");
+        assertThat(Statuses.text(status())).contains("isolated  no other node is heard; keeping the routes of 3 peers");
         assertThat(driven.lastReport().members()).isEqualTo(new PassReport.Members(0, 3, 3, 0));
 
         events.gossip(Claims.alive("b 172.16.165.244 10.42.2.0/24"));
         answer(three, Reachability.SILENT);
         step(1.5);
         assertThat(routes()).isEqualTo("10.42.2.0/24 via 172.16.165.244 dev tunl0 proto onlink onlink\n");
-        assertThat(status().text()).doesNotContain("isolated");
+        assertThat(Statuses.text(status())).doesNotContain("isolated");
     }
 
     private void answer(String claims, Reachability answer) {
@@ -283,7 +285,7 @@ class AgentTest {
                 c.alive(), Set.of(), List.of(new MembershipSnapshot.Malformed("x~1", "truncated message")), true));
         step(0);
         assertThat(routes()).isEqualTo(ONLY_C);
-        assertThat(status().text()).contains("refused   x~1: truncated message");
+        assertThat(Statuses.text(status())).contains("refused   x~1: truncated message");
     }
 
     @ParameterizedTest
@@ -345,7 +347,7 @@ class AgentTest {
     void aRestartSupersedesThePreviousRun(long generation) throws InterruptedException {
         Advertisement a = Claims.one("a 172.16.165.33 10.42.1.0/24 @3");
         Advertisement former =
-                new Advertisement(a.name(), 1234, generation, a.nodeIp(), 5114, a.subnets(), 3, a.version());
+                Advertisements.of(a.name(), 1234, generation, a.nodeIp(), 5114, a.subnets(), 3, a.version());
         events.gossip(new MembershipSnapshot(List.of(former), Set.of(), List.of(), true));
         step(0);
         assertThat(driven.advertised.get(0).supersedes(former)).isTrue();
@@ -382,7 +384,7 @@ class AgentTest {
         events.kernelChanged();
         step(1);
         assertThat(routes()).isEqualTo(ONLY_C);
-        assertThat(status().text())
+        assertThat(Statuses.text(status()))
                 .contains("refused   b: 10.42.2.0/24 overlaps 10.42.2.8/30, which this host is connected to");
     }
 }

@@ -1,5 +1,6 @@
 package io.onlink.agent;
 
+import io.onlink.control.Statuses;
 import io.onlink.daemon.Node;
 import io.onlink.gossip.Membership;
 import io.onlink.inet.Prefix;
@@ -183,7 +184,7 @@ afterPass.accept(report);
     /** The text of {@code onlink status}. */
     public String text() {
         PassReport report = last;
-        return report == null ? "" : report.status().text();
+        return report == null ? "" : Statuses.text(report.status());
     }
 
     /** Destinations for which another program has a route. */

@@ -1,15 +1,18 @@
 package io.onlink.daemon.warmup;
 
-import io.onlink.cli.Commands;
 import io.onlink.cli.ControlClient;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
-import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.daemon.Platform;
+import io.onlink.daemon.Startup;
+import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.LibC;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.route.Kernel;
 import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -86,9 +89,10 @@ public final class CdsWarmup {
                 for (String page : List.of("/livez", "/readyz", "/metrics")) {
                     client.request("GET", page);
                 }
-                command("status", "--run-dir", directory.resolve(node).toString());
-                command("history", "--run-dir", directory.resolve(node).toString());
-                command("leave", "--run-dir", directory.resolve(node).toString());
+                for (String command : List.of("status", "history", "leave")) {
+                    String[] arguments = {command, "--run-dir=" + directory.resolve(node)};
+                    new OnlinkCommand(config -> 0).run(arguments, Map.of());
+                }
             }
             first.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
             second.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
@@ -153,30 +157,31 @@ public final class CdsWarmup {
             "--run-dir=" + own,
             "--state-dir=" + own
         };
-        Commands commands = new Commands(
-                build::toString,
-                config -> new Daemon(
-                                config,
-                                build,
-                                linux -> new DryRunKernel(
-                                        linux, Ipv4.parse(nodeIp), Prefix.parse(subnet), routed::countDown))
-                        .run(),
-                place -> 0,
-                (config, fix, json, out) -> 0,
-                ConfigFileCheck::problems);
-        Thread thread = Worker.thread("warmup-" + number, () -> new OnlinkCommand(commands).run(arguments, Map.of()));
+        OnlinkCommand command = new OnlinkCommand(
+                config -> new Daemon(config, build, dryRun(Ipv4.parse(nodeIp), Prefix.parse(subnet)), false).run());
+        Thread thread = Worker.thread("warmup-" + number, () -> command.run(arguments, Map.of()));
         thread.start();
         return thread;
     }
 
-    private void command(String... arguments) {
-        new OnlinkCommand(new Commands(
-                        build::toString,
-                        config -> 0,
-                        place -> 0,
-                        (config, fix, json, out) -> 0,
-                        ConfigFileCheck::problems))
-                .run(arguments, Map.of());
+    /** Takes no lock, writes nothing to the kernel, and has no guard, encryption, probes, workloads or host checks. */
+    private Platform dryRun(Ipv4 nodeIp, Prefix subnet) {
+        return new Platform() {
+            @Override
+            public AutoCloseable lock() {
+                return () -> {};
+            }
+
+            @Override
+            public Kernel kernel(LinuxKernel linux, OriginalState original) {
+                return new DryRunKernel(linux, nodeIp, subnet, routed::countDown);
+            }
+
+            @Override
+            public Routing addSubsystems(Startup startup, Daemon.Shared shared) {
+                return Routing.PLAIN;
+            }
+        };
     }
 
     private static void clear(Path directory) throws IOException {

@@ -1,8 +1,8 @@
 package io.onlink.observe.metrics;
 
 import io.onlink.gossip.swim.Message;
-import io.onlink.ipsec.PairStatus;
-import io.onlink.probe.PathVerdict;
+import io.onlink.status.PairStatus;
+import io.onlink.status.PathVerdict;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +15,14 @@ import java.util.Locale;
 record Label(String name, List<String> values) {
     /** Replaces every value that is not listed. */
     static final String OTHER = "other";
+
+    boolean isOpen() {
+        return values.isEmpty();
+    }
+
+    boolean allows(String value) {
+        return isOpen() || values.contains(value);
+    }
 
     static Label of(String name, String... values) {
         return new Label(name, List.of(values));

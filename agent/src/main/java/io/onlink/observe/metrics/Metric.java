@@ -2,11 +2,12 @@ package io.onlink.observe.metrics;
 
 import io.onlink.crypto.RejectReason;
 import io.onlink.guard.DropReason;
-import io.onlink.host.HostProblem;
 import io.onlink.mesh.Rejection;
+import io.onlink.status.Code;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** All metrics of the agent. The table in docs/monitoring.md is generated from this list. */
 public enum Metric {
@@ -89,7 +90,12 @@ public enum Metric {
             Type.GAUGE,
             "onlink_host_obstacles",
             "Problems of this host that may block mesh traffic; 'onlink status' names each",
-            new Label("kind", HostProblem.Kind.labels())),
+            new Label(
+                    "kind",
+                    Arrays.stream(Code.values())
+                            .filter(Code::isObstacle)
+                            .map(Code::label)
+                            .toList())),
     RECONCILE_DURATION(
             Type.HISTOGRAM,
             "onlink_reconcile_duration_seconds",
@@ -176,6 +182,29 @@ public enum Metric {
             "onlink_tunnel_overhead_bytes_total",
             "Bytes of outer headers in the underlay, 20 for each packet",
             Label.direction()),
+    CARRIER_BYTES(
+            Type.COUNTER,
+            "onlink_carrier_bytes_total",
+            "Bytes through the links of a carrier, without outer headers; direct has no link and so no series",
+            Label.open("carrier"),
+            Label.direction()),
+    CARRIER_PACKETS(
+            Type.COUNTER,
+            "onlink_carrier_packets_total",
+            "Packets through the links of a carrier; direct has no link and so no series",
+            Label.open("carrier"),
+            Label.direction()),
+    CARRIER_OVERHEAD(
+            Type.COUNTER,
+            "onlink_carrier_overhead_bytes_total",
+            "Bytes of a carrier's outer headers, without those of ESP; direct has no link and so no series",
+            Label.open("carrier"),
+            Label.direction()),
+    CARRIER_PEERS(
+            Type.GAUGE,
+            "onlink_carrier_peers",
+            "Number of peers by the carrier in use; a peer counts twice if IPv4 and IPv6 use different carriers",
+            Label.open("carrier")),
     PEER_ROUTE_INSTALLED(
             Type.GAUGE,
             "onlink_peer_route_installed",
@@ -399,9 +428,43 @@ public enum Metric {
         return series.substring(0, series.length() - suffix.length());
     }
 
-    /** Whether the label with this index has the value. */
-    boolean knows(int label, String value) {
-        return labels.get(label).values().contains(value);
+    /** Whether the same series always exist. They are 0 until they are set. */
+    boolean isFixed() {
+        return this != PROBE_UP && labels.stream().noneMatch(Label::isOpen);
+    }
+
+    /** The label values of all series of a metric that {@link #isFixed}. */
+    List<List<String>> combinations() {
+        List<List<String>> all = List.of(List.of());
+        for (Label label : labels) {
+            all = all.stream()
+                    .flatMap(first -> label.values().stream()
+                            .map(next -> Stream.concat(first.stream(), Stream.of(next))
+                                    .toList()))
+                    .toList();
+        }
+        return all;
+    }
+
+    /** Checks label values, and replaces them as {@link Readings} describes. */
+    List<String> listed(String... values) {
+        if (values.length != labels.size()) {
+            throw new IllegalArgumentException(series + " has " + labels.size() + " labels, not " + values.length);
+        }
+        String[] listed = new String[values.length];
+        for (int i = 0; i < values.length; i++) {
+            Label label = labels.get(i);
+            listed[i] = label.allows(values[i]) ? values[i] : Label.OTHER;
+            if (!label.allows(listed[i])) {
+                throw new IllegalArgumentException(
+                        series + " has no " + label.name() + " '" + values[i] + "'; it has " + label.values());
+            }
+        }
+        return List.of(listed);
+    }
+
+    List<String> labelNames() {
+        return labels.stream().map(Label::name).toList();
     }
 
     /** An info is a gauge with the value 1. Its labels hold the information. */
