@@ -54,12 +54,18 @@ public final class BareAgent {
     }
 
     /** Creates the loop. {@code keep} stores the peers for the next run, and {@code afterPass} gets each report. */
-    public void join(Membership membership, Consumer<List<Advertisement>> keep, PathFacts paths, Consumer<PassReport> afterPass) {
-        agent = node.agent(
-                node.context(membership, events, clock).storePeers(keep).paths(paths).reportTo(report -> {
-last = report;
-afterPass.accept(report);
-}));
+    public void join(
+            Membership membership,
+            Consumer<List<Advertisement>> keep,
+            PathFacts paths,
+            Consumer<PassReport> afterPass) {
+        agent = node.agent(node.context(membership, events, clock)
+                .storePeers(keep)
+                .paths(paths)
+                .reportTo(report -> {
+                    last = report;
+                    afterPass.accept(report);
+                }));
         due = clock.getAsLong();
     }
 

@@ -154,7 +154,8 @@ public final class FakeKernel implements Kernel, Links {
     }
 
     private static Link with(Link link, int mtu, boolean up, List<Link.Address> addresses) {
-        return new Link(link.name(), link.kind(), mtu, up, addresses, link.local(), link.remote(), List.of(), link.tunnel());
+        return new Link(
+                link.name(), link.kind(), mtu, up, addresses, link.local(), link.remote(), List.of(), link.tunnel());
     }
 
     private void rename(String name, String to) {
@@ -244,7 +245,11 @@ public final class FakeKernel implements Kernel, Links {
                 tables.table(tunnel, links).withUnreachable(unreachable),
                 tables.foreignHops(),
                 nexthopObjects,
-                Set.of(), forwarding, false, Set.of(), Set.copyOf(udpPorts));
+                Set.of(),
+                forwarding,
+                false,
+                Set.of(),
+                Set.copyOf(udpPorts));
     }
 
     private Link asDumped(Link link) {
@@ -336,7 +341,9 @@ public final class FakeKernel implements Kernel, Links {
         if (refused.contains(route.dst())) {
             return "EINVAL";
         }
-        return route.nexthop() == 0 || !links.containsKey(tunnel) ? down(route.via().linkOr(tunnel)) : "";
+        return route.nexthop() == 0 || !links.containsKey(tunnel)
+                ? down(route.via().linkOr(tunnel))
+                : "";
     }
 
     private String down(String device) {
@@ -347,8 +354,16 @@ public final class FakeKernel implements Kernel, Links {
     private static FakeTables.Fib fib(Route route, String tunnel) {
         boolean plain = route.nexthop() == 0;
         Via via = route.via();
-        return new FakeTables.Fib(route.dst(), route.standby() ? Route.STANDBY_METRIC : 0, "onlink", route.nexthop(),
-                plain && via.form() != Via.Form.LINK ? route.gateway() : Ipv4.ANY, plain ? via.linkOr(tunnel) : "", plain && via.isTunnel(), via.source(), route.mtu());
+        return new FakeTables.Fib(
+                route.dst(),
+                route.standby() ? Route.STANDBY_METRIC : 0,
+                "onlink",
+                route.nexthop(),
+                plain && via.form() != Via.Form.LINK ? route.gateway() : Ipv4.ANY,
+                plain ? via.linkOr(tunnel) : "",
+                plain && via.isTunnel(),
+                via.source(),
+                route.mtu());
     }
 
     private FakeTables.Hop hop(Nexthop nexthop) {
@@ -397,7 +412,13 @@ public final class FakeKernel implements Kernel, Links {
         } else if (change instanceof Change.WriteDevice write) {
             return writeDevice(write);
         } else if (change instanceof Change.SetLooseFilter set) {
-            links.computeIfPresent(set.link(), (n, l) -> with(l, l.local(), l.remote(), new Link.Tunnel(l.tunnel().header(), l.tunnel().device(), true)));
+            links.computeIfPresent(
+                    set.link(),
+                    (n, l) -> with(
+                            l,
+                            l.local(),
+                            l.remote(),
+                            new Link.Tunnel(l.tunnel().header(), l.tunnel().device(), true)));
         } else if (change instanceof Change.SetUdpPort port) {
             return set(udpPorts, port.port(), port.open());
         }
@@ -412,18 +433,27 @@ public final class FakeKernel implements Kernel, Links {
         }
         if (links.values().stream()
                 .flatMap(link -> link.tunnel().device().stream())
-                .anyMatch(other -> !other.name().equals(device.name()) && other.endpoints().equals(device.endpoints()))) {
+                .anyMatch(other ->
+                        !other.name().equals(device.name()) && other.endpoints().equals(device.endpoints()))) {
             return "EEXIST";
         }
         if (!write.exists()) {
             add(new Link(device.name(), device.kind(), 1480, false, List.of()));
         }
-        links.computeIfPresent(device.name(), (n, l) -> with(l, device.local(), device.remote(), new Link.Tunnel(device.header(), Optional.of(device), l.tunnel().loose())));
+        links.computeIfPresent(
+                device.name(),
+                (n, l) -> with(
+                        l,
+                        device.local(),
+                        device.remote(),
+                        new Link.Tunnel(
+                                device.header(), Optional.of(device), l.tunnel().loose())));
         return "";
     }
 
     private static Link with(Link link, Ipv4 local, Ipv4 remote, Link.Tunnel details) {
-        return new Link(link.name(), link.kind(), link.mtu(), link.up(), link.addresses(), local, remote, List.of(), details);
+        return new Link(
+                link.name(), link.kind(), link.mtu(), link.up(), link.addresses(), local, remote, List.of(), details);
     }
 
     /** Whether there is an ipip link with the same local and remote address. The kernel allows only one. */

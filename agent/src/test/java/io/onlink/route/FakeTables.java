@@ -25,7 +25,16 @@ final class FakeTables {
     private final Map<Long, Hop> hops = new TreeMap<>();
 
     /** A route. Its key is destination and metric. With a nexthop object it has no device and gateway of its own. */
-    record Fib(Prefix dst, int metric, String protocol, long nhid, Ipv4 gateway, String device, boolean onlink, Ipv4 source, int mtu) {
+    record Fib(
+            Prefix dst,
+            int metric,
+            String protocol,
+            long nhid,
+            Ipv4 gateway,
+            String device,
+            boolean onlink,
+            Ipv4 source,
+            int mtu) {
         Fib(Prefix dst, int metric, String protocol, long nhid, Ipv4 gateway, String device, boolean onlink) {
             this(dst, metric, protocol, nhid, gateway, device, onlink, Ipv4.ANY, 0);
         }
@@ -155,7 +164,16 @@ final class FakeTables {
 
     void rename(String device, String to) {
         routes.replaceAll(fib -> fib.device().equals(device)
-                ? new Fib(fib.dst(), fib.metric(), fib.protocol(), fib.nhid(), fib.gateway(), to, fib.onlink(), fib.source(), fib.mtu())
+                ? new Fib(
+                        fib.dst(),
+                        fib.metric(),
+                        fib.protocol(),
+                        fib.nhid(),
+                        fib.gateway(),
+                        to,
+                        fib.onlink(),
+                        fib.source(),
+                        fib.mtu())
                 : fib);
         hops.replaceAll((id, hop) ->
                 hop.device().equals(device) ? new Hop(id, hop.protocol(), hop.gateway(), to, hop.member()) : hop);
@@ -216,7 +234,9 @@ final class FakeTables {
             Via via = Via.gateway(route.device(), route.source());
             return new Route(route.dst(), route.gateway(), 0, route.mtu(), true, via, standby);
         }
-        if (link != null && link.tunnel().device().isPresent() && route.gateway().equals(Ipv4.ANY)) {
+        if (link != null
+                && link.tunnel().device().isPresent()
+                && route.gateway().equals(Ipv4.ANY)) {
             return new Route(route.dst(), link.remote(), 0, route.mtu(), true, Via.peerLink(link.name()), standby);
         }
         boolean intact = route.onlink() && route.device().equals(tunnel) && (route.metric() == 0 || standby);

@@ -37,7 +37,8 @@ final class CarrierChecks {
         }
         Dump state = host.kernel.state();
         for (Device device : state.devices()) {
-            if (state.table().all().stream().noneMatch(route -> route.via().link().equals(device.name()))) {
+            if (state.table().all().stream()
+                    .noneMatch(route -> route.via().link().equals(device.name()))) {
                 violated(host + " keeps the unused link " + device.name());
             }
         }
@@ -48,15 +49,20 @@ final class CarrierChecks {
         boolean refused = !encrypted && (host.setup.requires() || peer.setup.requires());
         String best = bestLink(host, peer, encrypted, refused);
         if (!route.via().link().equals(best)) {
-            violated(host + " has the route " + route + ", expected one through " + (best.isEmpty() ? "the tunnel" : best));
+            violated(host + " has the route " + route + ", expected one through "
+                    + (best.isEmpty() ? "the tunnel" : best));
         }
         if (world.packets().arrives(host, route, peer) == refused) {
-            violated("packets from " + host + " to " + peer + (refused ? " arrive" : " do not arrive") + " by " + route);
+            violated(
+                    "packets from " + host + " to " + peer + (refused ? " arrive" : " do not arrive") + " by " + route);
         }
         if (!refused && Packets.isReadable(host, route) == encrypted) {
             violated("packets from " + host + " to " + peer + (encrypted ? " are not encrypted" : " are encrypted"));
         }
-        if (encrypted && Outer.ALL.stream().anyMatch(outer -> host.ipsec.accepts(new FakeEspKernel.Packet(Packets.header(peer.ip, host.ip, outer), null, null)))) {
+        if (encrypted
+                && Outer.ALL.stream()
+                        .anyMatch(outer -> host.ipsec.accepts(
+                                new FakeEspKernel.Packet(Packets.header(peer.ip, host.ip, outer), null, null)))) {
             violated(host + " accepts unencrypted packets from " + peer);
         }
     }
@@ -74,7 +80,10 @@ final class CarrierChecks {
         if (refused) {
             return "";
         }
-        if (ours.direct() == Direct.AUTO && theirs.direct() == Direct.AUTO && !encrypted && host.setup.segment() == peer.setup.segment()) {
+        if (ours.direct() == Direct.AUTO
+                && theirs.direct() == Direct.AUTO
+                && !encrypted
+                && host.setup.segment() == peer.setup.segment()) {
             return "eth0";
         }
         if (ours.mode() == Mode.GRE && theirs.mode() == Mode.GRE) {

@@ -17,7 +17,8 @@ final class CarrierFaults {
     }
 
     List<Runnable> kinds() {
-        List<Runnable> kinds = new ArrayList<>(List.of(() -> drop(Outer.IPIP), () -> drop(Outer.IPIP), this::dropOther, this::deleteLink));
+        List<Runnable> kinds = new ArrayList<>(
+                List.of(() -> drop(Outer.IPIP), () -> drop(Outer.IPIP), this::dropOther, this::deleteLink));
         if (world.plan().encrypts()) {
             kinds.addAll(List.of(() -> drop(Outer.ESP), () -> drop(Outer.ESP), this::ipsecRejectsChanges));
         }
@@ -31,7 +32,9 @@ final class CarrierFaults {
     /** A firewall drops such packets from one host to one other or to all, and often also the other way. */
     private void drop(Outer outer) {
         SimHost host = faults.randomHost();
-        List<SimHost> peers = faults.random.nextBoolean() ? List.of(faults.otherHost(host)) : world.hosts().stream().filter(other -> other != host).toList();
+        List<SimHost> peers = faults.random.nextBoolean()
+                ? List.of(faults.otherHost(host))
+                : world.hosts().stream().filter(other -> other != host).toList();
         boolean bothWays = faults.random.nextBoolean();
         List<Network.Filter> filters = new ArrayList<>();
         for (SimHost peer : peers) {
@@ -57,7 +60,8 @@ final class CarrierFaults {
         if (devices.isEmpty()) {
             return;
         }
-        String command = "ip link del " + devices.get(faults.random.nextInt(devices.size())).name();
+        String command = "ip link del "
+                + devices.get(faults.random.nextInt(devices.size())).name();
         world.invariants().checkRepair(host, () -> {
             world.log(() -> "at " + host + ": " + command);
             host.kernelHealth.restart(world.time().now());

@@ -52,7 +52,10 @@ final class EncryptionChecks {
                 owners.put(route.dst(), owner);
             }
         }
-        owners.entrySet().removeIf(one -> host.left || !one.getValue().subnets.contains(one.getKey()) || host.subnets.contains(one.getKey()));
+        owners.entrySet()
+                .removeIf(one -> host.left
+                        || !one.getValue().subnets.contains(one.getKey())
+                        || host.subnets.contains(one.getKey()));
         for (Prefix subnet : owners.keySet()) {
             if (table.unreachable().stream().noneMatch(dst -> dst.contains(subnet))
                     && table.all().stream().noneMatch(route -> route.dst().contains(subnet))) {

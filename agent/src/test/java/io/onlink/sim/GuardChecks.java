@@ -86,7 +86,9 @@ final class GuardChecks {
         }
         for (Route route : state.table().all()) {
             Outer outer = Packets.outer(state, route);
-            if (route.intact() && !host.guard.passes(outer, Packets.linkFrom(host, route.gateway(), outer), route.gateway(), route.dst())) {
+            if (route.intact()
+                    && !host.guard.passes(
+                            outer, Packets.linkFrom(host, route.gateway(), outer), route.gateway(), route.dst())) {
                 gaps.add("drops what comes back by its route " + route);
             }
         }
@@ -117,7 +119,9 @@ final class GuardChecks {
             if (quiet
                     && same
                     && host.kernelHealth.since() == changedAt
-                    && (!host.guard.isIntact() || host.guard.hasUnknownSource() || !gaps(host).isEmpty())) {
+                    && (!host.guard.isIntact()
+                            || host.guard.hasUnknownSource()
+                            || !gaps(host).isEmpty())) {
                 violated(host + " has not repaired its guard after 3 s: " + host.guard.table());
             }
         });
@@ -133,8 +137,10 @@ final class GuardChecks {
             violated(host + " admits " + host.guard.table() + " at the end, expected " + want);
         }
         CarrierTable carriers = host.guard.carriers();
-        Set<String> links = host.kernel.state().devices().stream().map(Device::name).collect(Collectors.toSet());
-        if (!host.guard.checkedLinks().equals(links) || !(carriers.rules().isEmpty() || carriers.addresses().equals(want))) {
+        Set<String> links =
+                host.kernel.state().devices().stream().map(Device::name).collect(Collectors.toSet());
+        if (!host.guard.checkedLinks().equals(links)
+                || !(carriers.rules().isEmpty() || carriers.addresses().equals(want))) {
             violated(host + " has " + carriers + " at the end, expected " + links + " and " + want);
         }
         gaps(host).forEach(gap -> violated(host + " " + gap + " at the end"));

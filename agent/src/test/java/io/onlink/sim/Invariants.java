@@ -226,7 +226,8 @@ final class Invariants {
 
     /** Called after each change of a state or policy. Only agents make those. */
     void ipsecChanged(SimHost host) {
-        world.log(() -> host + " has IPsec policies: " + host.ipsec.policies().size() + ", states: " + host.ipsec.states().size());
+        world.log(() -> host + " has IPsec policies: " + host.ipsec.policies().size() + ", states: "
+                + host.ipsec.states().size());
         world.time().addToHash(host.ipsec.policies().size());
         if (host.agent == null) {
             violated("I7: " + host + " changes IPsec without an agent");
@@ -248,7 +249,8 @@ final class Invariants {
     }
 
     private void checkSettled(SimHost host, List<Change> changes) {
-        if (isSettled() && !changes.stream().allMatch(change -> change instanceof Change.SetUdpPort port && !port.open())) {
+        if (isSettled()
+                && !changes.stream().allMatch(change -> change instanceof Change.SetUdpPort port && !port.open())) {
             violated("I10: " + host + " still writes " + changes);
         }
     }

@@ -147,7 +147,9 @@ final class ModelGuard {
 
     /** The links for one peer that a rule checks. */
     Set<String> checkedLinks() {
-        return carriers.rulesOf(GuardRule.PeerLink.class).stream().map(GuardRule.PeerLink::link).collect(Collectors.toSet());
+        return carriers.rulesOf(GuardRule.PeerLink.class).stream()
+                .map(GuardRule.PeerLink::link)
+                .collect(Collectors.toSet());
     }
 
     static boolean admits(GuardTable table, Ipv4 outer, Prefix inner) {

@@ -221,7 +221,9 @@ final class ModelKernel {
 
     /** Models {@code modprobe -r ipip}. */
     void unloadModule() {
-        tables.state().links().stream().filter(link -> link.kind().equals("ipip")).forEach(link -> tables.linkGone(link.name()));
+        tables.state().links().stream()
+                .filter(link -> link.kind().equals("ipip"))
+                .forEach(link -> tables.linkGone(link.name()));
         changed(false);
         notifyAgent();
     }

@@ -72,7 +72,9 @@ final class ModelProbes implements PathFacts {
         for (Target target : Target.after(result, report.news().alive(), this, Family.IPV4)) {
             Path path = before.get(target.hop().peer().name());
             Way way = target.hop().way();
-            if (path == null || !path.target.hop().way().endpoint().equals(way.endpoint()) || !path.target.addresses().equals(target.addresses())) {
+            if (path == null
+                    || !path.target.hop().way().endpoint().equals(way.endpoint())
+                    || !path.target.addresses().equals(target.addresses())) {
                 path = new Path(target);
             } else if (!path.target.hop().way().via().equals(way.via())) {
                 path.streakInUse = 0;
@@ -132,7 +134,8 @@ final class ModelProbes implements PathFacts {
     private boolean answersTrial(Target target, Way way, SimHost peer) {
         ModelProbes theirs = peer.agent == null || peer.agent.paused() ? null : peer.agent.probes();
         Path back = theirs == null ? null : theirs.paths.get(host.name);
-        Way reply = back == null ? null : way(back.target, way.carrier().format().id());
+        Way reply =
+                back == null ? null : way(back.target, way.carrier().format().id());
         return reply != null
                 && target.hop().peer().subnets().contains(peer.subnet())
                 && arrives(host, way, peer)
@@ -140,7 +143,8 @@ final class ModelProbes implements PathFacts {
     }
 
     private boolean arrives(SimHost from, Way way, SimHost to) {
-        return world.packets().arrives(from, from.kernel.route(to.subnet(), way.via().link()), to);
+        return world.packets()
+                .arrives(from, from.kernel.route(to.subnet(), way.via().link()), to);
     }
 
     private static @Nullable Way way(Target target, int format) {
@@ -171,7 +175,9 @@ final class ModelProbes implements PathFacts {
         if (path == null || family != Family.IPV4) {
             return Trial.UNKNOWN;
         }
-        return !path.target.routed() || path.streakInUse <= -SILENT ? Trial.FAILS : path.streakInUse > 0 ? Trial.PASSES : Trial.UNKNOWN;
+        return !path.target.routed() || path.streakInUse <= -SILENT
+                ? Trial.FAILS
+                : path.streakInUse > 0 ? Trial.PASSES : Trial.UNKNOWN;
     }
 
     @Override
@@ -194,7 +200,9 @@ final class ModelProbes implements PathFacts {
     @Override
     public Optional<String> neighbourOn(Ipv4 nodeIp) {
         int number = SimHost.number(nodeIp);
-        boolean near = number > 0 && number <= world.hosts().size() && world.hosts().get(number - 1).setup.segment() == host.setup.segment();
+        boolean near = number > 0
+                && number <= world.hosts().size()
+                && world.hosts().get(number - 1).setup.segment() == host.setup.segment();
         return near && host.linkUp ? Optional.of("eth0") : Optional.empty();
     }
 }

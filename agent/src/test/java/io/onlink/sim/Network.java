@@ -98,7 +98,9 @@ final class Network {
     void remove(Filter filter) {
         filters.remove(filter);
         HealthTimer pair = unfiltered(filter.from, filter.to);
-        pair.set(filters.stream().noneMatch(other -> unfiltered(other.from, other.to) == pair), world.time().now());
+        pair.set(
+                filters.stream().noneMatch(other -> unfiltered(other.from, other.to) == pair),
+                world.time().now());
     }
 
     /** Healthy while there is no filter between two hosts. Gossip passes all filters. */
@@ -234,7 +236,7 @@ final class Network {
         return answers(host, peer)
                 && peer.guard.passes(host.ip, source)
                 && host.ip.equals(peer.kernel.gateways().get(source))
- && (!world.plan().hasCarriers() || world.packets().isAnswered(host, peer));
+                && (!world.plan().hasCarriers() || world.packets().isAnswered(host, peer));
     }
 
     long roundTrip() {

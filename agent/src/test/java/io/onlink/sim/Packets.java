@@ -24,7 +24,8 @@ final class Packets {
 
     /** Whether a packet gets a reply by the routes in use. A host that has deleted its route is taken to have it still. */
     boolean isAnswered(SimHost host, SimHost peer) {
-        return arrives(host, host.kernel.lastRoute(peer.subnet()), peer) && arrives(peer, peer.kernel.route(host.subnet()), host);
+        return arrives(host, host.kernel.lastRoute(peer.subnet()), peer)
+                && arrives(peer, peer.kernel.route(host.subnet()), host);
     }
 
     /** Whether a packet that takes this route is delivered at that host. False without a route. */
@@ -37,7 +38,9 @@ final class Packets {
             return from.setup.segment() == to.setup.segment() && to.guard.passes(null, "", from.ip, from.subnet());
         }
         Packet packet = leaving(from, route, outer).orElse(null);
-        if (packet == null || !world.network().carries(from, to, packet.state() == null ? outer : Outer.ESP) || !to.ipsec.accepts(packet)) {
+        if (packet == null
+                || !world.network().carries(from, to, packet.state() == null ? outer : Outer.ESP)
+                || !to.ipsec.accepts(packet)) {
             return false;
         }
         Dump there = to.kernel.state();
@@ -52,13 +55,18 @@ final class Packets {
     /** Whether packets that take this route can be read in the underlay. */
     static boolean isReadable(SimHost from, Route route) {
         Outer outer = outer(from.kernel.state(), route);
-        return outer == null || leaving(from, route, outer).filter(packet -> packet.state() == null).isPresent();
+        return outer == null
+                || leaving(from, route, outer)
+                        .filter(packet -> packet.state() == null)
+                        .isPresent();
     }
 
     /** The outer packet after IPsec. Empty if a policy drops it, or if the link has a former node IP as its source. */
     private static Optional<Packet> leaving(SimHost from, Route route, Outer outer) {
         Link link = link(from.kernel.state(), route.via().link());
-        return link != null && !link.local().equals(from.ip) ? Optional.empty() : from.ipsec.send(header(from.ip, route.gateway(), outer));
+        return link != null && !link.local().equals(from.ip)
+                ? Optional.empty()
+                : from.ipsec.send(header(from.ip, route.gateway(), outer));
     }
 
     static EspPolicy.Selector header(Ipv4 from, Ipv4 to, Outer outer) {
@@ -83,7 +91,10 @@ final class Packets {
         if (outer != null) {
             String kind = outer.equals(Outer.GRE) ? "gre" : "ipip";
             for (Link link : host.kernel.state().links()) {
-                if (link.remote().equals(sender) && link.local().equals(host.ip) && link.up() && link.kind().equals(kind)) {
+                if (link.remote().equals(sender)
+                        && link.local().equals(host.ip)
+                        && link.up()
+                        && link.kind().equals(kind)) {
                     return link.name();
                 }
             }

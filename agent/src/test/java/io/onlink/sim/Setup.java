@@ -38,11 +38,14 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
         if (!plan.hasCarriers()) {
             return PLAIN;
         }
-        SplittableRandom mesh = new SplittableRandom(plan.seed()).split().split().split();
+        SplittableRandom mesh =
+                new SplittableRandom(plan.seed()).split().split().split();
         SplittableRandom own = new SplittableRandom(mesh.nextLong() + host);
         CarrierSettings usual = any(CARRIERS, mesh);
         CarrierSettings carriers = own.nextInt(4) > 0 ? usual : any(CARRIERS, own);
-        Encrypt encrypt = own.nextInt(4) > 0 ? any(List.of(Encrypt.PREFER, Encrypt.REQUIRE), mesh) : any(List.of(Encrypt.values()), own);
+        Encrypt encrypt = own.nextInt(4) > 0
+                ? any(List.of(Encrypt.PREFER, Encrypt.REQUIRE), mesh)
+                : any(List.of(Encrypt.values()), own);
         return new Setup(carriers, plan.encrypts() ? encrypt : Encrypt.OFF, own.nextInt(4) / 3);
     }
 

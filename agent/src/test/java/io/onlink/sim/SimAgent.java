@@ -115,7 +115,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         this.cachedPeers = PeerCacheFile.read(host.disk());
         this.kernel = host.kernel.open(this, () -> !ended);
         this.unreachable = new SimUnreachable(host);
-        this.encryption = host.setup.encrypts() && !searching ? new SimEncryption(world, host, this, random.split()) : null;
+        this.encryption =
+                host.setup.encrypts() && !searching ? new SimEncryption(world, host, this, random.split()) : null;
         this.probes = world.plan().hasCarriers() && !searching ? new ModelProbes(world, host, this, encryption) : null;
         Node.Settings settings = host.settings();
         Protection guard = new GuardReconciler(host.guard.open(() -> !ended), host.subnets, was -> {});

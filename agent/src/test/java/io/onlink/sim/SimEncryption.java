@@ -8,11 +8,11 @@ import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.FakeEspKernel;
 import io.onlink.ipsec.KeyMessage;
-import io.onlink.ipsec.PairStatus;
 import io.onlink.mesh.Advertisement;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
 import io.onlink.route.ReconcileResult;
+import io.onlink.status.PairStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -43,8 +43,10 @@ final class SimEncryption implements EspReconciler.Network {
         this.agent = agent;
         this.random = random;
         List<Outer> shared = List.of(Outer.IPIP, Outer.FOU);
-        EspSettings settings = new EspSettings(host.ip, host.setup.features(), TEST_PORT, shared, host.setup.requires() ? shared : List.of());
-        this.protection = new EspProtection(new EspReconciler(settings, host.ipsec, this, random), agent::now, this::passed);
+        EspSettings settings = new EspSettings(
+                host.ip, host.setup.features(), TEST_PORT, shared, host.setup.requires() ? shared : List.of());
+        this.protection =
+                new EspProtection(new EspReconciler(settings, host.ipsec, this, random), agent::now, this::passed);
     }
 
     /** Takes over what a previous run has left. */
@@ -88,7 +90,8 @@ final class SimEncryption implements EspReconciler.Network {
     }
 
     private void passed(EspReconciler.Result result) {
-        boolean changed = result.pairs().entrySet().stream().anyMatch(pair -> pair.getValue().sendsEsp() != sendsEsp(pair.getKey()));
+        boolean changed = result.pairs().entrySet().stream()
+                .anyMatch(pair -> pair.getValue().sendsEsp() != sendsEsp(pair.getKey()));
         pairs = result.pairs();
         dueAt = result.nextPass();
         long due = dueAt;
@@ -117,7 +120,8 @@ final class SimEncryption implements EspReconciler.Network {
     @Override
     public void send(Advertisement to, KeyMessage message) {
         Ipv4 from = host.ip;
-        EspReconciler.Received received = new EspReconciler.Received(agent.boot(), KeyMessage.decode(message.encode()).orElseThrow());
+        EspReconciler.Received received = new EspReconciler.Received(
+                agent.boot(), KeyMessage.decode(message.encode()).orElseThrow());
         world.network().send(host, to.nodeIp(), target -> {
             SimAgent peer = target.agent;
             SimEncryption theirs = peer != null && peer.boot() == to.boot() ? peer.encryption() : null;
