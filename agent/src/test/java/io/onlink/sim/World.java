@@ -25,6 +25,7 @@ final class World {
     private final SplittableRandom random;
     private final VirtualTime time = new VirtualTime();
     private final Network network;
+    private final Packets packets = new Packets(this);
     private final Invariants invariants;
     private final Faults faults;
     private final List<SimHost> hosts = new ArrayList<>();
@@ -51,6 +52,9 @@ final class World {
 
     private void simulate() {
         long stagger = random.nextLong(1, 10) * VirtualTime.SECOND;
+        if (plan.hasCarriers()) {
+            hosts.forEach(host -> log(() -> host + " has " + host.setup));
+        }
         hosts.forEach(host -> time.in(random.nextLong(stagger), host::start));
         faults.start();
         for (long at = CHECK; at <= plan.length() && invariants.violations().isEmpty(); at += CHECK) {
@@ -84,6 +88,10 @@ final class World {
 
     Network network() {
         return network;
+    }
+
+    Packets packets() {
+        return packets;
     }
 
     Invariants invariants() {
