@@ -12,7 +12,6 @@ import java.util.Set;
 
 /** Routes that the previous run left in the kernel. They stay unchanged until the view of the mesh is complete. */
 record AdoptedRoutes(Map<Prefix, Ipv4> gateways) {
-
     /**
      * Finds them in the kernel's dump.
      *

@@ -51,7 +51,8 @@ public final class Agent {
     /** How long gossip needs after a pause to hear who is alive. */
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
-    private final AgentSettings settings;
+    private final NodeSettings settings;
+    private final Set<Ipv4> seedAddresses = new HashSet<>();
     private final AgentContext context;
     private final MemberTable members;
     private final LocalClaim claim;
@@ -59,7 +60,6 @@ public final class Agent {
     private final RetrySchedule schedule;
     private final RepairBackoff backoff = new RepairBackoff();
     private final ChangeLog changeLog = new ChangeLog();
-
     private final LoopProblems problems = new LoopProblems();
     private final Lag lag = new Lag();
 
@@ -96,22 +96,22 @@ public final class Agent {
     private Set<Prefix> conflicts = Set.of();
     private @Nullable List<Advertisement> storedPeers;
 
-    /** A seeded random generator makes a run repeatable. */
-    public Agent(AgentSettings settings, AgentContext context, RandomGenerator random) {
+    /** Starts with the advertisement {@code self}. A seeded random generator makes a run repeatable. */
+    public Agent(NodeSettings settings, Advertisement self, AgentContext context, RandomGenerator random) {
         this.settings = settings;
         this.context = context;
+        settings.seeds().forEach(seed -> seed.address().ifPresent(seedAddresses::add));
         long now = context.clock.getAsLong();
-        this.claim = new LocalClaim(settings.self(), settings.rules());
-        this.duplicates = new RecentDuplicates(settings.self());
+        this.claim = new LocalClaim(self, settings.rules());
+        this.duplicates = new RecentDuplicates(self);
         this.members = new MemberTable(
                 new MemberTable.Policy(
-                        settings.hold(),
-                        settings.holdLimitsTunnel(),
-                        settings.keepWhenIsolated(),
-                        member -> !member.nodeIp().equals(settings.self().nodeIp())
-                                && settings.rules().refuse(member).isEmpty()),
+                        settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible),
                 context.keyProofs);
-        members.restore(context.cachedPeers.stream().filter(this::isCredible).toList(), context.cachedPeersMaxAge, now);
+        List<Advertisement> cached = context.cachedPeers.stream()
+                .filter(peer -> !peer.name().equals(self.name()) && isCredible(peer))
+                .toList();
+        members.restore(cached, settings.cachedPeersMaxAge(), now);
         this.schedule = new RetrySchedule(settings.resync(), random, now);
         if (members.cached() > 0) {
             LOG.info(
@@ -120,8 +120,7 @@ public final class Agent {
     }
 
     private boolean isCredible(Advertisement peer) {
-        return !peer.name().equals(settings.self().name())
-                && !peer.nodeIp().equals(settings.self().nodeIp())
+        return !peer.nodeIp().equals(settings.links().nodeIp())
                 && settings.rules().refuse(peer).isEmpty();
     }
 
@@ -258,7 +257,6 @@ public final class Agent {
             schedule.after(result.settled(), result.refused(), context.clock.getAsLong());
         } catch (KernelException e) {
             schedule.afterBroken(context.clock.getAsLong());
-
             status = status(null, e.text());
         }
         linksDueAt = result != null && result.tunnelUp() ? context.reconciler.dueAt() : OptionalLong.empty();
@@ -348,7 +346,7 @@ public final class Agent {
             case NODE_IP -> "choose another --node-ip";
             default -> "";
         };
-        boolean own = rejection.member().equals(settings.self().name().text());
+        boolean own = rejection.member().equals(settings.name().text());
         return own && !advice.isEmpty()
                 ? new Rejection(
                         rejection.member(),
@@ -362,21 +360,15 @@ public final class Agent {
         return !adopting || claimedSubnets.contains(dst);
     }
 
-    /** Seeds given by name count as soon as they resolve. Includes this node if it is a seed. */
-    private Set<Ipv4> seeds() {
-        Set<Ipv4> seeds = new HashSet<>(context.membership.seeds());
-        seeds.addAll(settings.seedAddresses());
-        return seeds;
-    }
-
     /**
      * Seed addresses that no claim may cover. A resolved name counts only if a member has that address: DNS alone must not
      * remove a route.
      */
     private Set<Ipv4> seedsInUse() {
-        Set<Ipv4> seeds = seeds();
-        seeds.remove(settings.self().nodeIp());
-        Set<Ipv4> used = new HashSet<>(settings.seedAddresses());
+        Set<Ipv4> seeds = new HashSet<>(context.membership.seeds());
+        seeds.addAll(seedAddresses);
+        seeds.remove(settings.links().nodeIp());
+        Set<Ipv4> used = new HashSet<>(seedAddresses);
         members.peers().forEach(member -> used.add(member.nodeIp()));
         seeds.retainAll(used);
         return seeds;

@@ -5,7 +5,6 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.route.PathFacts;
 import io.onlink.route.Reconciler;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -24,7 +23,7 @@ public final class AgentContext {
     Consumer<PassReport> reports = report -> {};
     Consumer<Advertisement> claimStore = claim -> {};
     List<Advertisement> cachedPeers = List.of();
-    Duration cachedPeersMaxAge = Duration.ZERO;
+
     Consumer<List<Advertisement>> peerStore = peers -> {};
     PathFacts paths = PathFacts.NONE;
     KeyProofs keyProofs = KeyProofs.none();
@@ -50,14 +49,9 @@ public final class AgentContext {
         return this;
     }
 
-    /**
-     * The peers of the previous run. They get routes until another host responds.
-     *
-     * @param maxAge how long they are used if no host responds
-     */
-    public AgentContext cachedPeers(List<Advertisement> peers, Duration maxAge) {
+    /** The peers of the previous run. They get routes until another host responds. */
+    public AgentContext cachedPeers(List<Advertisement> peers) {
         cachedPeers = peers;
-        cachedPeersMaxAge = maxAge;
         return this;
     }
 

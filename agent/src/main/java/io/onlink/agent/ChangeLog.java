@@ -37,7 +37,6 @@ final class ChangeLog {
             LOG.info("and {} more changes ({})", applied.size() - MAX_LINES, reason);
         }
         names = now;
-
         return rejections.pass(result.view().rejections(), nowNanos);
     }
 

@@ -9,7 +9,6 @@ import org.slf4j.LoggerFactory;
 
 /** Logs what happens to peers whose agents are silent. */
 final class MemberLog {
-
     private static final Logger LOG = LoggerFactory.getLogger(MemberLog.class);
 
     private MemberLog() {}

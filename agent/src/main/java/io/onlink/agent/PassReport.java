@@ -43,7 +43,6 @@ public record PassReport(
         Optional<Change.SetMtu> newMtu,
         News news,
         PathFacts paths) {
-
     /** Subnets without a route because another program has a route to the same destination. */
     public Set<Prefix> conflicts() {
         if (result == null) {

@@ -67,7 +67,7 @@ final class AgentCommands {
         try {
             address = Ip.parse(call.value(CommandTable.ADDRESS, ""));
         } catch (IllegalArgumentException e) {
-            throw new StartupException(StartupException.CONFIG, "explain: " + e.getMessage());
+            throw StartupException.config("explain: " + e.getMessage());
         }
         return show(call, "/" + address);
     }
@@ -76,8 +76,7 @@ final class AgentCommands {
         String runtime = call.value(CommandTable.RUNTIME, "");
         if (ContainerRuntime.of(runtime).isEmpty()) {
             String problem = runtime.isEmpty() ? "the runtime is missing" : "there is no runtime '" + runtime + "'";
-            throw new StartupException(
-                    StartupException.CONFIG, "network: " + problem + "; give one of " + ContainerRuntime.labels());
+            throw StartupException.config("network: " + problem + "; give one of " + ContainerRuntime.labels());
         }
         return show(call, "/" + runtime);
     }
@@ -129,7 +128,7 @@ final class AgentCommands {
         try {
             return new ControlClient(agent.socket()).request(method, page);
         } catch (IOException e) {
-            throw new StartupException(StartupException.UNAVAILABLE, noAnswer(page, e));
+            throw StartupException.unavailable(noAnswer(page, e));
         }
     }
 

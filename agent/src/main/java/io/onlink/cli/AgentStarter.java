@@ -35,8 +35,7 @@ final class AgentStarter {
     /** Refuses new settings on a host whose agent was started with others. */
     void checkNoneRuns(Config config) throws StartupException {
         if (runs(new AgentLocation(config.runDir(), config.stateDir(), config.tunnel()))) {
-            throw new StartupException(
-                    StartupException.UNAVAILABLE,
+            throw StartupException.unavailable(
                     "an agent with other settings is running on this host; stop it first: onlink leave");
         }
     }
@@ -117,8 +116,7 @@ final class AgentStarter {
             }
             LockSupport.parkNanos(RETRY.toNanos());
         }
-        throw new StartupException(
-                StartupException.UNAVAILABLE,
+        throw StartupException.unavailable(
                 status.isEmpty()
                         ? "the agent does not start" + lastError() + "; see: journalctl -u " + SERVICE
                         : "not connected yet; the agent keeps trying. 'onlink status' shows:\n" + status.strip());

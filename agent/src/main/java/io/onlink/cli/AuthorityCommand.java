@@ -71,7 +71,7 @@ final class AuthorityCommand {
         } catch (IllegalArgumentException e) {
             problem = String.valueOf(e.getMessage());
         }
-        throw new StartupException(StartupException.CONFIG, problem);
+        throw StartupException.config(problem);
     }
 
     /** All options are required. An unknown one is reported first: a misspelt one is also missing. */

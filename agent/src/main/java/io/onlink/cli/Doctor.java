@@ -72,12 +72,8 @@ final class Doctor {
             out.println("checked: " + String.join(", ", now.checked));
             return healthy ? 0 : 1;
         } catch (KernelException e) {
-            int status = StartupException.statusOf(e.errno());
-            throw new StartupException(
-                    status,
-                    status == StartupException.NO_PERMISSION
-                            ? "permission denied; run this command as root"
-                            : e.text());
+            boolean denied = StartupException.statusOf(e.errno()) == StartupException.NO_PERMISSION;
+            throw StartupException.of(e.errno(), denied ? "permission denied; run this command as root" : e.text());
         }
     }
 

@@ -115,9 +115,9 @@ final class DoctorChecks {
     }
 
     private void checkSettings(Ipv4 self) throws KernelException, StartupException {
-        Config resolved = AutoSubnet.resolve(config, kernel);
+
         HostSetup host = new HostSetup(config, kernel, kernel, OriginalState.in(config.stateDir()));
-        TunnelSettings links = host.links(self, resolved.subnets());
+        TunnelSettings links = host.links(self, AutoSubnet.resolve(config, kernel));
         Carriers carriers = host.carriers(links, true);
         Set<String> kinds = new TreeSet<>(Set.of(config.carriers().mode().name().toLowerCase(Locale.ROOT)));
         carriers.list()
@@ -137,11 +137,8 @@ final class DoctorChecks {
                     .advise("remove the setting"));
         }
         checkTraffic(links, carriers);
-        checkWorkloads(Network.of(
-                resolved,
-                dump.link(links.tunnel())
-                        .map(tunnel -> carriers.smallestMtu(tunnel.mtu()))
-                        .orElse(Integer.MAX_VALUE)));
+        Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.smallestMtu(tunnel.mtu()));
+        checkWorkloads(Network.of(config, links.subnets(), mtu.orElse(Integer.MAX_VALUE)));
     }
 
     /** The kernel loads a module for the first link of its kind, unless it is missing or on a blacklist. Each one creates such a link. */
@@ -182,7 +179,8 @@ final class DoctorChecks {
         }
         checked.add("packet guard");
         try {
-            PacketGuard.choose(config, new History(InstantSource.system())).close();
+            PacketGuard.choose(config, List.of(), new History(InstantSource.system()))
+                    .close();
         } catch (StartupException e) {
             if (e.status() == StartupException.NO_PERMISSION) {
                 throw e;

@@ -22,9 +22,9 @@ final class HostFiles {
         try {
             return InputText.read(file, MAX_BYTES);
         } catch (IOException e) {
-            throw new StartupException(StartupException.CONFIG, "cannot read " + file + ": " + IoErrors.text(e));
+            throw StartupException.config("cannot read " + file + ": " + IoErrors.text(e));
         } catch (IllegalArgumentException e) {
-            throw new StartupException(StartupException.CONFIG, file + " " + e.getMessage());
+            throw StartupException.config(file + " " + e.getMessage());
         }
     }
 
@@ -48,7 +48,7 @@ final class HostFiles {
             AtomicFiles.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
         } catch (IOException e) {
-            throw new StartupException(StartupException.CONFIG, "cannot write " + file + ": " + IoErrors.text(e));
+            throw StartupException.config("cannot write " + file + ": " + IoErrors.text(e));
         }
     }
 

@@ -45,8 +45,7 @@ final class InitCommand {
         HostSettings settings = new HostSettings(call);
         settings.checkPermission();
         if (settings.exist()) {
-            throw new StartupException(
-                    StartupException.CONFIG,
+            throw StartupException.config(
                     "this host already has settings: " + settings.file() + ". To add other hosts, run 'onlink invite'."
                             + " To start a new mesh: onlink leave; onlink cleanup; rm " + settings.file());
         }
@@ -103,8 +102,7 @@ final class InitCommand {
 
     private static Prefix freePrefix(UsedNetworks used) throws StartupException {
         return used.freePrefix()
-                .orElseThrow(() -> new StartupException(
-                        StartupException.CONFIG,
+                .orElseThrow(() -> StartupException.config(
                         "overlay-cidr: this host has routes to all private networks; choose one that is free with"
                                 + " --overlay-cidr"));
     }
@@ -113,10 +111,8 @@ final class InitCommand {
         for (Prefix overlay : config.overlay()) {
             Optional<Prefix> conflict = used.within(overlay);
             if (conflict.isPresent()) {
-                throw new StartupException(
-                        StartupException.CONFIG,
-                        "overlay-cidr: " + overlay + " contains " + conflict.get()
-                                + ", which this host already uses; choose another prefix");
+                throw StartupException.config("overlay-cidr: " + overlay + " contains " + conflict.get()
+                        + ", which this host already uses; choose another prefix");
             }
         }
     }
@@ -133,12 +129,11 @@ final class InitCommand {
             if (addresses.size() == 1) {
                 return addresses.get(0);
             }
-            throw new StartupException(
-                    StartupException.CONFIG,
+            throw StartupException.config(
                     "node-ip: this host has no default route; give the address at which other hosts reach it with"
                             + " --node-ip" + (addresses.isEmpty() ? "" : ", one of " + addresses));
         } catch (KernelException e) {
-            throw new StartupException(StartupException.statusOf(e.errno()), e.text());
+            throw StartupException.of(e.errno(), e.text());
         }
     }
 }

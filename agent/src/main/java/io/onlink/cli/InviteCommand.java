@@ -47,8 +47,7 @@ final class InviteCommand {
                     Setting.GRANT,
                     grant(Path.of(authority), host, settings, files).base64() + "\n");
         } else if (files.containsKey(Setting.AUTHORITY)) {
-            throw new StartupException(
-                    StartupException.CONFIG,
+            throw StartupException.config(
                     "hosts need a grant in this mesh; give the authority's directory and the new host:"
                             + " --authority DIR --node-name NAME --node-ip ADDRESS");
         }
@@ -68,7 +67,7 @@ final class InviteCommand {
     private static String askForMesh(Invocation call) throws ConfigException, StartupException {
         ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/mesh");
         if (reply.status() != AgentCommands.OK) {
-            throw new StartupException(StartupException.UNAVAILABLE, AgentCommands.refusal(reply));
+            throw StartupException.unavailable(AgentCommands.refusal(reply));
         }
         return reply.body();
     }
@@ -85,10 +84,8 @@ final class InviteCommand {
                         .map(setting -> setting.substring(overlay.length()))
                         .toList();
         if (!host.containsKey(Setting.NODE_NAME) || !host.containsKey(Setting.NODE_IP) || subnets.isEmpty()) {
-            throw new StartupException(
-                    StartupException.CONFIG,
-                    "a grant is for one host; describe it with --node-name NAME --node-ip ADDRESS"
-                            + (subnets.isEmpty() ? " --subnet PREFIX" : ""));
+            throw StartupException.config("a grant is for one host; describe it with --node-name NAME --node-ip ADDRESS"
+                    + (subnets.isEmpty() ? " --subnet PREFIX" : ""));
         }
         try {
             GrantToken grant = AuthorityCommand.sign(
@@ -103,9 +100,9 @@ final class InviteCommand {
             }
             return grant;
         } catch (IOException e) {
-            throw new StartupException(StartupException.CONFIG, directory + ": " + IoErrors.text(e));
+            throw StartupException.config(directory + ": " + IoErrors.text(e));
         } catch (IllegalArgumentException e) {
-            throw new StartupException(StartupException.CONFIG, String.valueOf(e.getMessage()));
+            throw StartupException.config(String.valueOf(e.getMessage()));
         }
     }
 }

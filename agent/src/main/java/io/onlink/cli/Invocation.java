@@ -62,7 +62,7 @@ record Invocation(
     /** Whether the switch is given. */
     boolean has(Option option) throws StartupException {
         if (!values(option).stream().allMatch(String::isEmpty)) {
-            throw new StartupException(StartupException.CONFIG, option.name() + ": takes no value");
+            throw StartupException.config(option.name() + ": takes no value");
         }
         return !values(option).isEmpty();
     }
@@ -70,7 +70,7 @@ record Invocation(
     boolean wantsJson() throws StartupException {
         String format = value(CommandTable.FORMAT, "text").toLowerCase(Locale.ROOT);
         if (!format.matches("text|json")) {
-            throw new StartupException(StartupException.CONFIG, "-o: '" + format + "' is not text or json");
+            throw StartupException.config("-o: '" + format + "' is not text or json");
         }
         return has(CommandTable.JSON) || format.equals("json");
     }

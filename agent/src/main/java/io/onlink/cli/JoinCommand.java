@@ -65,9 +65,9 @@ final class JoinCommand {
             }
             return Invitation.read(call.streams().in());
         } catch (IOException e) {
-            throw new StartupException(StartupException.CONFIG, "cannot read the invitation: " + e.getMessage());
+            throw StartupException.config("cannot read the invitation: " + e.getMessage());
         } catch (IllegalArgumentException e) {
-            throw new StartupException(StartupException.CONFIG, String.valueOf(e.getMessage()));
+            throw StartupException.config(String.valueOf(e.getMessage()));
         }
     }
 
@@ -104,10 +104,8 @@ final class JoinCommand {
                 .filter(Files::exists)
                 .map(Path::toString)
                 .collect(Collectors.joining(" "));
-        return new StartupException(
-                StartupException.CONFIG,
-                why + ". To replace them, leave the old mesh, then join again: onlink leave; onlink cleanup; rm "
-                        + files);
+        return StartupException.config(why
+                + ". To replace them, leave the old mesh, then join again: onlink leave; onlink cleanup; rm " + files);
     }
 
     /** Writes the settings file last, so that an interrupted command can be repeated. */

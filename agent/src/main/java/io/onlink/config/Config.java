@@ -17,7 +17,7 @@ import java.util.OptionalInt;
  * @param nodeName 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}
  * @param nodeIp a unicast address; empty to detect it
  * @param subnets 1 to {@value #MAX_PREFIXES}, inside the overlay, without overlaps, IPv4 first and otherwise in the
- *     order given; empty as long as the agent has not chosen one
+ *     order given; empty if the agent chooses them
  * @param autoSubnet prefix lengths of the subnets that the agent chooses; empty if the subnets are set
  * @param seeds 0 to {@value #MAX_SEEDS}, in the order given, without duplicates
  * @param overlay 1 to {@value #MAX_PREFIXES}
@@ -97,49 +97,6 @@ public record Config(
         seeds = List.copyOf(seeds);
         overlay = List.copyOf(overlay);
         effective = List.copyOf(effective);
-    }
-
-    /** The same settings with the subnets that the agent has chosen. */
-    public Config withSubnets(List<Prefix> chosen) {
-        return new Config(
-                nodeName,
-                nodeIp,
-                chosen,
-                autoSubnet,
-                seeds,
-                overlay,
-                overlayUnreachable,
-                minPrefixLength,
-                authority,
-                grant,
-                bind,
-                gossipPort,
-                keyFile,
-                insecure,
-                http,
-                metricsPeerSeries,
-                tunnel,
-                mtu,
-                bridge,
-                masquerade,
-                cni,
-                encrypt,
-                carriers,
-                nexthops,
-                guard,
-                probe,
-                pathMtu,
-                hold,
-                massDepartureShare,
-                resync,
-                viewMaxAge,
-                onStop,
-                ipForward,
-                runDir,
-                stateDir,
-                logFormat,
-                logLevel,
-                effective);
     }
 
     /** Whether this node has a subnet of the family, or is going to choose one. */

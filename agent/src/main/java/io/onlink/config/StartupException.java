@@ -22,13 +22,25 @@ public final class StartupException extends Exception {
     /** {@code EX_CONFIG}: a setting, or a file that it names, cannot be used. */
     public static final int CONFIG = 78;
 
-    private final String text;
     private final int status;
 
     public StartupException(int status, String text) {
         super(text);
-        this.text = text;
+
         this.status = status;
+    }
+
+    public static StartupException config(String text) {
+        return new StartupException(CONFIG, text);
+    }
+
+    public static StartupException unavailable(String text) {
+        return new StartupException(UNAVAILABLE, text);
+    }
+
+    /** For a kernel error; see {@link #statusOf}. */
+    public static StartupException of(String errno, String text) {
+        return new StartupException(statusOf(errno), text);
     }
 
     /** The exit status for a kernel error, given by name such as {@code EPERM}. */
@@ -37,7 +49,7 @@ public final class StartupException extends Exception {
     }
 
     public String text() {
-        return text;
+        return String.valueOf(getMessage());
     }
 
     public int status() {

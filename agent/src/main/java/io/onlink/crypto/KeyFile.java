@@ -154,7 +154,6 @@ public final class KeyFile {
     }
 
     private BadKeyFile bad(String what) {
-
         return new BadKeyFile("key file " + path + ": " + what);
     }
 }

@@ -229,7 +229,7 @@ public final class Daemon implements ControlApi.Agent {
 
     /** Creates the packet guard and the tunnel. */
     private Prepared prepareHost(Startup startup, Shared shared) throws StartupException, KernelException, IOException {
-        subnets = startup.config().subnets();
+        subnets = startup.links().subnets();
         startup.unreachable().ownSubnets(subnets);
         startup.autoSubnet().ifPresent(auto -> {
             LOG.info("this host has the subnet {}", Prefix.joined(subnets));

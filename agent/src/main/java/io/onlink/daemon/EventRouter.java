@@ -16,27 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes the callbacks of gossip and the kernel monitor to the event queue and to the parts that observe them. */
-final class EventRouter implements Membership.Listener, KernelMonitor.Listener {
+record EventRouter(EventQueue events, ConvergenceTimer convergence, ChangeAttribution attribution, KeyProofs proofs)
+        implements Membership.Listener, KernelMonitor.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(EventRouter.class);
-
-    private final EventQueue events;
-    private final ConvergenceTimer convergence;
-    private final ChangeAttribution attribution;
-
-    private final KeyProofs proofs;
-
-    EventRouter(EventQueue events, ConvergenceTimer convergence, ChangeAttribution attribution, KeyProofs proofs) {
-
-        this.events = events;
-        this.convergence = convergence;
-        this.attribution = attribution;
-
-        this.proofs = proofs;
-    }
 
     @Override
     public void gossip(MembershipSnapshot snapshot, long eventAt) {
-
         events.gossip(snapshot, eventAt, System.nanoTime());
     }
 
@@ -73,8 +58,6 @@ final class EventRouter implements Membership.Listener, KernelMonitor.Listener {
 
     @Override
     public void failed(String reason) {
-        LOG.warn(
-                "{}; until that works again, changes by other programs are" + " repaired at the next resync only",
-                reason);
+        LOG.warn("{}; until that works again, changes by other programs are repaired at the next resync only", reason);
     }
 }

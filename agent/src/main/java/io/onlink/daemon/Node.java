@@ -2,34 +2,22 @@ package io.onlink.daemon;
 
 import io.onlink.agent.Agent;
 import io.onlink.agent.AgentContext;
-import io.onlink.agent.AgentSettings;
 import io.onlink.agent.EventQueue;
-import io.onlink.config.Seed;
-import io.onlink.crypto.Keyring;
+import io.onlink.agent.NodeSettings;
 import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipIo;
 import io.onlink.gossip.GossipSettings;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.RejoinStore;
-import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.PathMtuDiscovery;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.ClaimPolicy;
-import io.onlink.mesh.Feature;
-import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
-import io.onlink.mesh.grant.GrantToken;
 import io.onlink.route.Carriers;
 import io.onlink.route.Kernel;
 import io.onlink.route.Protection;
 import io.onlink.route.Reconciler;
-import io.onlink.route.TunnelSettings;
 import io.onlink.state.NodeStateFile;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -41,37 +29,8 @@ import java.util.stream.Stream;
  * <p>The daemon and the simulation create it in the same way. They pass different sockets, kernels, disks and clocks.
  */
 public final class Node {
-    /**
-     * What the node is and how it behaves.
-     *
-     * @param bind address for the gossip sockets
-     * @param links the node IP, the tunnel and the bridge
-     * @param holdLimitsTunnel whether {@code hold} also limits hosts that answer through the tunnel
-     * @param keepWhenIsolated whether all routes stay while no other node is heard
-     * @param cachedPeersMaxAge how long peers of the previous run stay without news; zero to ignore them
-     * @param version shown to other nodes
-     * @param features advertised to other nodes, besides those of the carriers
-     */
-    public record Settings(
-            NodeName name,
-            Ipv4 bind,
-            int gossipPort,
-            List<Seed> seeds,
-            Keyring keyring,
-            TunnelSettings links,
-            List<Prefix> subnets,
-            GrantToken grant,
-            ClaimPolicy rules,
-            Duration hold,
-            boolean holdLimitsTunnel,
-            boolean keepWhenIsolated,
-            Duration resync,
-            Duration cachedPeersMaxAge,
-            boolean nexthops,
-            String version,
-            Set<Feature> features) {}
 
-    private final Settings settings;
+    private final NodeSettings settings;
     private final NodeStateFile state;
     private final List<Advertisement> cachedPeers;
     private final RandomGenerator random;
@@ -86,7 +45,7 @@ public final class Node {
      * @param random unpredictable in production, seeded in the simulation
      */
     public Node(
-            Settings settings,
+            NodeSettings settings,
             Kernel kernel,
             Carriers carriers,
             List<Protection> protections,
@@ -135,13 +94,7 @@ public final class Node {
     /** Settings for the gossip sockets. */
     public GossipSettings gossipSettings() {
         return new GossipSettings(
-                settings.bind(),
-                settings.gossipPort(),
-                settings.seeds(),
-                self,
-                settings.keyring(),
-                cachedPeers,
-                PathMtuDiscovery::allowFragmentation);
+                settings.bind(), settings.gossipPort(), settings.seeds(), self, settings.keyring(), cachedPeers);
     }
 
     /** Gossip on these sockets. It joins when it is started. */
@@ -152,25 +105,12 @@ public final class Node {
     /** What the loop is connected to. The caller adds the parts that observe it. */
     public AgentContext context(Membership membership, EventQueue events, LongSupplier clock) {
         return new AgentContext(reconciler, membership, events, clock)
-                .cachedPeers(cachedPeers, settings.cachedPeersMaxAge())
+                .cachedPeers(cachedPeers)
                 .storeClaim(claim -> state.keep(claim.generation(), claim.seniority(), claim.subnets()));
     }
 
     /** The loop. */
     public Agent agent(AgentContext context) {
-        Set<Ipv4> seeds = settings.seeds().stream()
-                .map(Seed::address)
-                .flatMap(Optional::stream)
-                .collect(Collectors.toSet());
-        AgentSettings loop = new AgentSettings(
-                self,
-                settings.links(),
-                settings.rules(),
-                seeds,
-                settings.hold(),
-                settings.holdLimitsTunnel(),
-                settings.keepWhenIsolated(),
-                settings.resync());
-        return new Agent(loop, context, random);
+        return new Agent(settings, self, context, random);
     }
 }

@@ -59,16 +59,16 @@ public interface Platform {
         History history = shared.history();
         Runnable passSoon = shared.events()::pathsChanged;
 
-        PacketGuard guard = list.add(PacketGuard.choose(config, history));
+        PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
         guard.onChange(shared.events()::kernelChanged);
         Carriers carriers = startup.host().carriers(links, guard.coversCarriers());
         Encryption.Loop loop = new Encryption.Loop(
                 passSoon, () -> shared.watchdog().passed("the encryption thread"), startup.keyProofs()::isPending);
-        Encryption encryption = list.add(new Encryption(config, links.nodeIp(), startup.encryption(), loop, history));
+        Encryption encryption = list.add(new Encryption(config, links, startup.encryption(), loop, history));
         PathProbing.Others others = new PathProbing.Others(
                 startup.keys()::keyring, passSoon, guard::droppedSources, startup.keyProofs()::probeFrom);
         PathProbing probing = list.add(new PathProbing(config, links, others, history));
-        list.add(new Workloads(config, history));
+        list.add(new Workloads(config, links.subnets(), history));
         HostWatch watch = new HostWatch(
                 shared.resources().add(LinuxKernel.open(config.tunnel())), links, carriers, config.gossipPort());
         list.add(new HostChecks((result, paths) -> watch.check(result.dump(), result.hops(), paths, false), history));

@@ -1,5 +1,6 @@
 package io.onlink.daemon;
 
+import io.onlink.agent.NodeSettings;
 import io.onlink.config.Config;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
@@ -42,7 +43,7 @@ import java.util.stream.Stream;
 /**
  * What the agent has read and checked before it joins the mesh.
  *
- * @param config with {@code subnet: auto}, it has the subnet that this host wants first, until one is chosen
+ * @param links with {@code subnet: auto}, they have the subnet that this host wants first, until one is chosen
  * @param kernel makes all changes
  */
 public record Startup(
@@ -59,38 +60,36 @@ public record Startup(
         Encryption.Support encryption,
         UnreachablePrefixes unreachable) {
     /** Reads all files and finds the node IP. If this fails, only unreachable routes of earlier runs were added. */
-    static Startup load(Config given, Platform platform, Daemon.Shared shared)
+    static Startup load(Config config, Platform platform, Daemon.Shared shared)
             throws StartupException, KernelException, MembershipException {
         Resources resources = shared.resources();
-        LinuxKernel linux = resources.add(LinuxKernel.open(given.tunnel()));
+        LinuxKernel linux = resources.add(LinuxKernel.open(config.tunnel()));
         resources.add(platform.lock());
         // Before the other files: a user without permission gets this one error only.
-        HostSetup.prepareRunDir(given.runDir());
+        HostSetup.prepareRunDir(config.runDir());
         DiskWriter disk = new DiskWriter();
-        OriginalState original = OriginalState.in(given.stateDir(), disk);
+        OriginalState original = OriginalState.in(config.stateDir(), disk);
         Kernel kernel = platform.kernel(linux, original);
-        UnreachablePrefixes.restore(given, kernel);
-        HostSetup host = new HostSetup(given, kernel, linux, original);
-        ListFile<String> fingerprints = resources.add(ListFile.fingerprints(given.stateDir()));
+        UnreachablePrefixes.restore(config, kernel);
+        HostSetup host = new HostSetup(config, kernel, linux, original);
+        ListFile<String> fingerprints = resources.add(ListFile.fingerprints(config.stateDir()));
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
-        KeyReloader keys = shared.subsystems().add(keys(given, proofs, shared));
+        KeyReloader keys = shared.subsystems().add(keys(config, proofs, shared));
         Ipv4 nodeIp = host.nodeIp();
-        GrantFiles grants = GrantFiles.read(given, nodeIp);
-        NodeStateFile state = new NodeStateFile(given.stateDir(), new NodeName(given.nodeName()), disk);
-        Config config = given;
+        GrantFiles grants = GrantFiles.read(config, nodeIp);
+        NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()), disk);
         AutoSubnet auto = null;
-        if (given.autoSubnet().isPresent()) {
+        if (config.autoSubnet().isPresent()) {
             Optional<Grant> grant = grants.authority()
                     .flatMap(signer ->
                             Optional.ofNullable(signer.verify(grants.grant()).grant()));
-            auto = shared.subsystems().add(new AutoSubnet(given, grant, state.subnets(), linux));
-            config = given.withSubnets(auto.subnets(auto.first()));
+            auto = shared.subsystems().add(new AutoSubnet(config, grant, state.subnets(), linux));
         }
-        TunnelSettings links = host.links(nodeIp, config.subnets());
+        TunnelSettings links = host.links(nodeIp, auto == null ? config.subnets() : auto.subnets(auto.first()));
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
         Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
         UnreachablePrefixes unreachable =
-                shared.subsystems().add(new UnreachablePrefixes(config, nodeIp, NameServers::ofThisHost));
+                shared.subsystems().add(new UnreachablePrefixes(config, links, NameServers::ofThisHost));
         Startup startup = new Startup(
                 config,
                 links,
@@ -118,16 +117,14 @@ public record Startup(
             return new KeyReloader(
                     file, proofs, shared.subsystems().all(), shared.events()::pathsChanged, shared.history());
         } catch (BadKeyFile e) {
-            throw new StartupException(
-                    StartupException.CONFIG,
-                    e.getMessage() + " (key-file), or use --insecure for a test without a key");
+            throw StartupException.config(e.getMessage() + " (key-file), or use --insecure for a test without a key");
         }
     }
 
     /** The same with the subnets that the agent has chosen. */
     Startup withSubnets(List<Prefix> subnets) throws StartupException, KernelException {
         return new Startup(
-                config.withSubnets(subnets),
+                config,
                 host.links(links.nodeIp(), subnets),
                 linux,
                 kernel,
@@ -153,7 +150,7 @@ public record Startup(
 
     /** A run of this node with these subnets. */
     Node node(String version, List<Prefix> subnets, Kernel through, Platform.Routing routing) {
-        Node.Settings settings = new Node.Settings(
+        NodeSettings settings = new NodeSettings(
                 new NodeName(config.nodeName()),
                 config.bind().orElse(links.nodeIp()),
                 config.gossipPort(),

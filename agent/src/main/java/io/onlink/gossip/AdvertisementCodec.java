@@ -65,7 +65,7 @@ public final class AdvertisementCodec {
             return new Prefix(new Ipv4(prefix.getAddress()), prefix.getLength());
         }
         if (prefix.getIpv6Address().size() != Family.IPV6.bits() / Byte.SIZE) {
-            throw new MalformedAdvertisementException(
+            throw new IllegalArgumentException(
                     "an IPv6 address has " + prefix.getIpv6Address().size() + " bytes");
         }
         return new Prefix(Ip.of(prefix.getIpv6Address().toByteArray()), prefix.getLength());
@@ -74,26 +74,22 @@ public final class AdvertisementCodec {
     /**
      * Decodes and validates an advertisement.
      *
-     * @throws MalformedAdvertisementException with the reason, if it is invalid
+     * @throws IllegalArgumentException with the reason, if it is invalid
      */
     public static Advertisement decode(byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
-            throw new MalformedAdvertisementException(bytes.length + " bytes are more than " + MAX_BYTES);
+            throw new IllegalArgumentException(bytes.length + " bytes are more than " + MAX_BYTES);
         }
         try {
             return validate(io.onlink.proto.v1.Advertisement.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            throw new MalformedAdvertisementException("not a protobuf message: " + e.getMessage());
-        } catch (MalformedAdvertisementException e) {
-            throw e;
-        } catch (IllegalArgumentException e) {
-            throw new MalformedAdvertisementException(String.valueOf(e.getMessage()));
+            throw new IllegalArgumentException("not a protobuf message: " + e.getMessage());
         }
     }
 
     private static Advertisement validate(io.onlink.proto.v1.Advertisement message) {
         if (message.getSubnetsCount() > Advertisement.MAX_SUBNETS) {
-            throw new MalformedAdvertisementException(
+            throw new IllegalArgumentException(
                     message.getSubnetsCount() + " subnets are more than " + Advertisement.MAX_SUBNETS);
         }
         List<Prefix> subnets = new ArrayList<>(subnets(Family.IPV4, message.getSubnetsList()));
@@ -101,7 +97,7 @@ public final class AdvertisementCodec {
         GrantToken grant =
                 GrantToken.of(message.getGrant().concat(message.getIpv6Grant()).toByteArray());
         if (grant.ipv4Part().length != message.getGrant().size()) {
-            throw new MalformedAdvertisementException("the grant is not divided where its IPv6 part begins");
+            throw new IllegalArgumentException("the grant is not divided where its IPv6 part begins");
         }
         return new Advertisement(
                 new NodeName(message.getName()),
@@ -128,10 +124,10 @@ public final class AdvertisementCodec {
         for (io.onlink.proto.v1.Prefix prefix : prefixes) {
             Prefix subnet = prefix(prefix);
             if (subnet.family() != family) {
-                throw new MalformedAdvertisementException(subnet + " is among the " + family + " subnets");
+                throw new IllegalArgumentException(subnet + " is among the " + family + " subnets");
             }
             if (!subnets.isEmpty() && subnets.get(subnets.size() - 1).compareTo(subnet) >= 0) {
-                throw new MalformedAdvertisementException("subnets are not in ascending order at " + subnet);
+                throw new IllegalArgumentException("subnets are not in ascending order at " + subnet);
             }
             subnets.add(subnet);
         }

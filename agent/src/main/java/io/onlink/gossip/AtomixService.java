@@ -19,6 +19,7 @@ import io.atomix.cluster.protocol.GroupMembershipProtocol;
 import io.atomix.cluster.protocol.GroupMembershipProtocolConfig;
 import io.atomix.utils.Version;
 import io.atomix.utils.event.AbstractListenerManager;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.thread.FatalErrors;
 import java.util.Collection;
 import java.util.HashSet;
@@ -30,8 +31,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Atomix's membership service on top of the {@link GossipDriver}. The driver decides which nodes are members; the service
- * holds the list and reports each change of it. Of the driver's thread.
+ * Atomix's membership service on top of the {@link GossipDriver}. The driver decides which nodes are members, and this class keeps their list; the service passes each change on to its listener. Of the driver's thread.
  */
 final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, GroupMembershipEventListener>
         implements GroupMembershipProtocol {
@@ -39,10 +39,10 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
     private final DefaultClusterMembershipService service;
     private Map<Long, GossipMember> members = Map.of(); // by boot id
 
-    AtomixService(Endpoint self, Consumer<ClusterMembershipEvent> changed) {
+    AtomixService(Contact self, Consumer<ClusterMembershipEvent> changed) {
         this.local = Member.builder()
                 .withId(GossipMember.id(self.boot()))
-                .withAddress(self.address())
+                .withAddress(GossipMember.address(self))
                 .build();
         this.service = new DefaultClusterMembershipService(
                 local, Version.from("1.0.0"), new NoDiscovery(), new NoNetwork(), this);

@@ -1,27 +1,21 @@
 package io.onlink.gossip;
 
+import io.onlink.gossip.swim.Contact;
 import org.jspecify.annotations.Nullable;
 
-/** One message between two agents. */
-final class Frame {
-    final FrameType type;
-    final byte[] payload;
-
-    /** The sender of a received frame. Null if this frame is to be sent. */
-    final @Nullable Endpoint source;
-
-    private Frame(FrameType type, byte[] payload, @Nullable Endpoint source) {
-        this.type = type;
-        this.payload = payload;
-        this.source = source;
-    }
-
+/**
+ * One message between two agents.
+ *
+ * @param source the sender of a received frame; null if this frame is to be sent
+ */
+@SuppressWarnings("ArrayRecordComponent") // frames are neither compared nor changed
+record Frame(FrameType type, byte[] payload, @Nullable Contact source) {
     static Frame oneWay(FrameType type, byte[] payload) {
         return new Frame(type, payload, null);
     }
 
     /** A copy of this frame, as received from this sender. */
-    Frame from(Endpoint sender) {
+    Frame from(Contact sender) {
         return new Frame(type, payload, sender);
     }
 }

@@ -27,20 +27,20 @@ final class FrameCodec {
      * @throws IllegalArgumentException if the packet would be longer than {@link #MAX_FRAME}
      */
     static byte[] encode(Frame frame) {
-        if (frame.payload.length > MAX_FRAME - SealedPacket.OVERHEAD - 1) {
-            throw new IllegalArgumentException(
-                    frame.type + " message of " + frame.payload.length + " bytes exceeds the maximum of " + MAX_FRAME);
+        if (frame.payload().length > MAX_FRAME - SealedPacket.OVERHEAD - 1) {
+            throw new IllegalArgumentException(frame.type() + " message of " + frame.payload().length
+                    + " bytes exceeds the maximum of " + MAX_FRAME);
         }
-        return ByteBuffer.allocate(1 + frame.payload.length)
-                .put((byte) frame.type.code)
-                .put(frame.payload)
+        return ByteBuffer.allocate(1 + frame.payload().length)
+                .put((byte) frame.type().code)
+                .put(frame.payload())
                 .array();
     }
 
-    static Frame decode(byte[] text) throws MalformedFrameException {
+    static Frame decode(byte[] text) throws MalformedGossipException {
         FrameType type = text.length == 0 ? null : FrameType.ofCode(text[0]);
         if (type == null) {
-            throw new MalformedFrameException(text.length == 0 ? "is empty" : "has unknown type " + text[0]);
+            throw new MalformedGossipException(text.length == 0 ? "is empty" : "has unknown type " + text[0]);
         }
         return Frame.oneWay(type, Arrays.copyOfRange(text, 1, text.length));
     }

@@ -21,9 +21,4 @@ public record GossipCounters(
         long bytesSent,
         long sessions,
         Map<RejectReason, Long> refused,
-        Map<String, Long> unknownKeys) {
-    public GossipCounters {
-        refused = Map.copyOf(refused);
-        unknownKeys = Map.copyOf(unknownKeys);
-    }
-}
+        Map<String, Long> unknownKeys) {}

@@ -91,7 +91,7 @@ public final class GossipDriver implements Membership {
      */
     public GossipDriver(
             GossipSettings settings, GossipIo io, RejoinStore rejoinStore, Listener listener, RandomGenerator random) {
-        Endpoint self = settings.endpoint();
+        Contact self = settings.endpoint();
         this.io = io;
         this.listener = listener;
         this.rejoinStore = rejoinStore;
@@ -100,7 +100,7 @@ public final class GossipDriver implements Membership {
         this.seeds = new Seeds(settings.seeds(), self);
         byte[] token = new byte[Bytes.TOKEN_LENGTH];
         random.nextBytes(token);
-        this.swim = new Swim(io.now(), self.contact(), Bytes.of(io.encode(settings.self())), Bytes.of(token), random);
+        this.swim = new Swim(io.now(), self, Bytes.of(io.encode(settings.self())), Bytes.of(token), random);
         this.hosts = new ReachabilityCache(io, swim::responseTimeout);
         this.atomix = new AtomixService(self, this::changed);
         this.reportedVersion = swim.version();
@@ -109,15 +109,12 @@ public final class GossipDriver implements Membership {
 
     @Override
     public void start() throws MembershipException {
-        io.open(new GossipIo.Receiver() {
-            @Override
-            public void message(Contact from, Message message) {
-                hosts.heard(from);
-                unansweredPings.remove(from.boot());
-                listener.heard(from.ip(), from.boot());
-                swim.counts().received(message.kind());
-                step(now -> swim.receive(now, from, message));
-            }
+        io.open((from, message) -> {
+            hosts.heard(from);
+            unansweredPings.remove(from.boot());
+            listener.heard(from.ip(), from.boot());
+            swim.counts().received(message.kind());
+            step(now -> swim.receive(now, from, message));
         });
         io.execute(this::join);
     }
@@ -127,8 +124,7 @@ public final class GossipDriver implements Membership {
         if (known.isEmpty()) {
             settings.remembered().forEach(peer -> known.add(new Contact(peer.nodeIp(), peer.gossipPort(), 0)));
         }
-        known.removeIf(
-                place -> place.anyBoot().equals(settings.endpoint().contact().anyBoot()));
+        known.removeIf(place -> place.anyBoot().equals(settings.endpoint().anyBoot()));
         List<Contact> some = new ArrayList<>(known);
         Collections.shuffle(some, new Random(random.nextLong()));
         rejoin = List.copyOf(some.subList(0, Math.min(MAX_REJOIN, some.size())));
@@ -149,7 +145,7 @@ public final class GossipDriver implements Membership {
 
     private void contactSeeds() {
         Set<Contact> places = new TreeSet<>(Comparator.comparing(Contact::ip).thenComparing(Contact::port));
-        seeds.endpoints().forEach(seed -> places.add(seed.contact()));
+        seeds.endpoints().forEach(seed -> places.add(seed));
         places.addAll(rejoin);
         step(now -> swim.seeds(now, places));
     }
@@ -238,7 +234,7 @@ public final class GossipDriver implements Membership {
                 && event.subject() instanceof GossipMember member
                 && member.advertisement != null) {
             if (member.isReachable()) {
-                hosts.forget(Endpoint.of(member.held.contact()));
+                hosts.forget(member.held.contact());
             } else if (swim.overloadDelay() == 0) {
                 hosts.suspected(member.advertisement);
             }
@@ -268,11 +264,11 @@ public final class GossipDriver implements Membership {
     /** Where members should be. A run that has just begun has heard none, and its key may differ from theirs. */
     private Set<InetAddress> expectedAddresses() {
         Set<InetAddress> addresses = new HashSet<>();
-        seeds.endpoints().forEach(seed -> addresses.add(seed.socket().getAddress()));
-        rejoin.forEach(place -> addresses.add(Endpoint.of(place).socket().getAddress()));
+        seeds.endpoints().forEach(seed -> addresses.add(Sockets.address(seed).getAddress()));
+        rejoin.forEach(place -> addresses.add(Sockets.address(place).getAddress()));
         swim.members()
                 .forEach(member ->
-                        addresses.add(Endpoint.of(member.contact()).socket().getAddress()));
+                        addresses.add(Sockets.address(member.contact()).getAddress()));
         return addresses;
     }
 

@@ -2,9 +2,12 @@ package io.onlink.gossip;
 
 import io.atomix.cluster.Member;
 import io.atomix.cluster.MemberId;
+import io.atomix.utils.net.Address;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.mesh.Advertisement;
 import io.onlink.thread.InputFaults;
 import java.net.InetSocketAddress;
+import java.util.HexFormat;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,7 @@ final class GossipMember extends Member {
             @Nullable Advertisement advertisement,
             String malformed,
             boolean neverAlive) {
-        super(id(held.boot()), Endpoint.of(held.contact()).address(), "", "", "", new Properties());
+        super(id(held.boot()), address(held.contact()), "", "", "", new Properties());
         this.held = held;
         this.advertisement = advertisement;
         this.malformed = malformed;
@@ -59,7 +62,7 @@ final class GossipMember extends Member {
             } else {
                 reason = "it is that of " + said.name();
             }
-        } catch (MalformedAdvertisementException e) {
+        } catch (IllegalArgumentException e) {
             reason = String.valueOf(e.getMessage());
         } catch (RuntimeException | Error fault) {
             InputFaults.GOSSIP.dropped("the advertisement of " + held.contact(), fault);
@@ -70,11 +73,16 @@ final class GossipMember extends Member {
 
     /** The address of its gossip socket. */
     InetSocketAddress where() {
-        return Endpoint.of(held.contact()).socket();
+        return Sockets.address(held.contact());
+    }
+
+    /** The form for Atomix, with the boot id in the host name: {@code 172.16.165.33~00c0ffee00c0ffee}. */
+    static Address address(Contact contact) {
+        return Address.from(contact.ip() + "~" + id(contact.boot()).id(), contact.port());
     }
 
     static MemberId id(long boot) {
-        return MemberId.from(Endpoint.bootText(boot));
+        return MemberId.from(HexFormat.of().toHexDigits(boot));
     }
 
     /** For messages about a member without a name: {@code 00c0ffee00c0ffee at 172.16.165.33:5114}. */

@@ -27,12 +27,12 @@ record GossipPort(Ipv4 bind, int port) {
     void tryOut() throws MembershipException {
         try (ServerSocketChannel tcp = ServerSocketChannel.open(StandardProtocolFamily.INET)) {
             tcp.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            tcp.bind(Endpoint.socket(bind, port));
+            tcp.bind(Sockets.address(bind, port));
         } catch (IOException e) {
             throw failed("TCP", e);
         }
         try (DatagramChannel udp = DatagramChannel.open(StandardProtocolFamily.INET)) {
-            udp.bind(Endpoint.socket(bind, port));
+            udp.bind(Sockets.address(bind, port));
         } catch (IOException e) {
             throw failed("UDP", e);
         }
@@ -60,7 +60,7 @@ record GossipPort(Ipv4 bind, int port) {
 
     /** Tries to bind the address alone, because the kernel's error texts depend on the locale. */
     private boolean isOwnAddress() {
-        try (DatagramSocket anyPort = new DatagramSocket(Endpoint.socket(bind, 0))) {
+        try (DatagramSocket anyPort = new DatagramSocket(Sockets.address(bind, 0))) {
             return anyPort.isBound();
         } catch (SocketException e) {
             return false;

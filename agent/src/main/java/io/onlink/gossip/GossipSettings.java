@@ -2,11 +2,10 @@ package io.onlink.gossip;
 
 import io.onlink.config.Seed;
 import io.onlink.crypto.Keyring;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
-import java.nio.channels.SelectableChannel;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The settings of gossip, already validated.
@@ -17,23 +16,16 @@ import java.util.function.Consumer;
  * @param self this node's first advertisement
  * @param keyring the mesh keys at the start
  * @param remembered peers of the previous run, which are contacted in addition to the seeds
- * @param prepareSocket sets options of each new socket before it is used
  */
 public record GossipSettings(
-        Ipv4 bind,
-        int port,
-        List<Seed> seeds,
-        Advertisement self,
-        Keyring keyring,
-        List<Advertisement> remembered,
-        Consumer<SelectableChannel> prepareSocket) {
+        Ipv4 bind, int port, List<Seed> seeds, Advertisement self, Keyring keyring, List<Advertisement> remembered) {
     public GossipSettings {
         seeds = List.copyOf(seeds);
         remembered = List.copyOf(remembered);
     }
 
     /** The address at which peers reach this node's gossip. */
-    Endpoint endpoint() {
-        return new Endpoint(bind.equals(Ipv4.ANY) ? self.nodeIp() : bind, port, self.boot());
+    Contact endpoint() {
+        return new Contact(bind.equals(Ipv4.ANY) ? self.nodeIp() : bind, port, self.boot());
     }
 }

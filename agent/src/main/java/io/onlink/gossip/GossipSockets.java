@@ -82,7 +82,7 @@ public final class GossipSockets implements GossipIo {
 
     /** Sends a message to this run of a peer, in their sealed session. It can be lost. Any thread. */
     public void send(Advertisement peer, FrameType type, byte[] payload) {
-        Endpoint to = new Endpoint(peer.nodeIp(), peer.gossipPort(), peer.boot());
+        Contact to = new Contact(peer.nodeIp(), peer.gossipPort(), peer.boot());
         execute(() -> transport.send(to, Frame.oneWay(type, payload), lost -> {}));
     }
 
@@ -108,20 +108,20 @@ public final class GossipSockets implements GossipIo {
     }
 
     private void receive(Frame frame) {
-        Endpoint source = frame.source;
+        Contact source = frame.source();
         Receiver to = receiver;
         if (source == null || to == null) {
             return;
         }
-        if (frame.type == FrameType.MEMBERSHIP) {
+        if (frame.type() == FrameType.MEMBERSHIP) {
             try {
-                to.message(source.contact(), codec.decode(frame.payload));
+                to.message(source, codec.decode(frame.payload()));
             } catch (MalformedGossipException e) {
                 LOG.debug("{}: {}", source, e.getMessage());
                 stats.refused(RejectReason.CONTENT);
             }
-        } else if (!handlers.getOrDefault(frame.type, (from, boot, payload) -> true)
-                .receive(source.ip(), source.boot(), frame.payload)) {
+        } else if (!handlers.getOrDefault(frame.type(), (from, boot, payload) -> true)
+                .receive(source.ip(), source.boot(), frame.payload())) {
             stats.refused(RejectReason.CONTENT);
         }
     }
@@ -140,14 +140,13 @@ public final class GossipSockets implements GossipIo {
     @Override
     public int send(Contact to, Message message) {
         byte[] payload = GossipCodec.encode(message);
-        transport.send(Endpoint.of(to), Frame.oneWay(FrameType.MEMBERSHIP, payload), lost -> {});
+        transport.send(to, Frame.oneWay(FrameType.MEMBERSHIP, payload), lost -> {});
         return payload.length;
     }
 
     @Override
     public CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer took) {
-        return HostReachability.ask(
-                transport.loop(), transport::outgoing, Endpoint.of(peer).socket(), patience, took);
+        return HostReachability.ask(transport.loop(), transport::outgoing, Sockets.address(peer), patience, took);
     }
 
     @Override

@@ -52,9 +52,9 @@ final class ReachabilityCache {
 
     private final GossipIo io;
     private final LongSupplier allowance;
-    private final Map<Endpoint, Question> early = new HashMap<>();
-    private final Map<Endpoint, Question> asked = new HashMap<>();
-    private final Map<Endpoint, Slow> slow = new LinkedHashMap<>();
+    private final Map<Contact, Question> early = new HashMap<>();
+    private final Map<Contact, Question> asked = new HashMap<>();
+    private final Map<Contact, Slow> slow = new LinkedHashMap<>();
     private long heardAt;
 
     /** The two nodes that were heard last, the latest first. */
@@ -79,7 +79,7 @@ final class ReachabilityCache {
     }
 
     private final class Question {
-        final Endpoint place;
+        final Contact place;
         final long began = io.now();
         final CompletableFuture<Reachability> result = new CompletableFuture<>();
         private final CompletableFuture<GossipIo.Answer> underlay;
@@ -99,7 +99,7 @@ final class ReachabilityCache {
             this.tunnel = peer.subnets().isEmpty()
                     ? new CompletableFuture<>()
                     : io.askThroughTunnel(peer.nodeIp(), peer.subnets());
-            this.underlay = io.connect(place.contact(), this::patience, this::answered);
+            this.underlay = io.connect(place, this::patience, this::answered);
             this.other = askAnother();
             FatalErrors.onResult(tunnel, answered -> {
                 if (answered) {
@@ -112,7 +112,7 @@ final class ReachabilityCache {
         /** Members of a busy mesh may not speak for seconds. So the one heard last is asked too, unless it is the peer. */
         private CompletableFuture<GossipIo.Answer> askAnother() {
             CompletableFuture<GossipIo.Answer> answer = heard.stream()
-                    .filter(contact -> !contact.equals(place.contact()))
+                    .filter(contact -> !contact.equals(place))
                     .findFirst()
                     .map(contact -> io.connect(contact, () -> HEARD_MILLIS, millis -> {}))
                     .orElseGet(CompletableFuture::new);
@@ -178,12 +178,12 @@ final class ReachabilityCache {
         }
     }
 
-    private static Endpoint place(Advertisement peer) {
-        return new Endpoint(peer.nodeIp(), peer.gossipPort(), 0);
+    private static Contact place(Advertisement peer) {
+        return new Contact(peer.nodeIp(), peer.gossipPort(), 0);
     }
 
     /** How long the host there may take, in milliseconds. */
-    private int patience(Endpoint place) {
+    private int patience(Contact place) {
         Slow known = slow.get(place);
         long own = known == null || io.now() - known.at > SLOW_NANOS ? 0 : 2 * known.millis;
         long needed = Math.max(own, TimeUnit.NANOSECONDS.toMillis(allowance.getAsLong()));
@@ -226,7 +226,7 @@ final class ReachabilityCache {
     }
 
     /** Gossip hears the peer again. */
-    void forget(Endpoint peer) {
+    void forget(Contact peer) {
         Question question = early.remove(peer.anyBoot());
         if (question != null) {
             question.cancel();

@@ -8,16 +8,6 @@ import java.util.List;
  * network partition the two halves of a mesh may have no seed in common.
  */
 public interface RejoinStore {
-    /** Stores nothing. */
-    RejoinStore NONE = new RejoinStore() {
-        @Override
-        public List<Contact> last() {
-            return List.of();
-        }
-
-        @Override
-        public void keep(List<Contact> members) {}
-    };
 
     /** The addresses that the previous run has kept. */
     List<Contact> last();

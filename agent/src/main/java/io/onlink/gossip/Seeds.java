@@ -1,12 +1,13 @@
 package io.onlink.gossip;
 
 import io.onlink.config.Seed;
+import io.onlink.gossip.swim.Contact;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.thread.Worker;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,7 +42,7 @@ final class Seeds {
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final List<Seed> seeds;
-    private final Endpoint self;
+    private final Contact self;
     private final Lookup lookup;
     private final Worker resolver = new Worker("onlink-resolver");
     private final AtomicBoolean resolving = new AtomicBoolean();
@@ -52,7 +53,7 @@ final class Seeds {
     /** The last successful lookup of each seed. Used by the resolver thread only. */
     private final Map<Seed, List<Ipv4>> answers = new HashMap<>();
 
-    private volatile Set<Endpoint> endpoints = Set.of();
+    private volatile Set<Contact> endpoints = Set.of();
 
     /** Whether this node is a seed. {@link #endpoints} does not contain it. */
     private volatile boolean selfIsSeed;
@@ -64,17 +65,17 @@ final class Seeds {
 
     private long backoff = MIN_BACKOFF_NANOS;
 
-    Seeds(List<Seed> seeds, Endpoint self) {
+    Seeds(List<Seed> seeds, Contact self) {
         this(seeds, self, InetAddress::getAllByName);
     }
 
-    Seeds(List<Seed> seeds, Endpoint self, Lookup lookup) {
+    Seeds(List<Seed> seeds, Contact self, Lookup lookup) {
         this.lookup = lookup;
         this.seeds = seeds;
         this.self = self;
-        Set<Endpoint> literals = new LinkedHashSet<>();
+        Set<Contact> literals = new LinkedHashSet<>();
         for (Seed seed : seeds) {
-            seed.address().ifPresent(address -> literals.add(new Endpoint(address, seed.port(), 0)));
+            seed.address().ifPresent(address -> literals.add(new Contact(address, seed.port(), 0)));
         }
         selfIsSeed = literals.removeIf(this::isSelf);
         endpoints = Set.copyOf(literals);
@@ -82,19 +83,19 @@ final class Seeds {
     }
 
     /** Also true for loopback, because many hosts resolve their own name to {@code 127.0.1.1} (/etc/hosts). */
-    private boolean isSelf(Endpoint seed) {
+    private boolean isSelf(Contact seed) {
         boolean loopback = seed.ip().isLoopback() && !self.ip().isLoopback();
         return seed.port() == self.port() && (loopback || seed.ip().equals(self.ip()));
     }
 
     /** The known addresses of all seeds except this node. */
-    Set<Endpoint> endpoints() {
+    Set<Contact> endpoints() {
         return endpoints;
     }
 
     /** The known IP addresses of all seeds, including this node if it is one. */
     Set<Ipv4> addresses() {
-        Set<Ipv4> addresses = endpoints.stream().map(Endpoint::ip).collect(Collectors.toCollection(HashSet::new));
+        Set<Ipv4> addresses = endpoints.stream().map(Contact::ip).collect(Collectors.toCollection(HashSet::new));
         if (selfIsSeed) {
             addresses.add(self.ip());
         }
@@ -137,7 +138,7 @@ final class Seeds {
     }
 
     private void resolve(Runnable changed) {
-        Set<Endpoint> found = new LinkedHashSet<>();
+        Set<Contact> found = new LinkedHashSet<>();
         boolean all = true;
         for (Seed seed : seeds) {
             List<Ipv4> current = lookUp(seed);
@@ -147,7 +148,7 @@ final class Seeds {
             List<Ipv4> addresses = answers.getOrDefault(seed, List.of());
             all &= !addresses.isEmpty();
             for (Ipv4 address : addresses) {
-                found.add(new Endpoint(address, seed.port(), 0));
+                found.add(new Contact(address, seed.port(), 0));
             }
         }
         selfIsSeed = found.removeIf(this::isSelf);
@@ -163,7 +164,7 @@ final class Seeds {
         try {
             for (InetAddress address : lookup.addresses(seed.host())) {
                 if (address instanceof Inet4Address && addresses.size() < MAX_ADDRESSES) {
-                    addresses.add(new Ipv4(ByteBuffer.wrap(address.getAddress()).getInt()));
+                    addresses.add(Ip.of(address.getAddress()).v4());
                 }
             }
         } catch (UnknownHostException e) {

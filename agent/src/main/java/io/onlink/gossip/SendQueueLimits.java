@@ -1,5 +1,6 @@
 package io.onlink.gossip;
 
+import io.onlink.gossip.swim.Contact;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,11 +19,11 @@ final class SendQueueLimits {
     /** Approximate memory of a message in addition to its text, in bytes. */
     static final int OVERHEAD = 256;
 
-    private final Map<Endpoint, Integer> bytesByPeer = new HashMap<>();
+    private final Map<Contact, Integer> bytesByPeer = new HashMap<>();
     private long totalBytes;
 
     /** Adds a message of this length. Returns false if it exceeds a limit and must not be sent. */
-    boolean add(Endpoint to, int length) {
+    boolean add(Contact to, int length) {
         int size = length + OVERHEAD;
         int queued = bytesByPeer.getOrDefault(to, 0);
         if (queued + size > MAX_BYTES_PER_PEER || totalBytes + size > MAX_BYTES) {
@@ -34,7 +35,7 @@ final class SendQueueLimits {
     }
 
     /** Removes a message that was sent or has failed. */
-    void remove(Endpoint to, int length) {
+    void remove(Contact to, int length) {
         int size = length + OVERHEAD;
         bytesByPeer.computeIfPresent(to, (peer, queued) -> queued > size ? queued - size : null);
         totalBytes -= size;

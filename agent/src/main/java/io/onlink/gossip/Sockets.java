@@ -3,24 +3,45 @@ package io.onlink.gossip;
 import io.netty.channel.ChannelException;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.onlink.gossip.swim.Contact;
+import io.onlink.inet.Ip;
+import io.onlink.inet.Ipv4;
+import io.onlink.linux.PathMtuDiscovery;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
-import java.nio.channels.SelectableChannel;
+import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.util.function.Consumer;
 
-/**
- * Creates TCP sockets for Netty.
- *
- * @param prepare sets options of each new socket
- */
-record Sockets(Consumer<SelectableChannel> prepare) {
+/** Creates socket addresses, and TCP sockets for Netty whose packets routers may fragment. */
+final class Sockets {
+    private Sockets() {}
+
+    /** The sender of a packet, which has an IPv4 address. */
+    static Contact sender(InetSocketAddress from, long boot) {
+        return new Contact(Ip.of(from.getAddress().getAddress()).v4(), from.getPort(), boot);
+    }
+
+    static InetSocketAddress address(Contact contact) {
+        return address(contact.ip(), contact.port());
+    }
+
+    /** Makes no DNS lookup. */
+    static InetSocketAddress address(Ipv4 ip, int port) {
+        try {
+            return new InetSocketAddress(InetAddress.getByAddress(ip.bytes()), port);
+        } catch (UnknownHostException e) {
+            throw new AssertionError("four octets are an address", e);
+        }
+    }
+
     /** A socket for an outbound connection. */
-    NioSocketChannel outgoing() {
+    static NioSocketChannel outgoing() {
         try {
             SocketChannel channel = SocketChannel.open(StandardProtocolFamily.INET);
-            prepare.accept(channel);
+            PathMtuDiscovery.allowFragmentation(channel);
             return new NioSocketChannel(channel);
         } catch (IOException e) {
             throw new ChannelException("cannot create a TCP socket: " + e.getMessage(), e);
@@ -28,10 +49,10 @@ record Sockets(Consumer<SelectableChannel> prepare) {
     }
 
     /** A socket that accepts connections. */
-    NioServerSocketChannel listening() {
+    static NioServerSocketChannel listening() {
         try {
             ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.INET);
-            prepare.accept(channel);
+            PathMtuDiscovery.allowFragmentation(channel);
             return new NioServerSocketChannel(channel);
         } catch (IOException e) {
             throw new ChannelException("cannot create a listening TCP socket: " + e.getMessage(), e);

@@ -23,7 +23,9 @@ import io.onlink.crypto.SealedPacket;
 import io.onlink.crypto.Session;
 import io.onlink.crypto.SessionCallback;
 import io.onlink.crypto.Sessions;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
+import io.onlink.linux.PathMtuDiscovery;
 import io.onlink.thread.AcceptErrors;
 import io.onlink.thread.EventLoops;
 import io.onlink.thread.InputFaults;
@@ -74,7 +76,7 @@ final class Transport implements PacketSink {
     private final IoEventLoopGroup group = EventLoops.create("onlink-gossip", this::ioHandler);
     private final IoEventLoop loop = group.next();
     private final ByteBufAllocator heap = new UnpooledByteBufAllocator(false);
-    private final Sockets sockets;
+
     private final SendQueueLimits queued = new SendQueueLimits();
     private final OutboundStreams streams = new OutboundStreams(this, this::outgoing);
 
@@ -95,11 +97,11 @@ final class Transport implements PacketSink {
         this.settings = settings;
         this.stats = stats;
         this.inbox = inbox;
-        this.sockets = new Sockets(settings.prepareSocket());
-        Endpoint self = settings.endpoint();
+
+        Contact self = settings.endpoint();
         boolean anyAddress = settings.bind().equals(Ipv4.ANY);
         this.sessions = new Sessions(
-                new Sessions.Self(self.boot(), self.socket(), anyAddress),
+                new Sessions.Self(self.boot(), Sockets.address(self), anyAddress),
                 settings.keyring(),
                 this,
                 new SecureRandom(),
@@ -117,11 +119,11 @@ final class Transport implements PacketSink {
 
     /** Binds both sockets and starts the event loop's thread. */
     void open() throws MembershipException {
-        InetSocketAddress local = Endpoint.socket(settings.bind(), settings.port());
+        InetSocketAddress local = Sockets.address(settings.bind(), settings.port());
         Channel unused = bound(
                 new ServerBootstrap()
                         .group(group)
-                        .channelFactory(sockets::listening)
+                        .channelFactory(Sockets::listening)
                         .handler(new AcceptErrors(InputFaults.GOSSIP))
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.ALLOCATOR, heap)
@@ -141,7 +143,7 @@ final class Transport implements PacketSink {
                 "TCP");
         try {
             GossipSocket socket = GossipSocket.open(local, loop, this::datagram);
-            settings.prepareSocket().accept(socket.selectableChannel());
+            PathMtuDiscovery.allowFragmentation(socket.selectableChannel());
             udp = socket;
         } catch (IOException e) {
             throw failed("UDP", e);
@@ -170,7 +172,7 @@ final class Transport implements PacketSink {
      *
      * @param failed called if the frame could not be sent, on the event loop or before this method returns
      */
-    void send(Endpoint to, Frame frame, Consumer<Throwable> failed) {
+    void send(Contact to, Frame frame, Consumer<Throwable> failed) {
         byte[] text;
         try {
             text = FrameCodec.encode(frame);
@@ -188,7 +190,7 @@ final class Transport implements PacketSink {
         }
     }
 
-    private void send(Endpoint to, byte[] text, boolean fits, Consumer<Throwable> failed) {
+    private void send(Contact to, byte[] text, boolean fits, Consumer<Throwable> failed) {
         if (!queued.add(to, text.length)) {
             failed.accept(new ConnectException("too many messages are waiting to be sent"));
             return;
@@ -199,7 +201,7 @@ final class Transport implements PacketSink {
                 failed.accept(error);
             }
         };
-        sessions.reach(to.socket(), to.boot(), System.nanoTime(), new SessionCallback() {
+        sessions.reach(Sockets.address(to), to.boot(), System.nanoTime(), new SessionCallback() {
             @Override
             public void ready(Session session) {
                 if (fits) {
@@ -288,8 +290,8 @@ final class Transport implements PacketSink {
     public void message(Session from, byte[] text) {
         Frame frame;
         try {
-            frame = FrameCodec.decode(text).from(Endpoint.of(from.address(), from.boot()));
-        } catch (MalformedFrameException e) {
+            frame = FrameCodec.decode(text).from(Sockets.sender(from.address(), from.boot()));
+        } catch (MalformedGossipException e) {
             stats.refused(RejectReason.CONTENT);
             return;
         }
@@ -332,13 +334,13 @@ final class Transport implements PacketSink {
     Bootstrap outgoing() {
         Bootstrap bootstrap = new Bootstrap()
                 .group(group)
-                .channelFactory(sockets::outgoing)
+                .channelFactory(Sockets::outgoing)
                 .option(ChannelOption.ALLOCATOR, heap)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
         return settings.bind().equals(Ipv4.ANY)
                 ? bootstrap
-                : bootstrap.localAddress(Endpoint.socket(settings.bind(), 0));
+                : bootstrap.localAddress(Sockets.address(settings.bind(), 0));
     }
 
     /** Closes all sockets and ends the event loop. Takes at most 2 s. */

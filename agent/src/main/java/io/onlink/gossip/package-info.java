@@ -2,7 +2,7 @@
  * Membership of the mesh: which agents are alive, what each advertises, and which have left.
  *
  * <p>Three parts work together. {@link io.onlink.gossip.swim.Swim} is the protocol, without input or output.
- * {@code Transport} sends and receives its messages, encrypted, on one UDP and one TCP port. {@code AtomixMembership}
+ * {@code Transport} sends and receives its messages, encrypted, on one UDP and one TCP port. {@link io.onlink.gossip.GossipDriver}
  * connects both and publishes the members through Atomix's membership service.
  *
  * <p>Atomix types and protobuf messages do not leave this package. Listeners get a complete

@@ -198,7 +198,6 @@ public final class ProbeThread implements AutoCloseable {
     }
 
     private void run() {
-
         while (!isClosed()) {
             boolean unbound = allLinks;
             TunnelSocket.Place here = unbound ? new TunnelSocket.Place("", place.address(), place.port()) : place;
@@ -209,7 +208,6 @@ public final class ProbeThread implements AutoCloseable {
                     step(open);
                 }
             } catch (KernelException e) {
-
                 waitToRetry("cannot probe through the tunnel: " + e.text());
             } finally {
                 socket(null);

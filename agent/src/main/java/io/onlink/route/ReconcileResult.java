@@ -32,7 +32,6 @@ public record ReconcileResult(
         boolean tunnelUp,
         List<Hop> hops,
         int workloadMtu) {
-
     public ReconcileResult {
         applied = List.copyOf(applied);
         failures = List.copyOf(failures);

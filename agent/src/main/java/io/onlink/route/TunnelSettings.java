@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  */
 public record TunnelSettings(
         String tunnel, List<Prefix> subnets, Ipv4 nodeIp, int mtu, String bridge, boolean forwarding) {
-
     /** The first IPv4 subnet or, without one, the first IPv6 subnet. */
     public Prefix subnet() {
         return subnet(Family.IPV4).orElse(subnets.get(0));

@@ -1,7 +1,6 @@
 package io.onlink.state;
 
 import io.onlink.gossip.AdvertisementCodec;
-import io.onlink.gossip.MalformedAdvertisementException;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.PeerView;
 import java.nio.BufferUnderflowException;
@@ -86,7 +85,7 @@ public final class PeerCacheFile extends AsyncFile<Advertisement> {
             return peers;
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("it ends before its last peer", e);
-        } catch (MalformedAdvertisementException e) {
+        } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("a peer in it cannot be decoded: " + e.getMessage(), e);
         }
     }

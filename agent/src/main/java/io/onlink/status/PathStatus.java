@@ -27,7 +27,6 @@ public record PathStatus(
         double loss,
         int mtu,
         String carrier) {
-
     /** The same path without measurements, because nothing can be measured now. */
     public PathStatus unknown(String reason) {
         return new PathStatus(

@@ -63,14 +63,14 @@ public final class AutoSubnet implements Subsystem {
                 .findFirst();
     }
 
-    /** The settings with the subnet that this host has, or would have if it were alone. */
-    public static Config resolve(Config config, LinuxKernel linux) throws StartupException, KernelException {
+    /** The subnets that this host has, or would have if it were alone. */
+    public static List<Prefix> resolve(Config config, LinuxKernel linux) throws StartupException, KernelException {
         if (config.autoSubnet().isEmpty()) {
-            return config;
+            return config.subnets();
         }
         NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()));
         AutoSubnet auto = new AutoSubnet(config, Optional.empty(), state.subnets(), linux);
-        return config.withSubnets(auto.subnets(auto.first()));
+        return auto.subnets(auto.first());
     }
 
     /** The parts of the overlay that are also in a granted prefix. */
@@ -108,8 +108,7 @@ public final class AutoSubnet implements Subsystem {
                 .sorted()
                 .limit(3)
                 .toList();
-        throw new StartupException(
-                StartupException.CONFIG,
+        throw StartupException.config(
                 inside.isEmpty()
                         ? "subnet: the grant of this host has no room for a /" + pool.length() + " in overlay-cidr "
                                 + config.overlay() + "; sign another one, or use smaller subnets, such as "

@@ -29,6 +29,7 @@ import io.onlink.route.PathFacts;
 import io.onlink.route.Plan;
 import io.onlink.route.Protection;
 import io.onlink.route.ReconcileResult;
+import io.onlink.route.TunnelSettings;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.PairStatus;
@@ -90,11 +91,11 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
      */
     public record Loop(Runnable passSoon, Runnable alive, BooleanSupplier expelling) {}
 
-    /** Takes over what a previous run has left, before the tunnel is set up. The settings have this host's subnets. */
-    public Encryption(Config config, Ipv4 nodeIp, Support support, Loop loop, History history)
+    /** Takes over what a previous run has left, before the tunnel is set up. */
+    public Encryption(Config config, TunnelSettings links, Support support, Loop loop, History history)
             throws KernelException, IOException {
         this.config = config;
-        this.nodeIp = nodeIp;
+        this.nodeIp = links.nodeIp();
         this.support = support;
         this.loop = loop;
         this.history = history;
@@ -104,7 +105,7 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
             features.add(Feature.KEY_EXCHANGE);
         }
         List<Outer> ipip = List.of(Outer.IPIP, Outer.FOU);
-        List<Outer> shared = config.has(Family.IPV6) ? List.of(Outer.IPIP, Outer.FOU, Outer.GRE) : ipip;
+        List<Outer> shared = links.subnet(Family.IPV6).isPresent() ? List.of(Outer.IPIP, Outer.FOU, Outer.GRE) : ipip;
         // The guard can close the link for IPv6 to strangers without harm to other GRE tunnels.
         List<Outer> closed = !required(config) ? List.of() : config.guard() == Config.PacketGuard.OFF ? shared : ipip;
         thread = features.contains(Feature.KEY_EXCHANGE)
@@ -134,9 +135,8 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
             obstacle = XfrmSwitches.problem(kernel.dump(), nodeIp).map(text -> new KernelException(text, ""));
         }
         if (obstacle.isPresent() && (required(config) || vti)) {
-            throw new StartupException(
-                    StartupException.statusOf(obstacle.get().errno()),
-                    "encrypt: " + obstacle.get().text());
+            throw StartupException.of(
+                    obstacle.get().errno(), "encrypt: " + obstacle.get().text());
         }
         obstacle.ifPresent(why -> LOG.warn("traffic is not encrypted: {}", why.text()));
         Set<Feature> features = EnumSet.noneOf(Feature.class);

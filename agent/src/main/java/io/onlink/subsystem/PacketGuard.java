@@ -11,6 +11,7 @@ import io.onlink.guard.GuardCounts;
 import io.onlink.guard.GuardReconciler;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.GuardBackend;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
@@ -69,11 +70,12 @@ public final class PacketGuard implements Subsystem {
      *
      * @throws StartupException if the kernel does not support the configured back end
      */
-    public static PacketGuard choose(Config config, History history) throws StartupException {
-        return choose(config, GuardBackend.ALL, history);
+    public static PacketGuard choose(Config config, List<Prefix> subnets, History history) throws StartupException {
+        return choose(config, subnets, GuardBackend.ALL, history);
     }
 
-    static PacketGuard choose(Config config, List<GuardBackend> backEnds, History history) throws StartupException {
+    static PacketGuard choose(Config config, List<Prefix> subnets, List<GuardBackend> backEnds, History history)
+            throws StartupException {
         if (config.guard() == Config.PacketGuard.OFF) {
             LOG.warn(
                     "the packet guard is off: any host that can reach this one can send IPIP packets into the overlay");
@@ -84,8 +86,7 @@ public final class PacketGuard implements Subsystem {
         LOG.info("the packet guard uses {}", backend);
         List<GuardBackend> others =
                 backEnds.stream().filter(one -> !one.name().equals(backend)).toList();
-        GuardReconciler reconciler =
-                new GuardReconciler(guard, config.subnets(), found -> repaired(backend, found, history));
+        GuardReconciler reconciler = new GuardReconciler(guard, subnets, found -> repaired(backend, found, history));
         return new PacketGuard(guard, reconciler, others, config);
     }
 
@@ -117,9 +118,7 @@ public final class PacketGuard implements Subsystem {
             }
         }
         String modules = setting.equals("tc") ? "-a sch_ingress cls_u32 act_gact" : "nf_tables";
-
-        throw new StartupException(
-                StartupException.UNAVAILABLE,
+        throw StartupException.unavailable(
                 "guard: this kernel cannot filter tunnel packets (" + String.join("; ", problems) + "); run 'modprobe "
                         + modules
                         + "' and load any module named above, or use --guard off if your own firewall filters IPIP");

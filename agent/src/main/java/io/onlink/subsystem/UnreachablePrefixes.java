@@ -14,6 +14,7 @@ import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.KnownSubnets;
 import io.onlink.route.Route;
+import io.onlink.route.TunnelSettings;
 import io.onlink.route.UnreachableRoutes;
 import io.onlink.state.ListFile;
 import io.onlink.state.PeerCacheFile;
@@ -47,7 +48,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private static final Logger LOG = LoggerFactory.getLogger(UnreachablePrefixes.class);
 
     private final Config config;
-    private final Ipv4 nodeIp;
+    private final TunnelSettings links;
     private final boolean required;
     private final Supplier<List<Ip>> nameServers;
     private final ListFile<Prefix> file;
@@ -64,9 +65,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     /** Null before the first dump. */
     private @Nullable KnownSubnets known;
 
-    public UnreachablePrefixes(Config config, Ipv4 nodeIp, Supplier<List<Ip>> nameServers) {
+    public UnreachablePrefixes(Config config, TunnelSettings links, Supplier<List<Ip>> nameServers) {
         this.config = config;
-        this.nodeIp = nodeIp;
+        this.links = links;
         this.required = config.encrypt() == Config.Encrypt.REQUIRE;
         this.nameServers = nameServers;
         this.file = ListFile.subnets(config.stateDir());
@@ -122,7 +123,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         }
         NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
         view.peers().forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
-        underlay.put(nodeIp, NODE_IP);
+        underlay.put(links.nodeIp(), NODE_IP);
         if (known == null) {
             List<Advertisement> cached = PeerCacheFile.read(config.stateDir());
             cached.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
@@ -182,7 +183,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     /** An earlier overlay is known by this host's subnet in it. */
     private boolean isOverlay(Prefix dst) {
         return config.overlay().contains(dst)
-                || config.subnets().stream().anyMatch(own -> dst.contains(own) && !dst.equals(own));
+                || links.subnets().stream().anyMatch(own -> dst.contains(own) && !dst.equals(own));
     }
 
     private boolean isExempt(Prefix prefix, NavigableMap<Ip, String> underlay) {

@@ -1,5 +1,6 @@
 package io.onlink.subsystem;
 
+import io.onlink.agent.PassReport;
 import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.host.workload.CniFiles;
@@ -21,6 +22,7 @@ import io.onlink.status.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -28,7 +30,6 @@ import java.util.function.Consumer;
 /**
  * What the commands say about the network of this host's workloads. The bridge's ports are read for each answer.
  *
- * @param config the settings, with this host's subnets
  * @param network how the network should be
  * @param links this host's links at the last pass
  * @param conflict which other host or link has the subnet
@@ -39,10 +40,12 @@ public record WorkloadPage(
     /** The state after a pass, and after {@code setup} has acted on it. */
     static WorkloadPage after(
             Config config,
-            Status status,
-            ReconcileResult result,
+            List<Prefix> subnets,
+            PassReport report,
             BiFunction<Network, Stage, NetworkSetup.Result> setup) {
-        Network network = Network.of(config, result.workloadMtu());
+        Status status = report.status();
+        ReconcileResult result = Objects.requireNonNull(report.result());
+        Network network = Network.of(config, subnets, result.workloadMtu());
         List<Link> links = result.dump().links();
         Optional<String> conflict = refusal(config, network, status).or(() -> NetworkCheck.subnetInUse(network, links));
         Stage stage = conflict.isPresent() ? Stage.CONFLICT : status.ready() ? Stage.READY : Stage.WAITING;

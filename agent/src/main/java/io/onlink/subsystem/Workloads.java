@@ -5,6 +5,7 @@ import io.onlink.config.Config;
 import io.onlink.config.IoErrors;
 import io.onlink.host.workload.NetworkFiles;
 import io.onlink.host.workload.NetworkSetup;
+import io.onlink.inet.Prefix;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.route.ReconcileResult;
@@ -12,6 +13,7 @@ import io.onlink.status.NodeStatus;
 import io.onlink.thread.Job;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +36,7 @@ public final class Workloads implements Subsystem {
 
     private final Job job = new Job("onlink-workloads", this::maintain);
     private final Config config;
+    private final List<Prefix> subnets;
     private final NetworkSetup setup;
     private final ProblemLog problems;
 
@@ -43,9 +46,9 @@ public final class Workloads implements Subsystem {
     /** Of the thread. */
     private long nextCheck;
 
-    /** The settings must have this host's subnets. */
-    public Workloads(Config config, History history) {
+    public Workloads(Config config, List<Prefix> subnets, History history) {
         this.config = config;
+        this.subnets = subnets;
         this.setup = new NetworkSetup(config);
         this.problems = new ProblemLog(history);
     }
@@ -64,10 +67,9 @@ public final class Workloads implements Subsystem {
     }
 
     private void maintain() {
-        PassReport report = Objects.requireNonNull(lastPass);
+
         WorkloadPage before = page;
-        WorkloadPage next =
-                WorkloadPage.after(config, report.status(), Objects.requireNonNull(report.result()), setup::apply);
+        WorkloadPage next = WorkloadPage.after(config, subnets, Objects.requireNonNull(lastPass), setup::apply);
         if (before == null
                 || !before.setup().equals(next.setup())
                 || !before.conflict().equals(next.conflict())

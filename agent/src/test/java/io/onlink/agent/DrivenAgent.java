@@ -93,15 +93,14 @@ public final class DrivenAgent {
         now = start;
         TunnelSettings links = new TunnelSettings(
                 "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", true);
-        AgentSettings settings = new AgentSettings(
+        NodeSettings settings = LoopSettings.of(
                 self,
                 links,
                 ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, authority),
                 seedAddresses,
                 Duration.ofSeconds(60),
-                false,
-                true,
-                Duration.ofSeconds(30));
+                Duration.ofSeconds(30),
+                Duration.ofHours(24));
         AgentContext context = new AgentContext(
                         new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of()),
                         new FakeMembership(),
@@ -110,9 +109,9 @@ public final class DrivenAgent {
                 .reportTo(reports::add)
                 .keyProofs(proofs)
                 .storeClaim(storedClaims::add)
-                .cachedPeers(cachedPeers, Duration.ofHours(24))
+                .cachedPeers(cachedPeers)
                 .storePeers(storedPeers::add);
-        agent = new Agent(settings, context, ThreadLocalRandom.current());
+        agent = new Agent(settings, self, context, ThreadLocalRandom.current());
     }
 
     /** Moves the clock, then handles the events there are. */

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.Agent;
 import io.onlink.agent.AgentContext;
-import io.onlink.agent.AgentSettings;
 import io.onlink.agent.DrivenAgent;
 import io.onlink.agent.EventQueue;
+import io.onlink.agent.LoopSettings;
 import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
 import io.onlink.control.MeshPage;
@@ -98,7 +98,7 @@ final class WiredAgent implements AutoCloseable {
         this.random = random;
         kernel = resources.add(LinuxKernel.open(config.tunnel()));
         metrics = new AgentMetrics("test", "test", Integer.MAX_VALUE);
-        PacketGuard guard = resources.add(PacketGuard.choose(config, history));
+        PacketGuard guard = resources.add(PacketGuard.choose(config, config.subnets(), history));
         metrics.add(guard);
         TunnelSettings links = new TunnelSettings(config.tunnel(), config.subnets(), NODE_IP, 0, "", true);
         Carriers carriers = Selection.of(config.carriers(), config.encrypt(), links, guard.coversCarriers());
@@ -124,12 +124,13 @@ final class WiredAgent implements AutoCloseable {
                                 .toList())
                 .with(carriers);
         AgentContext context = new AgentContext(reconciler, new SilentHosts(), events, () -> now)
-                .cachedPeers(PeerCacheFile.read(config.stateDir()), config.viewMaxAge())
+                .cachedPeers(PeerCacheFile.read(config.stateDir()))
                 .storePeers(resources.add(new PeerCacheFile(config.stateDir()))::keep)
                 .paths(new WorkingPaths())
                 .reportTo(report -> last = report);
         agent = new Agent(
-                new AgentSettings(self, links, rules, Set.of(), config.hold(), false, true, config.resync()),
+                LoopSettings.of(self, links, rules, Set.of(), config.hold(), config.resync(), config.viewMaxAge()),
+                self,
                 context,
                 random);
         subnetChoice = new SubnetChoice(

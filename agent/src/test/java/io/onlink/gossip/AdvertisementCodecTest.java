@@ -163,7 +163,7 @@ class AdvertisementCodecTest {
     private static void decodeOrReject(byte[] bytes) {
         try {
             assertThat(AdvertisementCodec.decode(bytes).boot()).isNotZero();
-        } catch (MalformedAdvertisementException e) {
+        } catch (IllegalArgumentException e) {
             assertThat(e).hasMessageMatching("(?s).+");
         }
     }
@@ -199,7 +199,7 @@ class AdvertisementCodecTest {
 
     private static void assertRejected(io.onlink.proto.v1.Advertisement.Builder message, String reason) {
         assertThatThrownBy(() -> AdvertisementCodec.decode(message.build().toByteArray()))
-                .isInstanceOf(MalformedAdvertisementException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(reason);
     }
 }

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.onlink.mesh.Advertisement;
 
-/** Decodes arbitrary bytes. The result is a valid advertisement or a {@link MalformedAdvertisementException}. */
+/** Decodes arbitrary bytes. The result is a valid advertisement or a {@link IllegalArgumentException}. */
 class AdvertisementFuzzTest {
     @FuzzTest(maxDuration = "10m")
     void advertisement(byte[] input) {
         Advertisement decoded;
         try {
             decoded = AdvertisementCodec.decode(input);
-        } catch (MalformedAdvertisementException invalid) {
+        } catch (IllegalArgumentException invalid) {
             assertThat(invalid.getMessage()).isNotEmpty();
             return;
         }

@@ -14,7 +14,7 @@ class ConnectionLimitsTest {
     private final ConnectionLimits limits = new ConnectionLimits();
 
     private static InetAddress host(int n) {
-        return Endpoint.socket(new Ipv4(0x0a000000 + n), 1).getAddress();
+        return Sockets.address(new Ipv4(0x0a000000 + n), 1).getAddress();
     }
 
     private static Channel channel() {

@@ -3,6 +3,7 @@ package io.onlink.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.gossip.swim.Contact;
 import io.onlink.ipsec.KeyMessage;
 import io.onlink.thread.InputFaults;
 import io.onlink.thread.Uncaught;
@@ -28,7 +29,7 @@ class FaultyInputTest {
                 }
                 throw new StackOverflowError("thrown by the test");
             });
-            Endpoint to = new Endpoint(receiver.self.nodeIp(), port, 11);
+            Contact to = new Contact(receiver.self.nodeIp(), port, 11);
             for (int sequence = 1; sequence <= 3; sequence++) {
                 byte[] message = Arrays.copyOf(new KeyMessage(sequence, 0, true, side).encode(), length);
                 sender.sockets.transport.send(to, Frame.oneWay(FrameType.KEYS, message), error -> {});

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 
 class FrameCodecTest {
     @Test
-    void decodesWhatItEncodes() throws MalformedFrameException {
+    void decodesWhatItEncodes() throws MalformedGossipException {
         for (byte[] payload :
                 new byte[][] {{}, {1, 2, 3}, new byte[FrameCodec.MAX_FRAME - SealedPacket.OVERHEAD - 1]}) {
             Frame decoded = FrameCodec.decode(FrameCodec.encode(Frame.oneWay(FrameType.MEMBERSHIP, payload)));
-            assertThat(decoded.type).isEqualTo(FrameType.MEMBERSHIP);
-            assertThat(decoded.payload).isEqualTo(payload);
+            assertThat(decoded.type()).isEqualTo(FrameType.MEMBERSHIP);
+            assertThat(decoded.payload()).isEqualTo(payload);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.onlink.gossip;
 
 import io.onlink.crypto.KeyFile;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.lab.Netns;
@@ -76,7 +77,7 @@ public final class GarbageSender {
 
     /** Sends a batch every 20 ms. */
     private record Sender(Transport transport, List<byte[]> texts, CountDownLatch done, AtomicInteger at) {
-        private static final Endpoint TARGET = new Endpoint(Ipv4.parse("172.31.7.1"), 5114, 0);
+        private static final Contact TARGET = new Contact(Ipv4.parse("172.31.7.1"), 5114, 0);
 
         Sender(Transport transport, List<byte[]> texts, CountDownLatch done) {
             this(transport, texts, done, new AtomicInteger());

@@ -29,7 +29,7 @@ class GeneratedGossipTest {
         Seeded.cases(Integer.getInteger("gossip.seeds", 40), random -> {
             long now = 0;
             Swim swim = new Swim(now, SELF, Bytes.of(new byte[1]), TOKEN, random);
-            AtomixService atomix = new AtomixService(Endpoint.of(SELF), event -> {});
+            AtomixService atomix = new AtomixService(SELF, event -> {});
             Bytes commitment = swim.self().proof();
             for (int step = 0; step < 100; step++) {
                 swim.receive(now, contact(random), message(random, commitment));

@@ -195,12 +195,12 @@ class GossipDriverTest extends LoopbackMesh {
     @Test
     void leaveOfAnotherMemberCannotBeForged() throws MembershipException {
         threeNodes();
-        Contact victim = new Endpoint(nodes.get(2).self.nodeIp(), port, 3).contact();
+        Contact victim = new Contact(nodes.get(2).self.nodeIp(), port, 3);
         Bytes guess = Bytes.of(new byte[Bytes.TOKEN_LENGTH]);
         Member forged = new Member(victim, 0, State.LEFT, Bytes.EMPTY, guess, List.of());
         Frame frame = Frame.oneWay(FrameType.MEMBERSHIP, GossipCodec.encode(new Message.News(List.of(forged))));
         Node forger = nodes.get(1);
-        forger.sockets.transport.send(new Endpoint(nodes.get(0).self.nodeIp(), port, 1), frame, error -> {});
+        forger.sockets.transport.send(new Contact(nodes.get(0).self.nodeIp(), port, 1), frame, error -> {});
         // The forged leave was processed once a later message of the same sender has an effect.
         Advertisement self = forger.self;
         Advertisement moved = Advertisements.of(

@@ -66,9 +66,9 @@ class GossipFuzzTest {
         for (var send : swim.drain()) {
             byte[] text = FrameCodec.encode(Frame.oneWay(FrameType.MEMBERSHIP, GossipCodec.encode(send.message())));
             try {
-                byte[] payload = FrameCodec.decode(text).payload;
+                byte[] payload = FrameCodec.decode(text).payload();
                 assertThat(CODEC.decode(payload)).isEqualTo(send.message());
-            } catch (MalformedFrameException e) {
+            } catch (MalformedGossipException e) {
                 throw new AssertionError(e);
             }
         }

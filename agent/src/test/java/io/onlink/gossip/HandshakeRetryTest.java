@@ -2,6 +2,7 @@ package io.onlink.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.gossip.swim.Contact;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -17,12 +18,12 @@ class HandshakeRetryTest {
 
     private final int port = Node.freePort();
 
-    private Endpoint at(int n) {
-        return new Endpoint(Node.claim(n, 1, 1, port).nodeIp(), port, 0);
+    private Contact at(int n) {
+        return new Contact(Node.claim(n, 1, 1, port).nodeIp(), port, 0);
     }
 
     private DatagramSocket openSilent(int n) throws IOException {
-        DatagramSocket socket = new DatagramSocket(at(n).socket());
+        DatagramSocket socket = new DatagramSocket(Sockets.address(at(n)));
         socket.setSoTimeout(5000);
         return socket;
     }

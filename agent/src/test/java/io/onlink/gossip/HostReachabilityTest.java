@@ -52,7 +52,7 @@ class HostReachabilityTest {
         return new Bootstrap()
                 .group(group)
                 .channelFactory(sockets)
-                .localAddress(Endpoint.socket(Ipv4.parse(address), 0));
+                .localAddress(Sockets.address(Ipv4.parse(address), 0));
     }
 
     private Answer ask(String from, InetSocketAddress where) {
@@ -91,7 +91,7 @@ class HostReachabilityTest {
 
         Full() throws IOException {
             socket = new ServerSocket(
-                    0, 1, Endpoint.socket(Ipv4.parse("127.0.0.1"), 0).getAddress());
+                    0, 1, Sockets.address(Ipv4.parse("127.0.0.1"), 0).getAddress());
             for (int i = 0; i < 8; i++) {
                 SocketChannel channel = SocketChannel.open();
                 channel.configureBlocking(false);
@@ -101,7 +101,7 @@ class HostReachabilityTest {
         }
 
         InetSocketAddress where() {
-            return Endpoint.socket(Ipv4.parse("127.0.0.1"), socket.getLocalPort());
+            return Sockets.address(Ipv4.parse("127.0.0.1"), socket.getLocalPort());
         }
 
         /** What asks from now on is refused, and that is an answer. */
@@ -120,16 +120,16 @@ class HostReachabilityTest {
 
     @Test
     void refusalIsAnAnswer() {
-        assertThat(ask("127.0.0.1", Endpoint.socket(Ipv4.parse("127.0.0.1"), Node.freePort())))
+        assertThat(ask("127.0.0.1", Sockets.address(Ipv4.parse("127.0.0.1"), Node.freePort())))
                 .isEqualTo(Answer.ACCEPTED_OR_REFUSED);
     }
 
     /** A process that stands still accepts nothing, and its kernel keeps but so many connections for it. */
     @Test
     void pausedAgentsHostAlwaysAnswers() throws IOException {
-        InetSocketAddress any = Endpoint.socket(Ipv4.parse("127.0.0.1"), 0);
+        InetSocketAddress any = Sockets.address(Ipv4.parse("127.0.0.1"), 0);
         try (ServerSocket still = new ServerSocket(0, 4, any.getAddress())) {
-            InetSocketAddress where = Endpoint.socket(Ipv4.parse("127.0.0.1"), still.getLocalPort());
+            InetSocketAddress where = Sockets.address(Ipv4.parse("127.0.0.1"), still.getLocalPort());
             for (int i = 0; i < 50; i++) {
                 assertThat(heardOut(() -> ask("127.0.0.1", where))).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
             }
@@ -152,7 +152,7 @@ class HostReachabilityTest {
                 throw new ConnectException("Connection timed out");
             }
         };
-        InetSocketAddress anywhere = Endpoint.socket(Ipv4.parse("127.0.0.1"), 9);
+        InetSocketAddress anywhere = Sockets.address(Ipv4.parse("127.0.0.1"), 9);
         assertThat(heardOut(() -> HostReachability.ask(
                                 group.next(), () -> from("127.0.0.1", givenUp), anywhere, () -> MILLIS, late -> {})
                         .join()))
@@ -225,7 +225,7 @@ class HostReachabilityTest {
 
     @Test
     void missingSourceAddressIsNoSilence() {
-        assertThat(ask("203.0.113.7", Endpoint.socket(Ipv4.parse("127.0.0.1"), 9)))
+        assertThat(ask("203.0.113.7", Sockets.address(Ipv4.parse("127.0.0.1"), 9)))
                 .isEqualTo(Answer.NOT_SENT);
     }
 
@@ -233,7 +233,7 @@ class HostReachabilityTest {
     @Test
     @Tag("netns")
     void routerErrorIsSilence() throws Exception {
-        InetSocketAddress dead = Endpoint.socket(Ipv4.parse("203.0.113.7"), 9);
+        InetSocketAddress dead = Sockets.address(Ipv4.parse("203.0.113.7"), 9);
         Namespace.inside(() -> {
             assertThat(ask("10.42.1.0", dead)).isEqualTo(Answer.NOT_SENT);
             // What goes out at one end of the cable comes in at the other, and is to be forwarded from there.
@@ -249,7 +249,7 @@ class HostReachabilityTest {
     /** For want of a processor; the answer is there when it goes on, and is to be read before the question ends. */
     @Test
     void pausedLoopReadsTheAnswerFirst() {
-        InetSocketAddress closed = Endpoint.socket(Ipv4.parse("127.0.0.1"), Node.freePort());
+        InetSocketAddress closed = Sockets.address(Ipv4.parse("127.0.0.1"), Node.freePort());
         CompletableFuture<Answer> verdict = new CompletableFuture<>();
         group.next().execute(() -> {
             var unused = HostReachability.ask(group.next(), () -> from("127.0.0.1"), closed, () -> MILLIS, late -> {})

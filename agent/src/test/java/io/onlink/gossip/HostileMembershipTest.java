@@ -35,7 +35,7 @@ class HostileMembershipTest extends LoopbackMesh {
         try (DatagramSocket socket = new DatagramSocket()) {
             for (int i = 0; i < 200; i++) {
                 byte[] junk = junk(random, i);
-                socket.send(new DatagramPacket(junk, junk.length, Endpoint.socket(target.self.nodeIp(), port)));
+                socket.send(new DatagramPacket(junk, junk.length, Sockets.address(target.self.nodeIp(), port)));
             }
         }
         for (int i = 0; i < 20; i++) {
@@ -70,7 +70,7 @@ class HostileMembershipTest extends LoopbackMesh {
         Node target = nodes.get(0);
         Transport member = new Transport(Node.settings(Node.claim(8, 88, 1, port)), new GossipStats(), frame -> {});
         member.open();
-        Endpoint to = new Endpoint(target.self.nodeIp(), port, target.self.boot());
+        Contact to = new Contact(target.self.nodeIp(), port, target.self.boot());
         member.send(to, Frame.oneWay(FrameType.MEMBERSHIP, new byte[1]), error -> {});
         eventually().until(() -> member.stats.sessions.sum() == 1);
         try {

@@ -4,6 +4,7 @@ import static io.onlink.gossip.LoopbackMesh.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.crypto.RejectReason;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.KeyMessage;
@@ -28,7 +29,7 @@ class KeyMessagesTest {
             });
             eventually().until(() -> second.names().contains("n1"));
 
-            Endpoint to = new Endpoint(first.self.nodeIp(), port, 11);
+            Contact to = new Contact(first.self.nodeIp(), port, 11);
             second.sockets.transport.send(to, Frame.oneWay(FrameType.KEYS, new byte[1]), error -> {});
             second.sockets.send(first.self, FrameType.KEYS, message.encode());
 

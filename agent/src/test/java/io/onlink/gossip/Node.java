@@ -39,7 +39,7 @@ final class Node implements AutoCloseable, Membership.Listener {
     volatile MembershipSnapshot gossip = MembershipSnapshot.NONE;
 
     Node(Advertisement self, String... seeds) {
-        this(self, RejoinStore.NONE, seeds);
+        this(self, new NoRejoinStore(), seeds);
     }
 
     /** A member with addresses from a previous run. */

@@ -5,9 +5,9 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.PathMtuDiscovery;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.NodeName;
@@ -51,8 +51,7 @@ class PathMtuTest {
         List<Prefix> subnets = List.of(Prefix.parse("10.42." + network + ".0/24"));
         Advertisement self =
                 Advertisements.of(new NodeName("n" + network), 100 + network, 1, ip, PORT, subnets, network, "0.1.0");
-        GossipSettings settings = new GossipSettings(
-                ip, PORT, List.of(), self, Node.KEYRING, List.of(), PathMtuDiscovery::allowFragmentation);
+        GossipSettings settings = new GossipSettings(ip, PORT, List.of(), self, Node.KEYRING, List.of());
         Transport transport = new Transport(settings, new GossipStats(), inbox);
         transport.open();
         return transport;
@@ -68,7 +67,7 @@ class PathMtuTest {
             run("nft add rule ip silent out icmp type destination-unreachable drop");
             inside(() -> {
                 connect(router, 2, 1000);
-                Transport second = open(2, frame -> received.add(frame.payload.length));
+                Transport second = open(2, frame -> received.add(frame.payload().length));
                 try {
                     inside(() -> sendAll(router));
                 } finally {
@@ -84,7 +83,7 @@ class PathMtuTest {
         try {
             for (int bytes : new int[] {100, 1300, 50_000}) {
                 first.send(
-                        new Endpoint(Ipv4.parse("10.9.2.2"), PORT, 102),
+                        new Contact(Ipv4.parse("10.9.2.2"), PORT, 102),
                         Frame.oneWay(FrameType.MEMBERSHIP, new byte[bytes]),
                         error -> {});
                 await().atMost(Duration.ofSeconds(30)).until(() -> received.contains(bytes));

@@ -11,6 +11,6 @@ public final class PlainSettings {
     private PlainSettings() {}
 
     public static GossipSettings of(Ipv4 bind, int port, List<Seed> seeds, Advertisement self, Keyring keyring) {
-        return new GossipSettings(bind, port, seeds, self, keyring, List.of(), socket -> {});
+        return new GossipSettings(bind, port, seeds, self, keyring, List.of());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.crypto.RejectReason;
+import io.onlink.gossip.swim.Contact;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ class ProbeReportTest {
             assertThat(first.heardBy).containsExactly(12L);
             assertThat(second.heardBy).isEmpty();
 
-            Endpoint to = new Endpoint(first.self.nodeIp(), port, 11);
+            Contact to = new Contact(first.self.nodeIp(), port, 11);
             second.sockets.transport.send(to, Frame.oneWay(FrameType.HEARD, new byte[1]), error -> {});
             await().atMost(10, TimeUnit.SECONDS)
                     .untilAsserted(() ->

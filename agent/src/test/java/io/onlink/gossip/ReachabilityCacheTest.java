@@ -206,7 +206,7 @@ class ReachabilityCacheTest {
         hosts.suspected(B);
         hosts.suspected(C);
         io.asked.forEach(question -> question.underlay().complete(Answer.SILENT));
-        hosts.forget(new Endpoint(B.nodeIp(), 5114, B.boot()));
+        hosts.forget(new Contact(B.nodeIp(), 5114, B.boot()));
         assertThat(hosts.ask(B)).isNotDone();
         hosts.forgetAll();
         assertThat(hosts.ask(C)).isNotDone();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.config.Seed;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Seeds with DNS names, while the DNS server fails and recovers. */
 class SeedsTest {
-    private static final Endpoint SELF = new Endpoint(Ipv4.parse("172.16.165.33"), 5114, 1);
+    private static final Contact SELF = new Contact(Ipv4.parse("172.16.165.33"), 5114, 1);
 
     private final Map<String, String> dns = new ConcurrentHashMap<>();
     private final AtomicInteger lookups = new AtomicInteger();

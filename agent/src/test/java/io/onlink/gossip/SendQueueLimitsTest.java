@@ -2,6 +2,7 @@ package io.onlink.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import org.junit.jupiter.api.Test;
 
@@ -10,8 +11,8 @@ class SendQueueLimitsTest {
 
     private final SendQueueLimits limits = new SendQueueLimits();
 
-    private static Endpoint peer(int n) {
-        return new Endpoint(new Ipv4(0x0a000000 + n), 5114, n);
+    private static Contact peer(int n) {
+        return new Contact(new Ipv4(0x0a000000 + n), 5114, n);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelException;
 import io.onlink.crypto.RejectReason;
 import io.onlink.crypto.Session;
 import io.onlink.crypto.SessionCallback;
+import io.onlink.gossip.swim.Contact;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -54,8 +55,8 @@ class TransportTest {
         return transport;
     }
 
-    private Endpoint at(int n) {
-        return new Endpoint(Node.claim(n, 1, 1, port).nodeIp(), port, 100 + n);
+    private Contact at(int n) {
+        return new Contact(Node.claim(n, 1, 1, port).nodeIp(), port, 100 + n);
     }
 
     private static Frame frame(int bytes) {
@@ -81,9 +82,9 @@ class TransportTest {
         }
         eventually().until(() -> receivedBy2.size() == 5);
         assertThat(errors).isEmpty();
-        assertThat(receivedBy2.stream().map(frame -> frame.payload.length))
+        assertThat(receivedBy2.stream().map(frame -> frame.payload().length))
                 .containsExactlyInAnyOrder(0, 1354, 1355, 100_000, 1_000_000);
-        assertThat(receivedBy2).allSatisfy(frame -> assertThat(frame.source).isEqualTo(at(1)));
+        assertThat(receivedBy2).allSatisfy(frame -> assertThat(frame.source()).isEqualTo(at(1)));
         assertThat(two.stats.snapshot().datagramsReceived() - before).isEqualTo(2);
         assertThat(Node.rejected(two.stats.snapshot())).isZero();
     }
@@ -237,17 +238,18 @@ class TransportTest {
     private <T> T inSession(Transport member, Function<Session, T> function) throws Exception {
         CompletableFuture<T> result = new CompletableFuture<>();
         member.loop()
-                .execute(() -> member.sessions.reach(at(2).socket(), 102, System.nanoTime(), new SessionCallback() {
-                    @Override
-                    public void ready(Session session) {
-                        result.complete(function.apply(session));
-                    }
+                .execute(() ->
+                        member.sessions.reach(Sockets.address(at(2)), 102, System.nanoTime(), new SessionCallback() {
+                            @Override
+                            public void ready(Session session) {
+                                result.complete(function.apply(session));
+                            }
 
-                    @Override
-                    public void failed(String reason) {
-                        result.completeExceptionally(new ConnectException(reason));
-                    }
-                }));
+                            @Override
+                            public void failed(String reason) {
+                                result.completeExceptionally(new ConnectException(reason));
+                            }
+                        }));
         return result.get(5, TimeUnit.SECONDS);
     }
 
@@ -314,7 +316,7 @@ class TransportTest {
 
     /** Sends foreign datagrams until {@link #FLOOD} have arrived, and checks that there is no answer. */
     private void flood(Transport target, Random random, byte[] pattern) throws IOException {
-        InetSocketAddress there = at(2).socket();
+        InetSocketAddress there = Sockets.address(at(2));
         long start = System.nanoTime();
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.setSoTimeout(1);
@@ -378,7 +380,7 @@ class TransportTest {
         receivedBy2.clear();
         Thread flood = new Thread(() -> {
             try (DatagramSocket socket = new DatagramSocket()) {
-                DatagramPacket packet = new DatagramPacket(noise, 300, at(2).socket());
+                DatagramPacket packet = new DatagramPacket(noise, 300, Sockets.address(at(2)));
                 long sent = two.stats.snapshot().datagramsReceived();
                 while (!Thread.currentThread().isInterrupted()) {
                     long received = two.stats.snapshot().datagramsReceived() - receivedBy2.size();
@@ -406,10 +408,10 @@ class TransportTest {
 
     /** A recorded packet of a member for another address. */
     private byte[] recordPacket() throws Exception {
-        try (DatagramSocket recorder = new DatagramSocket(at(7).socket())) {
+        try (DatagramSocket recorder = new DatagramSocket(Sockets.address(at(7)))) {
             recorder.setSoTimeout(5000);
             Transport three = transport(3, frame -> {});
-            three.send(new Endpoint(at(7).ip(), port, 0), frame(1), error -> {});
+            three.send(new Contact(at(7).ip(), port, 0), frame(1), error -> {});
             DatagramPacket packet = new DatagramPacket(new byte[1400], 1400);
             recorder.receive(packet);
             return Arrays.copyOf(packet.getData(), packet.getLength());

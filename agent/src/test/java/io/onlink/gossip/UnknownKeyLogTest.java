@@ -39,7 +39,7 @@ class UnknownKeyLogTest {
 
     private void packet(int host, long second) {
         unknownKeys.member(
-                Endpoint.socket(new Ipv4(0x0a000000 + host), 1).getAddress(),
+                Sockets.address(new Ipv4(0x0a000000 + host), 1).getAddress(),
                 0xc0ffee00,
                 TimeUnit.SECONDS.toNanos(second));
     }
@@ -65,7 +65,7 @@ class UnknownKeyLogTest {
     void strangersAreLoggedEveryMinuteButNotCounted() {
         for (int second = 0; second < 120; second++) {
             unknownKeys.stranger(
-                    Endpoint.socket(new Ipv4(0x0a000001 + second), 1).getAddress(),
+                    Sockets.address(new Ipv4(0x0a000001 + second), 1).getAddress(),
                     0xc0ffee00,
                     TimeUnit.SECONDS.toNanos(second));
         }

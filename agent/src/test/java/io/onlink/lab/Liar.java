@@ -6,8 +6,8 @@ import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipSettings;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.NoRejoinStore;
 import io.onlink.gossip.PlainSettings;
-import io.onlink.gossip.RejoinStore;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
@@ -45,8 +45,8 @@ final class Liar {
                 List.of(Seed.parse("172.31.7.1")),
                 lie,
                 new KeyFile(Path.of(args[0]), null).read());
-        try (GossipDriver membership =
-                new GossipDriver(gossip, new GossipSockets(gossip), RejoinStore.NONE, new Deaf(), new SecureRandom())) {
+        try (GossipDriver membership = new GossipDriver(
+                gossip, new GossipSockets(gossip), new NoRejoinStore(), new Deaf(), new SecureRandom())) {
             membership.start();
             new CountDownLatch(1).await();
         }

@@ -110,7 +110,7 @@ class StartIT extends OnHosts {
         net.awaitLog(1, "resolved: " + trouble);
         assertThat(net.metrics(1)).contains("onlink_tunnel_up 1");
         assertThat(net.onlink(1, "status")).doesNotContain("http      ");
-        assertThat(net.logged(1, trouble)).as("logged once").isOne();
+        assertThat(net.logged(1, "WARN  " + trouble)).as("logged once").isOne();
     }
 
     /** {@code systemctl stop onlink} deletes the directory of an agent that was started by hand. */

@@ -225,7 +225,8 @@ final class FakeTables {
         }
         Hop hop = hops.get(route.nhid());
         boolean ours = hop.protocol().equals("onlink") && hop.device().equals(tunnel);
-        return new Route(route.dst(), hop.gateway(), route.nhid(), route.mtu(), ours && route.metric() == 0, Via.TUNNEL, false);
+        return new Route(
+                route.dst(), hop.gateway(), route.nhid(), route.mtu(), ours && route.metric() == 0, Via.TUNNEL, false);
     }
 
     private static Route plain(Fib route, String tunnel, @Nullable Link link) {

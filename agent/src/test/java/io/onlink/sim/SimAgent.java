@@ -1,6 +1,7 @@
 package io.onlink.sim;
 
 import io.onlink.agent.BareAgent;
+import io.onlink.agent.NodeSettings;
 import io.onlink.agent.PassReport;
 import io.onlink.daemon.Node;
 import io.onlink.gossip.GossipDriver;
@@ -118,7 +119,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         this.encryption =
                 host.setup.encrypts() && !searching ? new SimEncryption(world, host, this, random.split()) : null;
         this.probes = world.plan().hasCarriers() && !searching ? new ModelProbes(world, host, this, encryption) : null;
-        Node.Settings settings = host.settings();
+        NodeSettings settings = host.settings();
         Protection guard = new GuardReconciler(host.guard.open(() -> !ended), host.subnets, was -> {});
         this.node = new Node(
                 settings,

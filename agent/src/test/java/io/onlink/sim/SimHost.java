@@ -1,9 +1,9 @@
 package io.onlink.sim;
 
 import io.onlink.agent.BareAgent;
+import io.onlink.agent.NodeSettings;
 import io.onlink.config.Seed;
 import io.onlink.crypto.Keyring;
-import io.onlink.daemon.Node;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
@@ -310,13 +310,13 @@ final class SimHost {
         return version;
     }
 
-    Node.Settings settings() {
+    NodeSettings settings() {
         TunnelSettings links = new TunnelSettings("tunl0", List.of(subnet()), ip, 0, "", true);
         List<Seed> seeds = world.plan().seedAddresses().stream()
                 .sorted()
                 .map(seed -> new Seed(seed.toString(), 5114))
                 .toList();
-        return new Node.Settings(
+        return new NodeSettings(
                 name,
                 ip,
                 5114,

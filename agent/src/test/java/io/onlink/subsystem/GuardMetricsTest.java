@@ -37,6 +37,7 @@ class GuardMetricsTest {
     GuardMetricsTest() throws Exception {
         packetGuard = PacketGuard.choose(
                 new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of()),
+                List.of(Prefix.parse("10.42.1.0/24")),
                 List.of(new GuardBackend("nftables", tunnel -> guard)),
                 new History(InstantSource.system()));
         metrics.peers(PEERS);

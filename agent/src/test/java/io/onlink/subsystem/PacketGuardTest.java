@@ -60,7 +60,8 @@ class PacketGuardTest {
     void oldFilterGoesWhenTheNewOneWorks() throws Exception {
         tc.apply(new GuardChange.Rewrite(Tables.ofPeers(1)));
         log.clear();
-        try (PacketGuard guard = PacketGuard.choose(config("auto"), backEnds, history)) {
+        try (PacketGuard guard =
+                PacketGuard.choose(config("auto"), config("auto").subnets(), backEnds, history)) {
             assertThat(log).isEmpty();
             pass(guard);
             guard.replaceOthers();
@@ -71,7 +72,8 @@ class PacketGuardTest {
 
     @Test
     void repairsOfTheFilterAreInTheHistory() throws Exception {
-        try (PacketGuard guard = PacketGuard.choose(config("auto"), backEnds, history)) {
+        try (PacketGuard guard =
+                PacketGuard.choose(config("auto"), config("auto").subnets(), backEnds, history)) {
             pass(guard);
             pass(guard);
             assertThat(history.entries()).isEmpty();
@@ -88,7 +90,7 @@ class PacketGuardTest {
     void guardOffRemovesTheFilter() throws Exception {
         nftables.apply(new GuardChange.Rewrite(Tables.ofPeers(1)));
         log.clear();
-        try (PacketGuard guard = PacketGuard.choose(config("off"), backEnds, history)) {
+        try (PacketGuard guard = PacketGuard.choose(config("off"), config("off").subnets(), backEnds, history)) {
             pass(guard);
             guard.replaceOthers();
             assertThat(log).containsExactly("nftables guard removed");
@@ -111,7 +113,8 @@ class PacketGuardTest {
     @CsvSource({"auto, nf_tables", "nftables, nf_tables", "tc, -a sch_ingress cls_u32 act_gact"})
     void missingKernelModulesAreNamed(String setting, String modules) {
         List<GuardBackend> none = List.of(lacking("nftables", "ENOENT"), lacking("tc", "ENOENT"));
-        assertThatThrownBy(() -> PacketGuard.choose(config(setting), none, history))
+        assertThatThrownBy(() ->
+                        PacketGuard.choose(config(setting), config(setting).subnets(), none, history))
                 .hasMessageContaining("run 'modprobe " + modules + "'");
     }
 

@@ -43,7 +43,8 @@ class UnreachablePrefixesTest {
         String all = "--config=/dev/null --node-name=a --tunnel=tunl1 --subnet=10.42.1.0/24 --state-dir=" + state + " "
                 + flags;
         Config config = new ConfigReader().read(List.of(all.split(" ", -1)), Map.of());
-        UnreachablePrefixes prefixes = new UnreachablePrefixes(config, NODE_IP, () -> List.of(Ip.parse("10.53.0.53")));
+        TunnelSettings own = new TunnelSettings("tunl0", config.subnets(), NODE_IP, 0, "", true);
+        UnreachablePrefixes prefixes = new UnreachablePrefixes(config, own, () -> List.of(Ip.parse("10.53.0.53")));
         prefixes.resolvedSeeds(() -> Set.of(Ipv4.parse("10.54.0.1")));
         return prefixes;
     }

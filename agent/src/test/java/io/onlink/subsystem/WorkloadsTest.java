@@ -49,7 +49,7 @@ class WorkloadsTest {
 
     private void running(Namespace.Body body) throws Exception {
         Namespace.inside(() -> {
-            try (Workloads started = new Workloads(config(), Statuses.history())) {
+            try (Workloads started = new Workloads(config(), config().subnets(), Statuses.history())) {
                 workloads = started;
                 body.run();
             }

@@ -69,8 +69,7 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
                 : granted.excess(
                         config.nodeName(), nodeIp.orElse(granted.nodeIps().get(0)), config.subnets());
         if (!problem.isEmpty()) {
-            throw new StartupException(
-                    StartupException.CONFIG,
+            throw StartupException.config(
                     "grant: " + config.grant().map(Path::toString).orElse("none") + ": " + problem
                             + "; create a grant for this node's name, node IP and subnets (onlink authority)");
         }
@@ -82,8 +81,7 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
             if (permissions.contains(PosixFilePermission.GROUP_WRITE)
                     || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
-                throw new StartupException(
-                        StartupException.CONFIG,
+                throw StartupException.config(
                         "authority: " + file + " is writable by other users; run chmod 644 " + file);
             }
         } catch (IOException e) {
@@ -98,12 +96,11 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
         } catch (IOException e) {
             throw unreadable(setting, file, e);
         } catch (IllegalArgumentException e) {
-            throw new StartupException(StartupException.CONFIG, setting + ": " + file + " " + e.getMessage());
+            throw StartupException.config(setting + ": " + file + " " + e.getMessage());
         }
     }
 
     private static StartupException unreadable(String setting, Path file, IOException why) {
-        return new StartupException(
-                StartupException.CONFIG, setting + ": " + file + " cannot be read: " + IoErrors.text(why));
+        return StartupException.config(setting + ": " + file + " cannot be read: " + IoErrors.text(why));
     }
 }

@@ -100,11 +100,10 @@ public final class HostSetup {
         Dump dump = kernel.dump();
         Optional<String> problem = LinkPlan.unusable(dump, links);
         if (problem.isPresent()) {
-            throw new StartupException(StartupException.CONFIG, problem.get());
+            throw StartupException.config(problem.get());
         }
         Link underlay = LinkPlan.underlay(dump, links)
-                .orElseThrow(() -> new StartupException(
-                        StartupException.UNAVAILABLE,
+                .orElseThrow(() -> StartupException.unavailable(
                         "node-ip: " + nodeIp + " is not an address of this host now; it has " + addresses(dump)));
         checkSubnets(subnets, nodeIp, underlay);
         stale = LinkPlan.stale(dump, links);
@@ -123,8 +122,7 @@ public final class HostSetup {
         CarrierSettings settings = config.carriers();
         boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;
         if (always && !linux.hasUdpPorts()) {
-            throw new StartupException(
-                    StartupException.UNAVAILABLE, "udp: always needs the kernel module fou; run 'modprobe fou'");
+            throw StartupException.unavailable("udp: always needs the kernel module fou; run 'modprobe fou'");
         }
         Carriers carriers = Selection.of(
                 settings, config.encrypt(), links, always || (guarded && config.probe() && linux.hasUdpPorts()));
@@ -132,13 +130,12 @@ public final class HostSetup {
             return carriers;
         }
         if (!carriers.list().stream().allMatch(SharedIpip.class::isInstance)) {
-            throw new StartupException(
-                    StartupException.CONFIG,
+            throw StartupException.config(
                     "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
         }
         // Nothing would check the packets of links that an earlier run has left.
         for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
-            throw new StartupException(StartupException.statusOf(failure.errno()), failure.toString());
+            throw StartupException.of(failure.errno(), failure.toString());
         }
         return carriers;
     }
@@ -147,10 +144,8 @@ public final class HostSetup {
     static void checkName(String setting, String name, Links links) throws StartupException, KernelException {
         Optional<String> real = name.isEmpty() ? Optional.empty() : links.realName(name);
         if (real.isPresent() && !real.get().equals(name)) {
-            throw new StartupException(
-                    StartupException.CONFIG,
-                    setting + ": " + name + " is an alternative name of the link " + real.get()
-                            + "; choose another name");
+            throw StartupException.config(setting + ": " + name + " is an alternative name of the link " + real.get()
+                    + "; choose another name");
         }
     }
 
@@ -164,10 +159,8 @@ public final class HostSetup {
                 boolean network = address.length() < address.ip().family().bits()
                         || address.ip().equals(nodeIp);
                 if (network && address.prefix().overlaps(subnet)) {
-                    throw new StartupException(
-                            StartupException.CONFIG,
-                            "subnet: " + subnet + " overlaps the underlay network " + address.prefix() + " on "
-                                    + underlay.name() + "; choose a subnet outside it");
+                    throw StartupException.config("subnet: " + subnet + " overlaps the underlay network "
+                            + address.prefix() + " on " + underlay.name() + "; choose a subnet outside it");
                 }
             }
         }
@@ -184,7 +177,7 @@ public final class HostSetup {
         String what = stale.name() + " has the node IP " + stale.local() + " instead of " + nodeIp;
         Optional<String> objection = link.objection(nodeIp);
         if (objection.isPresent()) {
-            throw new StartupException(StartupException.UNAVAILABLE, "tunnel: " + what + "; " + objection.get());
+            throw StartupException.unavailable("tunnel: " + what + "; " + objection.get());
         }
         delete(kernel, stale, what);
         LOG.info("{}; deleted it to create it again", what);
@@ -206,7 +199,7 @@ public final class HostSetup {
             delete(kernel, duplicate, what);
             LOG.info("{}; deleted it", what);
         } else if (excluded) {
-            throw new StartupException(StartupException.UNAVAILABLE, "tunnel: " + what + "; " + objection.get());
+            throw StartupException.unavailable("tunnel: " + what + "; " + objection.get());
         } else if (duplicate.up()) {
             LOG.warn("{}; {}", what, objection.get());
         }
@@ -214,7 +207,7 @@ public final class HostSetup {
 
     private static void delete(Kernel kernel, Link link, String what) throws StartupException, KernelException {
         for (Failure failure : kernel.apply(List.of(new Change.DeleteLink(link.name())))) {
-            throw new StartupException(StartupException.statusOf(failure.errno()), "tunnel: " + what + ": " + failure);
+            throw StartupException.of(failure.errno(), "tunnel: " + what + ": " + failure);
         }
     }
 
@@ -225,8 +218,7 @@ public final class HostSetup {
         } catch (AccessDeniedException e) {
             throw noPermission(directory);
         } catch (IOException e) {
-            throw new StartupException(
-                    StartupException.UNAVAILABLE,
+            throw StartupException.unavailable(
                     "run-dir: cannot create " + directory + ": " + IoErrors.text(e) + "; choose another --run-dir");
         }
         if (!Files.isWritable(directory)) {
@@ -274,7 +266,7 @@ public final class HostSetup {
                 .orElse(result.failures().get(0));
         throw StartupException.statusOf(first.errno()) == StartupException.NO_PERMISSION
                 ? new StartupException(StartupException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + first)
-                : new StartupException(StartupException.UNAVAILABLE, "cannot create the tunnel: " + first);
+                : StartupException.unavailable("cannot create the tunnel: " + first);
     }
 
     private void warnOfOtherTunnels(Dump dump) {
@@ -303,8 +295,8 @@ public final class HostSetup {
         Change nothing =
                 new Change.DeleteRoute(Route.plain(NOWHERE, NOWHERE.base().v4()));
         for (Failure failure : kernel.apply(List.of(nothing))) {
-            throw new StartupException(
-                    StartupException.statusOf(failure.errno()),
+            throw StartupException.of(
+                    failure.errno(),
                     "this needs root or CAP_NET_ADMIN: cannot write routes: " + failure.errno() + ", "
                             + failure.reason());
         }
@@ -332,8 +324,7 @@ public final class HostSetup {
     /** Uses the source address of the route to the first seed that resolves or, without one, to peers of the previous run. */
     private Ipv4 detectNodeIp() throws StartupException, KernelException {
         if (config.seeds().isEmpty()) {
-            throw new StartupException(
-                    StartupException.CONFIG, "node-ip: cannot be detected without a seed; set --node-ip");
+            throw StartupException.config("node-ip: cannot be detected without a seed; set --node-ip");
         }
         Optional<SeedLookup.Found> found =
                 new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(config.seeds());
@@ -345,12 +336,10 @@ public final class HostSetup {
         Dump dump = kernel.dump();
         boolean hidden = dump.table().unreachable().stream().anyMatch(dst -> dst.contains(seed));
         Ipv4 source = sourceFor(seed, dump, linux)
-                .orElseThrow(() -> new StartupException(
-                        StartupException.UNAVAILABLE,
-                        "node-ip: cannot be detected: the route to the seed "
-                                + found.get().seed()
-                                + (hidden ? " is an unreachable route of the previous run" : " has no source address")
-                                + "; set --node-ip"));
+                .orElseThrow(() -> StartupException.unavailable("node-ip: cannot be detected: the route to the seed "
+                        + found.get().seed()
+                        + (hidden ? " is an unreachable route of the previous run" : " has no source address")
+                        + "; set --node-ip"));
         LOG.info(
                 "node IP {} detected by the route to the seed {}",
                 source,
@@ -367,8 +356,8 @@ public final class HostSetup {
         }
         String none = "none of the seeds " + config.seeds() + " resolves to an IPv4 address of another host";
         Map.Entry<Ipv4, Ipv4> route = mostFrequent(sources)
-                .orElseThrow(() -> new StartupException(
-                        StartupException.UNAVAILABLE, "node-ip: cannot be detected: " + none + "; set --node-ip"));
+                .orElseThrow(
+                        () -> StartupException.unavailable("node-ip: cannot be detected: " + none + "; set --node-ip"));
         detectedBy = route.getKey();
         LOG.warn(
                 "{}; node IP {} detected by the route to {}, a peer of the previous run",

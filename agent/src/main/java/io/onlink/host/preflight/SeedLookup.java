@@ -1,12 +1,12 @@
 package io.onlink.host.preflight;
 
 import io.onlink.config.Seed;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.thread.Worker;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -71,8 +71,7 @@ final class SeedLookup {
         try {
             return Arrays.stream(resolver.addresses(host))
                     .filter(Inet4Address.class::isInstance)
-                    .map(address ->
-                            new Ipv4(ByteBuffer.wrap(address.getAddress()).getInt()))
+                    .map(address -> Ip.of(address.getAddress()).v4())
                     .filter(address -> !address.isLoopback())
                     .findFirst();
         } catch (UnknownHostException e) {

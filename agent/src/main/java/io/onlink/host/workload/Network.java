@@ -21,16 +21,12 @@ public record Network(String bridge, List<Prefix> subnets, List<Prefix> overlay,
     /** Its name in all runtimes. */
     static final String NAME = "onlink";
 
-    /** The network by these settings, in which the subnets are chosen already. */
-    public static Network of(Config config, int mtu) {
+    /** The network by these settings, with the subnets that are set or chosen. */
+    public static Network of(Config config, List<Prefix> subnets, int mtu) {
         // Below its minimum, the kernel turns IPv6 off on a link.
-        int least = (config.has(Family.IPV6) ? Family.IPV6 : Family.IPV4).minMtu();
-        return new Network(
-                config.bridge().orElse(""),
-                config.subnets(),
-                config.overlay(),
-                Math.max(mtu, least),
-                config.masquerade());
+        int least = (Family.IPV6.among(subnets).isEmpty() ? Family.IPV4 : Family.IPV6).minMtu();
+        String bridge = config.bridge().orElse("");
+        return new Network(bridge, subnets, config.overlay(), Math.max(mtu, least), config.masquerade());
     }
 
     /** The subnets of the bridge: the first of each family. Their gateway is {@link Prefix#firstHost}. */

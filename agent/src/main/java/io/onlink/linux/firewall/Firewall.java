@@ -127,7 +127,6 @@ public final class Firewall {
         }
         Name name = new Name(table, set);
         Answer<?> result = connection.dumpUntil(answer, into(rules), () -> !set.isEmpty() && rules.set(name) == null);
-
         // ENOENT: the table or set was deleted meanwhile, in a new generation.
         result.orThrow("read the firewall", Errno.ENOENT);
         return !result.interrupted();

@@ -28,7 +28,6 @@ record MeshPacket(
         Prefix destination,
         boolean heard,
         boolean reply) {
-
     static final int TCP = 6;
     static final int UDP = 17;
 

@@ -20,7 +20,6 @@ import java.util.Optional;
  */
 public record MeshTraffic(
         Device underlay, Device workloads, Ipv4 nodeIp, int gossipPort, List<Prefix> subnets, List<Remote> peers) {
-
     /** The name and index of a link. */
     public record Device(String name, int index) {
         /** A link that is not known. */

@@ -18,7 +18,6 @@ import java.util.TreeMap;
  * @param steps its expressions, in order
  */
 record NftRule(String chain, List<NftExpression> steps) {
-
     /** Room for the longest rule, in bytes. */
     private static final int MAX_RULE_BYTES = 1024;
 

@@ -16,7 +16,6 @@ public final class BridgeAddress {
     /** Makes the present address permanent. Does nothing if the bridge does not exist. */
     public static void pin(String bridge) throws KernelException {
         try (NetlinkConnection connection = NetlinkConnection.open()) {
-
             LinkMessage.request(connection.request(), bridge);
             NetlinkConnection.Answer<byte[]> found = connection.ask(message -> {
                 AttributeReader attributes = message.attributes(IFINFOMSG_BYTES);

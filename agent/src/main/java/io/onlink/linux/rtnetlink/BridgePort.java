@@ -40,7 +40,6 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
             NetlinkConnection.Answer<Veth> links = connection.dump(
                     Uapi.RTM_NEWLINK,
                     message -> LinkMessage.master(message) == index.getAsInt() ? veth(message) : null);
-
             List<BridgePort> ports = new ArrayList<>();
             for (Veth port : links.orThrow("list the ports of " + bridge)) {
                 ports.add(new BridgePort(port.link.name(), port.link.mtu(), peerAddresses(connection, port)));

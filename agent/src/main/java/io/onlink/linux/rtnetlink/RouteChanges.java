@@ -187,7 +187,6 @@ final class RouteChanges {
         RouteMessage.requestDumpOfAll(connection.request(), device);
         NetlinkConnection.Answer<RouteMessage> routes = connection.dump(
                 Uapi.RTM_NEWROUTE, message -> OwnershipMark.isManaged(message) ? null : RouteMessage.decode(message));
-
         Map<Long, RouteMessage> found = new HashMap<>();
         routes.orThrow("list the foreign routes").forEach(route -> found.putIfAbsent(route.nexthop(), route));
         return found;

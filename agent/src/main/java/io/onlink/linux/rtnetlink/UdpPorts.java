@@ -37,7 +37,6 @@ final class UdpPorts implements AutoCloseable {
     /** Null if the module fou is not loaded, or a security policy forbids generic netlink. */
     static @Nullable UdpPorts open() {
         NetlinkConnection connection = null;
-
         try {
             connection = new NetlinkConnection(() -> NetlinkConnection.connect(NETLINK_GENERIC));
             connection

@@ -46,7 +46,7 @@ class NetworkSetupTest {
         Config config =
                 new ConfigReader().read(all, Map.of("ONLINK_CONFIG", "/dev/null", "ONLINK_CNI", cni.toString()));
         try (NetworkSetup setup = new NetworkSetup(config)) {
-            return setup.apply(Network.of(config, mtu), stage);
+            return setup.apply(Network.of(config, config.subnets(), mtu), stage);
         }
     }
 

@@ -1,0 +1,45 @@
+package io.onlink.agent;
+
+import io.onlink.config.Seed;
+import io.onlink.crypto.Keyring;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.ClaimPolicy;
+import io.onlink.route.TunnelSettings;
+import java.time.Duration;
+import java.util.Set;
+
+/** Settings for tests that run the loop without gossip. */
+public final class LoopSettings {
+    private LoopSettings() {}
+
+    public static NodeSettings of(
+            Advertisement self,
+            TunnelSettings links,
+            ClaimPolicy rules,
+            Set<Ipv4> seeds,
+            Duration hold,
+            Duration resync,
+            Duration cachedPeersMaxAge) {
+        return new NodeSettings(
+                self.name(),
+                self.nodeIp(),
+                self.gossipPort(),
+                seeds.stream()
+                        .map(seed -> new Seed(seed.toString(), Seed.DEFAULT_PORT))
+                        .toList(),
+                Keyring.INSECURE,
+                links,
+                self.subnets(),
+                self.grant(),
+                rules,
+                hold,
+                false,
+                true,
+                resync,
+                cachedPeersMaxAge,
+                true,
+                self.version(),
+                self.features());
+    }
+}
