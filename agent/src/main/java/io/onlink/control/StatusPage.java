@@ -200,9 +200,13 @@ public final class StatusPage {
     /** What {@code onlink init} and {@code onlink join} say when the agent is ready. */
     static String joined(NodeStatus status) {
         int peers = status.peers().size();
+        boolean chosen = status.facts().stream().anyMatch(fact -> fact.label().equals("subnet"));
         return (peers == 0
                         ? "the agent runs, and no other host has joined yet"
                         : "connected to " + count(peers, "other host"))
-                + "; this host has the subnet " + Prefix.joined(status.self().subnets());
+                + (chosen
+                        ? "; this host has the subnet "
+                                + Prefix.joined(status.self().subnets())
+                        : "");
     }
 }

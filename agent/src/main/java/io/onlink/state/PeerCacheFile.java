@@ -85,8 +85,6 @@ public final class PeerCacheFile extends AsyncFile<Advertisement> {
             return peers;
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("it ends before its last peer", e);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("a peer in it cannot be decoded: " + e.getMessage(), e);
         }
     }
 }

@@ -88,6 +88,6 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
 
     @Override
     public String toString() {
-        return fix().isEmpty() ? text : text + "; " + fix();
+        return fix().isEmpty() ? text : text + (text.endsWith("?") ? " " : "; ") + fix();
     }
 }

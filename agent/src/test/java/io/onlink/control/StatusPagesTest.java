@@ -102,6 +102,7 @@ class StatusPagesTest {
     void joinNamesTheSubnetsOfBothFamilies() {
         List<Prefix> subnets = List.of(Prefix.parse("10.50.25.0/24"), Prefix.parse("fd42:0:0:1900::/64"));
         status = new NodeStatus.Builder(new NodeStatus.Self("a", Ipv4.ANY, subnets, "", "off"), true);
+        status.fact("subnet", "10.42.1.0/24, fd42:0:0:1900::/64 (auto)");
         peer("b", "ipip", PathVerdict.OK);
         assertThat(StatusPage.joined(build()))
                 .isEqualTo("connected to 1 other host; this host has the subnet 10.50.25.0/24, fd42:0:0:1900::/64");

@@ -88,8 +88,8 @@ class ForeignIT {
         net.awaitRoutes(1, net.routesTo(3));
         net.awaitLog(
                 1,
-                "WARN  ip route add 10.42.2.0/24 via 172.31.7.2: another program has a route to this destination;"
-                        + " delete that route or choose another subnet");
+                "WARN  ip route add 10.42.2.0/24 via 172.31.7.2: EEXIST, another program has a route to this destination;"
+                        + " choose another subnet, or delete that route: ip route del 10.42.2.0/24");
         awaitMetric(1, "onlink_route_conflicts{reason=\"foreign_proto\"} 1.0");
         awaitMetric(1, "onlink_routes_installed 1.0");
         awaitMetric(1, "onlink_routes_desired 2.0");
