@@ -28,7 +28,6 @@
         <include>grafana/README.md</include>
         <include>grafana/alerts/*.rules.yml</include>
         <include>grafana/dashboards/*</include>
-        <include>grafana/preview/onlink-mesh.png</include>
         <include>grafana/provisioning/**</include>
         <include>grafana/runbooks/*</include>
         <include>proto/src/**/*.proto</include>
