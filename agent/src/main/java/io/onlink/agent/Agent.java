@@ -297,7 +297,7 @@ public final class Agent {
 
     /** Asks the hosts of lost peers and ranks this node's claim. Returns all claims that count now. */
     private Collection<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
-        MemberLog.update(members, departures);
+        ChangeLog.members(members, departures);
         members.due(now).forEach(context.membership::ask);
         view.peers().stream()
                 .filter(peer -> departures.containsKey(peer.name()))

@@ -1,6 +1,8 @@
 package io.onlink.agent;
 
 import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Departure;
+import io.onlink.mesh.MemberTable;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Rejection;
 import io.onlink.route.Change;
@@ -44,5 +46,34 @@ final class ChangeLog {
         Ipv4 gateway = change.gateway().orElse(Ipv4.ANY);
         NodeName name = now.getOrDefault(gateway, names.get(gateway));
         return name == null ? "" : "peer " + name + ", ";
+    }
+
+    /** Logs what has happened to peers with silent agents since the last call. */
+    static void members(MemberTable members, Map<NodeName, Departure> departures) {
+        for (MemberTable.Change change : members.changes()) {
+            switch (change.state()) {
+                case REACHABLE ->
+                    LOG.info(
+                            "{}: its agent is silent, but its host answers through the tunnel; routes stay",
+                            change.name());
+                case UNDERLAY ->
+                    LOG.warn(
+                            "{}: its agent is silent, and its host answers, but not through the tunnel; its routes stay"
+                                    + " for 'hold'",
+                            change.name());
+                default -> {}
+            }
+        }
+        departures.forEach(ChangeLog::departed);
+    }
+
+    private static void departed(NodeName name, Departure departure) {
+        switch (departure.cause()) {
+            case LEFT -> LOG.info("{} left the mesh; removing its routes", name);
+            case SILENT -> LOG.info("{}: neither its agent nor its host answers; removing its routes", name);
+            case EXPIRED -> LOG.warn("{}: not heard for too long; removing its routes", name);
+            case EXPELLED -> LOG.warn("{}: does not answer under a remaining mesh key; removing its routes", name);
+            case REPLACED -> LOG.info("{}: another node has its address; removing its routes", name);
+        }
     }
 }

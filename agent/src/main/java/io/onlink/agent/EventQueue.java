@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +43,6 @@ public final class EventQueue {
     /** Result of probing a peer's host. */
     record Answer(NodeName name, long boot, Reachability reachability) {}
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private @Nullable MembershipSnapshot gossip;
     private List<Answer> answers = new ArrayList<>();
     private boolean pathsChanged;
@@ -113,14 +109,9 @@ public final class EventQueue {
         add(() -> leave = true);
     }
 
-    private void add(Runnable change) {
-        lock.lock();
-        try {
-            change.run();
-            changed.signal();
-        } finally {
-            lock.unlock();
-        }
+    private synchronized void add(Runnable change) {
+        change.run();
+        notifyAll();
     }
 
     /** Waits for an event until the time is up, and takes all there are. */
@@ -129,31 +120,23 @@ public final class EventQueue {
     }
 
     /** The same, but kernel notifications alone do not end the wait before the pause is over. */
-    Batch take(long waitNanos, long kernelPauseNanos) throws InterruptedException {
-        lock.lock();
-        try {
-            long total = Math.min(waitNanos, TimeUnit.DAYS.toNanos(1));
-            long pause = Math.min(total, kernelPauseNanos);
-            long remaining = pause;
-            while (remaining > 0 && !urgent()) {
-                remaining = changed.awaitNanos(remaining);
+    synchronized Batch take(long waitNanos, long kernelPauseNanos) throws InterruptedException {
+        long start = System.nanoTime();
+        while (!urgent()) {
+            long limit = kernelChanged || overrun ? Math.min(waitNanos, kernelPauseNanos) : waitNanos;
+            long waited = System.nanoTime() - start;
+            if (waited >= limit) {
+                break;
             }
-            remaining += total - pause;
-            while (remaining > 0 && !urgent() && !kernelChanged && !overrun) {
-                remaining = changed.awaitNanos(remaining);
-            }
-            Batch batch = new Batch(gossip, answers, pathsChanged, kernelChanged, overrun, stop, leave, times);
-            // Stop and leave stay set: they end the loop.
-            gossip = null;
-            times = Times.NONE;
-            answers = new ArrayList<>();
-            pathsChanged = false;
-            kernelChanged = false;
-            overrun = false;
-            return batch;
-        } finally {
-            lock.unlock();
+            TimeUnit.NANOSECONDS.timedWait(this, limit - waited);
         }
+        Batch batch = new Batch(gossip, answers, pathsChanged, kernelChanged, overrun, stop, leave, times);
+        // Stop and leave stay set: they end the loop.
+        forgetGossip();
+        pathsChanged = false;
+        kernelChanged = false;
+        overrun = false;
+        return batch;
     }
 
     private boolean urgent() {

@@ -38,7 +38,7 @@ public final class SubnetSearch {
     private final Membership membership;
     private final LocalUse usedHere;
     private final LongSupplier clock;
-    private MembershipSnapshot mesh = MembershipSnapshot.NONE;
+    private volatile MembershipSnapshot mesh = MembershipSnapshot.NONE;
     private volatile Optional<Prefix> told = Optional.empty();
     private volatile String problem = "starting";
     private long problemAt;
@@ -130,6 +130,11 @@ public final class SubnetSearch {
             return "";
         }
         return mesh.complete() ? choice.exhausted() : "waiting for a seed, which knows the subnets of the other hosts";
+    }
+
+    /** Whether no seed has answered yet. Any thread. */
+    public boolean isAlone() {
+        return !mesh.complete();
     }
 
     /** Why this node has no subnet yet. Any thread. */

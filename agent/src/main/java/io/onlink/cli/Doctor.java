@@ -7,12 +7,14 @@ import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.route.KernelException;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
+import io.onlink.subsystem.HostChecks;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** {@code onlink doctor}: finds what on this host blocks the mesh. Needs no running agent and sends nothing to other hosts. */
@@ -34,16 +36,14 @@ final class Doctor {
                 fixed.addAll(first.problems);
                 fixed.removeAll(now.problems);
             }
-            Optional<List<Problem>> agent = askAgent(config);
+            Optional<List<Problem>> agent = askAgent(config, now.problems);
             if (agent.isEmpty()) {
                 now.checkPort();
                 now.unjudged("other hosts and the paths to them, because no agent of this version is running here");
             } else {
                 now.checked.add("what the running agent knows");
             }
-            // The checks of the host have just run, so the agent's results of them are older.
-            Stream<Problem> known = agent.orElse(List.of()).stream()
-                    .filter(one -> !one.isNote() && !one.code().isObstacle() && !fixed.contains(one));
+            Stream<Problem> known = agent.orElse(List.of()).stream().filter(one -> !fixed.contains(one));
             List<Problem> all = Problem.causesAmong(
                             Stream.concat(now.problems.stream(), known).toList())
                     .stream()
@@ -87,13 +87,28 @@ final class Doctor {
         return object;
     }
 
-    /** The problems of the running agent; empty if there is none that has this page. */
-    private static Optional<List<Problem>> askAgent(Config config) {
-        return DoctorChecks.ask(config, "/v1/problems")
-                .filter(reply -> reply.status() == AgentCommands.OK)
-                .map(reply -> reply.body()
-                        .lines()
-                        .flatMap(line -> Problem.decode(line).stream())
-                        .toList());
+    /**
+     * The errors of the running agent that add to those found here; empty if no agent has this page. The agent may have
+     * other settings, and knows which paths fail. But its last check of the host may be older than a repair, so an obstacle
+     * that only it has found must outlast its next check.
+     */
+    private static Optional<List<Problem>> askAgent(Config config, List<Problem> here) {
+        List<Code> found =
+                here.stream().filter(one -> !one.isNote()).map(Problem::code).toList();
+        long end = System.nanoTime() + HostChecks.PERIOD.plusSeconds(2).toNanos();
+        while (true) {
+            Optional<List<Problem>> errors = DoctorChecks.ask(config, "/v1/problems")
+                    .filter(reply -> reply.status() == AgentCommands.OK)
+                    .map(reply -> reply.body()
+                            .lines()
+                            .flatMap(line -> Problem.decode(line).stream())
+                            .filter(one -> !one.isNote() && !(one.code().isObstacle() && found.contains(one.code())))
+                            .toList());
+            if (errors.orElse(List.of()).stream().noneMatch(one -> one.code().isObstacle())
+                    || System.nanoTime() - end > 0) {
+                return errors;
+            }
+            LockSupport.parkNanos(HostChecks.PERIOD.dividedBy(20).toNanos());
+        }
     }
 }

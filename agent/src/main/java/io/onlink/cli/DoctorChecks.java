@@ -248,7 +248,7 @@ final class DoctorChecks {
             // The agent enables forwarding itself if it may.
             if (problem.code() != Code.FORWARDING || !config.ipForward() || !Files.isWritable(FORWARD)) {
                 // A firewall that accepts replies is open only as long as the agents probe each other.
-                boolean counts = problem.code() == Code.FIREWALL_INPUT && !config.probe();
+                boolean counts = problem.code().label().equals(Code.FIREWALL_INPUT.label()) && !config.probe();
                 problems.add(
                         counts
                                 ? problem.code().error(problem.text()).run(problem.advice(), problem.command())

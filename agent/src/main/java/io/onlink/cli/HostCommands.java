@@ -9,7 +9,6 @@ import io.onlink.crypto.Key;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
-import io.onlink.host.restore.WorkloadCleanup;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.route.KernelException;
@@ -51,7 +50,7 @@ final class HostCommands {
                 NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
             LoggerFactory.getLogger(HostCommands.class).debug("took {}", lock);
             int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
-            int workloads = WorkloadCleanup.run(agent);
+            int workloads = Cleanup.workloads(agent);
             return status == 0 ? workloads : status;
         } catch (KernelException e) {
             int status = StartupException.statusOf(e.errno());

@@ -139,7 +139,8 @@ public final class Daemon implements ControlApi.Agent {
         Logging.begin(given.logLevel().name(), given.logFormat() == Config.LogFormat.JSON);
         Shared shared = new Shared(resources, subsystems, events, history, watchdog);
         try (resources) {
-            subsystems.add(new LoopStatus(given.nodeName(), given.tunnel(), history));
+            subsystems.add(new LoopStatus(
+                    given.nodeName(), given.tunnel(), given.autoSubnet().isPresent(), history));
             Startup loaded = Startup.load(given, platform, shared);
             nodeIp = loaded.links().nodeIp();
             metrics.add(passMetrics);
@@ -338,6 +339,8 @@ public final class Daemon implements ControlApi.Agent {
      * @return 0 even if the kernel refused to remove something: after a failure systemd would start the agent again
      */
     private int leave(Startup startup, Prepared host, Joined mesh) {
+        // No new workload may get an address of the subnet.
+        subsystems.find(Workloads.class).ifPresent(workloads -> workloads.leave(false));
         // The next run may join another mesh.
         mesh.rejoinFile.forget();
         mesh.peerCache.keep(List.of());

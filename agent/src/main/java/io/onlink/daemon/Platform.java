@@ -7,7 +7,6 @@ import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import io.onlink.mesh.Feature;
 import io.onlink.observe.history.History;
 import io.onlink.route.Carriers;
 import io.onlink.route.Kernel;
@@ -23,21 +22,16 @@ import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.Workloads;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** The parts of an agent that touch the host. The agents that prepare the class archive replace them. */
 public interface Platform {
     Platform HOST = new Platform() {};
 
-    /**
-     * What the subsystems add to each pass.
-     *
-     * @param features what this node advertises, besides those of the carriers
-     */
-    record Routing(Carriers carriers, List<Protection> protections, PathFacts paths, Set<Feature> features) {
+    /** What the subsystems add to each pass. */
+    record Routing(Carriers carriers, List<Protection> protections, PathFacts paths) {
         /** The tunnel only. */
-        public static final Routing PLAIN = new Routing(Carriers.PLAIN, List.of(), PathFacts.NONE, Set.of());
+        public static final Routing PLAIN = new Routing(Carriers.PLAIN, List.of(), PathFacts.NONE);
     }
 
     /** Keeps other agents out of this network namespace. */
@@ -69,14 +63,14 @@ public interface Platform {
                 startup.keys()::keyring, passSoon, guard::droppedSources, startup.keyProofs()::probeFrom);
         PathProbing probing = list.add(new PathProbing(config, links, others, history));
         list.add(new Workloads(config, links.subnets(), history));
-        HostWatch watch = new HostWatch(
-                shared.resources().add(LinuxKernel.open(config.tunnel())), links, carriers, config.gossipPort());
-        list.add(new HostChecks((result, paths) -> watch.check(result.dump(), result.hops(), paths, false), history));
+        LinuxKernel own = LinuxKernel.open(config.tunnel());
+        HostWatch watch = new HostWatch(own, links, carriers, config.gossipPort());
+        list.add(new HostChecks(
+                (result, paths) -> watch.check(result.dump(), result.hops(), paths, false), own::close, history));
         return new Routing(
                 carriers,
                 Stream.concat(encryption.protections().stream(), guard.protections().stream())
                         .toList(),
-                probing.facts(startup.linux(), encryption),
-                encryption.features());
+                probing.facts(startup.linux(), encryption));
     }
 }

@@ -32,6 +32,7 @@ import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.KeyReloader;
 import io.onlink.subsystem.UnreachablePrefixes;
 import io.onlink.thread.Resources;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +90,7 @@ public record Startup(
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
         Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
         UnreachablePrefixes unreachable =
-                shared.subsystems().add(new UnreachablePrefixes(config, links, NameServers::ofThisHost));
+                shared.subsystems().add(new UnreachablePrefixes(config, links, () -> NameServers.of(Path.of("/"))));
         Startup startup = new Startup(
                 config,
                 links,
@@ -167,7 +168,7 @@ public record Startup(
                 config.viewMaxAge(),
                 config.nexthops() == Config.Nexthops.AUTO,
                 version,
-                routing.features());
+                encryption.features());
         return new Node(
                 settings,
                 through,

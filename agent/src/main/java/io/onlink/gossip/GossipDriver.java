@@ -97,7 +97,7 @@ public final class GossipDriver implements Membership {
         this.rejoinStore = rejoinStore;
         this.random = random;
         this.settings = settings;
-        this.seeds = new Seeds(settings.seeds(), self);
+        this.seeds = new Seeds(settings.seeds(), self, InetAddress::getAllByName);
         byte[] token = new byte[Bytes.TOKEN_LENGTH];
         random.nextBytes(token);
         this.swim = new Swim(io.now(), self, Bytes.of(io.encode(settings.self())), Bytes.of(token), random);

@@ -19,10 +19,6 @@ import java.util.List;
  */
 public record GossipSettings(
         Ipv4 bind, int port, List<Seed> seeds, Advertisement self, Keyring keyring, List<Advertisement> remembered) {
-    public GossipSettings {
-        seeds = List.copyOf(seeds);
-        remembered = List.copyOf(remembered);
-    }
 
     /** The address at which peers reach this node's gossip. */
     Contact endpoint() {

@@ -3,6 +3,7 @@ package io.onlink.gossip;
 import io.onlink.crypto.RejectReason;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts what {@link GossipCounters} reports. Thread-safe. */
@@ -24,10 +25,7 @@ final class GossipStats {
 
     /** Counts a rejected packet or connection. Allocates nothing. */
     void refused(RejectReason why) {
-        LongAdder count = refused.get(why);
-        if (count != null) {
-            count.increment();
-        }
+        Objects.requireNonNull(refused.get(why)).increment();
     }
 
     GossipCounters snapshot() {

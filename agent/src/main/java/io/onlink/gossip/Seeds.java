@@ -65,10 +65,6 @@ final class Seeds {
 
     private long backoff = MIN_BACKOFF_NANOS;
 
-    Seeds(List<Seed> seeds, Contact self) {
-        this(seeds, self, InetAddress::getAllByName);
-    }
-
     Seeds(List<Seed> seeds, Contact self, Lookup lookup) {
         this.lookup = lookup;
         this.seeds = seeds;

@@ -40,7 +40,9 @@ final class FirewallAdvice {
     }
 
     private Problem problem() {
-        Code code = rule.way().isForwarded() ? Code.FIREWALL_FORWARD : Code.FIREWALL_INPUT;
+        boolean gossip = rule.way() == Way.GOSSIP_IN || rule.way() == Way.GOSSIP_OUT;
+        Code code =
+                gossip ? Code.FIREWALL_GOSSIP : rule.way().isForwarded() ? Code.FIREWALL_FORWARD : Code.FIREWALL_INPUT;
         String where = rule.handle() == 0
                 ? "the policy of the firewall chain " + rule.chain()
                 : "a rule of the firewall chain " + rule.chain() + " ('nft -a list chain " + rule.chain() + "', handle "

@@ -19,7 +19,9 @@ import io.onlink.route.LinkPlan;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
 import io.onlink.route.Route;
+import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.Way;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import java.util.ArrayList;
@@ -122,6 +124,7 @@ public final class HostWatch {
                         .ifPresent(source -> sources.put(peer, source));
             }
             inUse.addAll(hop.way().outers());
+            fallback(hop, paths).forEach(inUse::add);
             remotes.add(remote(hop, paths));
         }
         if (hops.isEmpty()) {
@@ -154,8 +157,8 @@ public final class HostWatch {
 
     /** A peer needs the way in use, and would take a better one if that passed. */
     private Remote remote(Hop hop, PathFacts paths) throws KernelException {
-        List<Outer> outers = hop.ways().subList(0, hop.ways().indexOf(hop.way()) + 1).stream()
-                .flatMap(way -> way.outers().stream())
+        List<Way> wanted = hop.ways().subList(0, hop.ways().indexOf(hop.way()) + 1);
+        List<Outer> outers = Stream.concat(wanted.stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
                 .distinct()
                 .toList();
         boolean heard = paths.inUse(hop.peer().name(), hop.family()).passes();
@@ -167,6 +170,16 @@ public final class HostWatch {
                 hop.way().outers().stream()
                         .filter(outer -> heard && (hop.encrypted() || !outer.equals(Outer.ESP)))
                         .toList());
+    }
+
+    /** An unencrypted path that fails depends on the fallback, if both hosts offer it. */
+    private Stream<Outer> fallback(Hop hop, PathFacts paths) {
+        boolean fails =
+                !hop.encrypted() && !hop.way().esp() && paths.inUse(hop.peer().name(), hop.family()) == Trial.FAILS;
+        return carriers.list().stream()
+                .filter(one ->
+                        fails && one.isFallback() && hop.peer().features().containsAll(one.features()))
+                .flatMap(one -> one.format().outer().stream());
     }
 
     /** Only the families of this node's subnets need to be forwarded. A link that does not exist yet will follow the rest. */

@@ -16,11 +16,6 @@ public final class NameServers {
 
     private NameServers() {}
 
-    /** Reads this host's files. */
-    public static List<Ip> ofThisHost() {
-        return of(Path.of("/"));
-    }
-
     /** Reads the files of the host whose root directory this is. Skips files and addresses that cannot be read. */
     public static List<Ip> of(Path root) {
         List<Ip> servers = new ArrayList<>();

@@ -5,11 +5,11 @@ import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
-import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.PathFacts;
 import io.onlink.route.Plan;
 import io.onlink.route.Protection;
+import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
 import io.onlink.status.PairStatus;
 import java.util.HashMap;
@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives every endpoint of the plan its IPsec policies and keys. The loop tells it the plan, gossip brings the messages,
@@ -31,7 +31,7 @@ public final class EspProtection implements Protection {
     private final EspReconciler reconciler;
     private final boolean required;
     private final LongSupplier clock;
-    private final Consumer<EspReconciler.Result> listener;
+    private final Listener listener;
     private final Map<Ipv4, EspReconciler.Received> inbox = new ConcurrentHashMap<>();
     private final AtomicBoolean rekey = new AtomicBoolean();
 
@@ -44,13 +44,13 @@ public final class EspProtection implements Protection {
 
     private record Observed(List<Advertisement> alive, Set<Ipv4> onVti, PathFacts paths, boolean linger) {}
 
-    /**
-     * Changes nothing yet.
-     *
-     * @param clock monotonic, in nanoseconds
-     * @param listener called after each pass, by one thread at a time
-     */
-    public EspProtection(EspReconciler reconciler, LongSupplier clock, Consumer<EspReconciler.Result> listener) {
+    /** Called after each pass, before the next one begins. */
+    public interface Listener {
+        void passed(EspReconciler.Result result) throws KernelException;
+    }
+
+    /** Changes nothing yet. The clock is monotonic and counts nanoseconds. */
+    public EspProtection(EspReconciler reconciler, LongSupplier clock, Listener listener) {
         this.reconciler = reconciler;
         this.required = reconciler.settings().required();
         this.clock = clock;
@@ -85,15 +85,19 @@ public final class EspProtection implements Protection {
     /**
      * Takes the state after a pass of the loop.
      *
+     * @param result null if the pass has failed
      * @param alive the agents that gossip hears
-     * @param linger whether keys outlast the routes of their peer
+     * @param expelling whether hosts without routes lose their keys at once
      */
-    public void observe(List<Hop> hops, List<Advertisement> alive, PathFacts paths, boolean linger) {
-        Set<Ipv4> onVti = hops.stream()
-                .filter(hop -> hop.way().carrier().features().contains(Feature.VTI))
-                .map(hop -> hop.way().endpoint())
-                .collect(Collectors.toUnmodifiableSet());
-        observed = new Observed(alive, onVti, paths, linger);
+    public void observe(
+            @Nullable ReconcileResult result, List<Advertisement> alive, PathFacts paths, boolean expelling) {
+        Set<Ipv4> onVti = result == null
+                ? observed.onVti
+                : result.hops().stream()
+                        .filter(hop -> hop.way().carrier().features().contains(Feature.VTI))
+                        .map(hop -> hop.way().endpoint())
+                        .collect(Collectors.toUnmodifiableSet());
+        observed = new Observed(alive, onVti, paths, !expelling || result == null || !result.tunnelUp());
     }
 
     /** Keeps the newest message of a peer for the next pass. Returns false if the sender is no peer. */
@@ -131,7 +135,7 @@ public final class EspProtection implements Protection {
         reconciler.linger(observed.linger);
         lastPeers = peers();
         EspReconciler.Result result = reconciler.reconcile(lastPeers, messages, clock.getAsLong());
-        listener.accept(result);
+        listener.passed(result);
         return result;
     }
 

@@ -37,9 +37,13 @@ public record ReconcileResult(
         failures = List.copyOf(failures);
     }
 
-    /** Whether the kernel is as desired, except for routes that conflict with foreign ones. Those may be intended. */
+    /** Whether the kernel is as desired, except for conflicts with foreign routes and for single links that do not forward. */
     public boolean good() {
-        return tunnelUp && failures.stream().allMatch(Failure::foreign);
+        return tunnelUp
+                && failures.stream()
+                        .allMatch(failure -> failure.foreign()
+                                || (failure.change() instanceof Change.EnableForwarding enable
+                                        && !enable.link().isEmpty()));
     }
 
     /** Whether the kernel is now as desired. */

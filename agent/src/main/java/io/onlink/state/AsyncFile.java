@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ public abstract class AsyncFile<T> implements AutoCloseable {
 
     private boolean failing;
 
-    private volatile long failures;
+    private final AtomicLong failures = new AtomicLong();
 
     /**
      * A file that need not exist yet.
@@ -91,7 +92,7 @@ public abstract class AsyncFile<T> implements AutoCloseable {
 
     /** How many attempts to write have failed. */
     public long failures() {
-        return failures;
+        return failures.get();
     }
 
     private void write() {
@@ -115,17 +116,12 @@ public abstract class AsyncFile<T> implements AutoCloseable {
                 LOG.warn("cannot write {}: {}; {}", file, IoErrors.text(e), consequence);
             }
             failing = true;
-            countFailure();
+            failures.incrementAndGet();
             retrying.set(true);
             if (pending.compareAndSet(null, list)) {
                 writer.after(retry, this::write);
             }
         }
-    }
-
-    @SuppressWarnings("NonAtomicVolatileUpdate") // only the writing thread counts
-    private void countFailure() {
-        failures++;
     }
 
     /** Writes the last change, and waits up to {@value #CLOSE_SECONDS} s for it. */

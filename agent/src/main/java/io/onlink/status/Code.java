@@ -19,7 +19,8 @@ public enum Code {
     NAME_IN_USE("name", "another host has this host's name"),
     WRONG_KEY("trouble", "a mesh key was deleted, and no peer answers under a remaining one"),
     KEY_FILE("", "the key file cannot be used, or there is none"),
-    FIREWALL_INPUT("host", "this host's firewall drops gossip or tunnel packets"),
+    FIREWALL_GOSSIP("host", "this host's firewall drops gossip"),
+    FIREWALL_INPUT("host", "this host's firewall drops tunnel packets"),
     SOURCE("host", "tunnel packets leave with another source than the node IP"),
     RP_FILTER("host", "strict reverse path filtering drops a peer's packets"),
     SHADOWED("host", "another program's route or rule has priority over a route of the mesh"),
@@ -39,16 +40,16 @@ public enum Code {
     UNJUDGED("", "a check of this host was skipped"),
     HTTP_PORT("http", "health, metrics or the control socket cannot be served"),
     // The cause of these may be on another host.
-    NO_SEED("seeds", "no seed answers", FIREWALL_INPUT, RP_FILTER),
-    NO_SUBNET("", "this host has not chosen its subnet yet", NO_SEED),
-    ISOLATED("", "no other node is heard, so all routes stay", WRONG_KEY, FIREWALL_INPUT),
-    STARTING("trouble", "the agent is not ready yet"),
+    NO_SEED("seeds", "no seed answers", FIREWALL_GOSSIP, RP_FILTER),
+    NO_SUBNET("", "this host has not chosen its subnet yet"),
+    ISOLATED("", "no other node is heard, so all routes stay", WRONG_KEY, FIREWALL_GOSSIP),
+    STARTING("trouble", "the agent is not ready yet", NO_SUBNET),
     CLAIM("", "another host's subnet gets no route"),
     GUARD_DROPS("", "a packet guard drops tunnel packets", SOURCE),
-    PEER_SILENT("", "a peer's agent does not answer", ISOLATED, FIREWALL_INPUT),
-    INDIRECT_ONLY("", "a peer is heard only through other hosts", FIREWALL_INPUT, RP_FILTER),
+    PEER_SILENT("", "a peer's agent does not answer", ISOLATED, FIREWALL_GOSSIP),
+    INDIRECT_ONLY("", "a peer is heard only through other hosts", FIREWALL_GOSSIP, RP_FILTER),
     NOT_ENCRYPTED("", "ESP does not pass, or only one of two hosts encrypts", FIREWALL_INPUT, ENCRYPT, INDIRECT_ONLY),
-    NO_KEYS("", "a pair that must encrypt waits for keys", NOT_ENCRYPTED, FIREWALL_INPUT, ENCRYPT),
+    NO_KEYS("", "a pair that must encrypt waits for keys", NOT_ENCRYPTED, FIREWALL_GOSSIP, FIREWALL_INPUT, ENCRYPT),
     NO_TUNNEL(
             "",
             "gossip passes, but tunnel packets do not, or one way only",
@@ -73,9 +74,11 @@ public enum Code {
         this.causes = List.of(causes);
     }
 
-    /** The name in JSON, in metrics and in {@code onlink doctor}. */
+    /** The name in JSON, in metrics and in {@code onlink doctor}. Both kinds of firewall rule for input have the same. */
     public String label() {
-        return this == NODE_IP ? "node-ip" : name().toLowerCase(Locale.ROOT);
+        return this == NODE_IP
+                ? "node-ip"
+                : (this == FIREWALL_GOSSIP ? FIREWALL_INPUT : this).name().toLowerCase(Locale.ROOT);
     }
 
     /** The label of the line that repeats it among the facts of {@code onlink status}; empty if there is none. */

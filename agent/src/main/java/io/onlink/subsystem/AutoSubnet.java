@@ -144,7 +144,10 @@ public final class AutoSubnet implements Subsystem {
             to.fact("subnet", Prefix.joined(chosen) + " (auto)");
         } else if (running != null) {
             to.fact("subnet", "none yet: " + running.text());
-            to.problem(Code.NO_SUBNET.error("this host has no subnet yet: " + running.text()));
+            to.problem(Code.NO_SUBNET
+                    .error("this host has no subnet yet: " + running.text())
+                    .advise(running.isAlone() ? "check the seed: " + SeedReport.ADVICE : ""));
+            to.problem(Code.STARTING.error("starting"));
         }
     }
 

@@ -62,7 +62,7 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     private final History history;
     private final ProblemLog problems;
     private final Loop loop;
-    private final Set<Feature> features = EnumSet.noneOf(Feature.class);
+    private final Set<Feature> features;
     private final @Nullable EncryptionThread thread;
 
     private volatile EspReconciler.Result last = new EspReconciler.Result(Map.of(), 0, 0);
@@ -100,17 +100,14 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
         this.loop = loop;
         this.history = history;
         this.problems = new ProblemLog(history);
-        features.addAll(support.features);
-        if (features.contains(Feature.ENCRYPT) || Xfrm.isInstalled()) {
-            features.add(Feature.KEY_EXCHANGE);
-        }
+        this.features = support.features;
         List<Outer> ipip = List.of(Outer.IPIP, Outer.FOU);
         List<Outer> shared = links.subnet(Family.IPV6).isPresent() ? List.of(Outer.IPIP, Outer.FOU, Outer.GRE) : ipip;
         // The guard can close the link for IPv6 to strangers without harm to other GRE tunnels.
         List<Outer> closed = !required(config) ? List.of() : config.guard() == Config.PacketGuard.OFF ? shared : ipip;
         thread = features.contains(Feature.KEY_EXCHANGE)
                 ? new EncryptionThread(
-                        port -> new EspSettings(nodeIp, features(), port, shared, closed), config.tunnel(), this)
+                        port -> new EspSettings(nodeIp, features, port, shared, closed), config.tunnel(), this)
                 : null;
     }
 
@@ -145,15 +142,15 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
             features.addAll(required(config) ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of());
             features.addAll(vti ? Set.of(Feature.VTI) : Set.of());
         }
-        return new Support(features, obstacle.map(KernelException::text).orElse(""));
+        if (features.contains(Feature.ENCRYPT) || Xfrm.isInstalled()) {
+            features.add(Feature.KEY_EXCHANGE);
+        }
+        return new Support(
+                Set.copyOf(features), obstacle.map(KernelException::text).orElse(""));
     }
 
     private static boolean required(Config config) {
         return config.encrypt() == Config.Encrypt.REQUIRE;
-    }
-
-    public Set<Feature> features() {
-        return Set.copyOf(features);
     }
 
     public List<Protection> protections() {
@@ -167,17 +164,19 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
         }
     }
 
+    /** The key exchange hears gossip also after a pass that has failed: a peer may have rebooted. */
     @Override
     public void afterPass(PassReport report) {
         ReconcileResult result = report.result();
-        plan = result == null ? plan : result.plan();
         if (thread != null && result != null) {
-            if (features.contains(Feature.ENCRYPT)) {
-                bypassed = XfrmSwitches.problem(result.dump(), nodeIp).orElse("");
-            }
-            boolean linger = !loop.expelling.getAsBoolean() || !result.tunnelUp();
-            thread.protection.observe(result.hops(), report.news().alive(), report.paths(), linger);
+            bypassed = features.contains(Feature.ENCRYPT)
+                    ? XfrmSwitches.problem(result.dump(), nodeIp).orElse("")
+                    : "";
             thread.links(result.tunnelLinks(config.tunnel()));
+        }
+        plan = result == null ? plan : result.plan();
+        if (thread != null) {
+            thread.protection.observe(result, report.news().alive(), report.paths(), loop.expelling.getAsBoolean());
             thread.wake();
         }
     }

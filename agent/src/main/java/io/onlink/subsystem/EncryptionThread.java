@@ -94,7 +94,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
                     this,
                     new SecureRandom());
             protection = new EspProtection(reconciler, System::nanoTime, this::passed);
-            pass();
+            protection.pass();
         } catch (KernelException | IOException e) {
             resources.close();
             throw e;
@@ -135,7 +135,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
                 continue;
             }
             try {
-                pass();
+                protection.pass();
                 trouble = "";
             } catch (KernelException e) {
                 trouble = e.text();
@@ -145,18 +145,15 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         }
     }
 
-    private void pass() throws KernelException {
+    private void passed(EspReconciler.Result result) throws KernelException {
+        nextPass = result.nextPass();
+        listener.passed(result);
         // A key carries traffic one pass after it is installed, at the earliest.
-        boolean needed = protection.pass().pairs().values().stream().anyMatch(PairStatus::hasKeys);
+        boolean needed = result.pairs().values().stream().anyMatch(PairStatus::hasKeys);
         if (needed || limited) {
             segments.set(links, needed);
             limited = needed;
         }
-    }
-
-    private void passed(EspReconciler.Result result) {
-        nextPass = result.nextPass();
-        listener.passed(result);
     }
 
     @Override

@@ -29,12 +29,13 @@ public final class HostChecks implements Subsystem {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** Longest time between two checks. Changes of the firewall and of sysctls cause no pass. */
-    private static final Duration PERIOD = Duration.ofSeconds(5);
+    public static final Duration PERIOD = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(HostChecks.class);
 
     private final Job job = new Job("onlink-host", this::check);
     private final Check check;
+    private final Runnable release;
     private final ProblemLog problems;
 
     private volatile LongSupplier overloadDelay = () -> 0;
@@ -46,8 +47,10 @@ public final class HostChecks implements Subsystem {
         List<Problem> after(ReconcileResult result, PathFacts paths) throws KernelException;
     }
 
-    public HostChecks(Check check, History history) {
+    /** {@code release} closes what the check uses, once no check is under way. */
+    public HostChecks(Check check, Runnable release, History history) {
         this.check = check;
+        this.release = release;
         this.problems = new ProblemLog(history);
     }
 
@@ -106,6 +109,8 @@ public final class HostChecks implements Subsystem {
 
     @Override
     public void close() {
-        job.close();
+        if (job.stop()) {
+            release.run();
+        }
     }
 }

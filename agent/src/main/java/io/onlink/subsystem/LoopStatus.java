@@ -24,6 +24,7 @@ import java.util.Optional;
 public final class LoopStatus implements Subsystem {
     private final String name;
     private final String tunnel;
+    private final boolean auto;
     private final ProblemLog problems;
 
     private volatile Status status = Status.STARTING;
@@ -33,10 +34,11 @@ public final class LoopStatus implements Subsystem {
 
     private volatile Map<Prefix, Failure> missing = Map.of();
 
-    /** {@code name} is this node's. */
-    public LoopStatus(String name, String tunnel, History history) {
+    /** {@code name} is this node's, and {@code auto} says whether the agent chooses its subnet. */
+    public LoopStatus(String name, String tunnel, boolean auto, History history) {
         this.name = name;
         this.tunnel = tunnel;
+        this.auto = auto;
         this.problems = new ProblemLog(history);
     }
 
@@ -66,7 +68,10 @@ public final class LoopStatus implements Subsystem {
             to.fact("isolated", "no other node is heard; keeping the routes of " + now.guarded() + " peers");
         }
         now.problems().forEach(to::problem);
-        now.view().rejections().forEach(claim -> to.problem(refused(claim)));
+        boolean nameLost = now.problems().stream().anyMatch(problem -> problem.code() == Code.NAME_IN_USE);
+        now.view().rejections().stream()
+                .filter(claim -> !nameLost || claim.reason() != Rejection.Reason.OWN_NAME)
+                .forEach(claim -> to.problem(refused(claim)));
         for (Peer peer : now.view().peers()) {
             Optional.ofNullable(now.lost().get(peer.name())).ifPresent(state -> to.problem(silent(peer, state)));
         }
@@ -97,12 +102,20 @@ public final class LoopStatus implements Subsystem {
     }
 
     private Problem refused(Rejection claim) {
-        return claim.member().equals(name) && claim.reason() != Rejection.Reason.OWN_NAME
-                ? Code.OWN_CLAIM.error("the claim of this host is refused: " + claim.text())
-                : Code.CLAIM
-                        .error("the claim of " + claim.member() + " is refused: " + claim.text())
-                        .about(claim.member())
-                        .advise("correct the settings of one of the hosts; 'onlink config' shows them");
+        if (claim.member().equals(name) && claim.reason() != Rejection.Reason.OWN_NAME) {
+            Problem own = Code.OWN_CLAIM.error("the claim of this host is refused: " + claim.text());
+            return auto && claim.reason() != Rejection.Reason.NODE_IP
+                    ? own.run("choose another subnet", "onlink renumber")
+                    : own.advise("correct this host's settings; 'onlink config' shows them");
+        }
+        return Code.CLAIM
+                .error("the claim of " + claim.member() + " is refused: " + claim.text())
+                .about(claim.member())
+                .advise(
+                        claim.reason() == Rejection.Reason.UNDERLAY
+                                ? "renumber that network here ('ip address' shows it), or give " + claim.member()
+                                        + " another subnet"
+                                : "correct the settings of one of the hosts; 'onlink config' shows them");
     }
 
     private static Problem silent(Peer peer, PeerState state) {

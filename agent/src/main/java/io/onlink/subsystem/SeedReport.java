@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
 
 /** Tells the operator why this host has not joined the mesh: no seed answers. */
 public final class SeedReport implements Subsystem {
+    static final String ADVICE =
+            "run 'onlink doctor' there, open the port (UDP and TCP) on the way, and compare the keys";
+
     /** A seed that runs answers within a second. */
     private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
@@ -73,7 +76,7 @@ public final class SeedReport implements Subsystem {
         return Optional.of(Code.NO_SEED
                 .error("no answer from " + names + more + " for " + seconds
                         + " s, so this host has not joined the mesh")
-                .advise("run 'onlink doctor' there, open the port (UDP and TCP) on the way, and compare the keys"));
+                .advise(ADVICE));
     }
 
     @Override

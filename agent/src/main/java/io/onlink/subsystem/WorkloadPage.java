@@ -76,7 +76,7 @@ public record WorkloadPage(
     /** Adds facts and problems. Unless it reads the bridge, the problems are the {@code known} ones. */
     void describe(NodeStatus.Builder to, List<Problem> known) {
         Consumer<NetworkCheck> summary = check -> config.bridge().ifPresent(name -> to.fact("bridge", check.summary()));
-        (to.isThorough() ? check(summary) : known).forEach(to::problem);
+        (to.isThorough() || !ready() ? check(summary) : known).forEach(to::problem);
         if (setup.masquerading()) {
             to.fact("nat", "masquerading outside " + Prefix.joined(network.overlay()));
         }

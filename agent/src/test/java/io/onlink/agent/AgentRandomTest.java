@@ -36,8 +36,7 @@ class AgentRandomTest {
     private final List<Advertisement> mesh = Claims.of(MESH);
 
     /** Keeps thousands of lines off the console. */
-    private final List<LogLines> logs =
-            List.of(new LogLines(ChangeLog.class), new LogLines(RejectionLog.class), new LogLines(MemberLog.class));
+    private final List<LogLines> logs = List.of(new LogLines(ChangeLog.class), new LogLines(RejectionLog.class));
 
     @AfterEach
     void end() {

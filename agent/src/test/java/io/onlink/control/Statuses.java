@@ -34,7 +34,7 @@ public final class Statuses {
 
     /** The loop's part of the status after a pass. The result may be null. */
     public static Subsystem loop(Status status, ReconcileResult result) {
-        LoopStatus loop = new LoopStatus("a", "tunl0", history());
+        LoopStatus loop = new LoopStatus("a", "tunl0", false, history());
         loop.afterPass(Reports.of("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
         return loop;
     }

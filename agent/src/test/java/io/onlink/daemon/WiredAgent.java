@@ -138,7 +138,7 @@ final class WiredAgent implements AutoCloseable {
 
         HistoryRecorder recorder = new HistoryRecorder(history, new ChangeAttribution());
         HostWatch host = new HostWatch(kernel, links, carriers, 5114);
-        subsystems.addAll(List.of(new LoopStatus("a", config.tunnel(), history), guard));
+        subsystems.addAll(List.of(new LoopStatus("a", config.tunnel(), false, history), guard));
         subsystems.forEach(subsystem -> observers.add(subsystem::afterPass));
         PassMetrics passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
         metrics.add(passMetrics);
@@ -186,7 +186,7 @@ final class WiredAgent implements AutoCloseable {
                 random);
         EspProtection protection = new EspProtection(esp, () -> now, result -> {});
         observers.add(report -> {
-            protection.observe(report.result().hops(), heard.alive(), report.paths(), true);
+            protection.observe(report.result(), heard.alive(), report.paths(), false);
             try {
                 // With require, one failed pair would keep back the routes of all new peers.
                 assertThat(protection.pass().pairs().values()).noneMatch(pair -> pair.kind() == PairStatus.Kind.FAILED);

@@ -3,11 +3,17 @@ package io.onlink.host;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.config.Config;
+import io.onlink.config.ConfigReader;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Claims;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.Carriers;
 import io.onlink.route.Change;
@@ -15,9 +21,13 @@ import io.onlink.route.KernelException;
 import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
+import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.carrier.Selection;
 import io.onlink.status.Problem;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +76,32 @@ class HostWatchTest {
     private static void shadow(String subnet) throws Exception {
         run("ip rule add to " + subnet + " table 77");
         run("ip route replace default dev far table 77");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PASSES, 0", "FAILS, 1"})
+    void portOfTheFallbackCountsWhenAPathFails(Trial probes, int problems) throws Exception {
+        Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
+        Carriers carriers = Selection.of(config.carriers(), config.encrypt(), LINKS, true);
+        Peer b = new Peer(
+                new NodeName("b"),
+                Ipv4.parse("172.16.165.244"),
+                List.of(Prefix.parse("10.42.2.0/24")),
+                0,
+                Set.of(Feature.UDP));
+        PathFacts paths = new PathFacts() {
+            @Override
+            public Trial inUse(NodeName peer, Family family) {
+                return probes;
+            }
+        };
+        onAHost(() -> {
+            run("iptables -A INPUT -p udp --dport 5117 -j DROP");
+            pass(LINKS, new PeerView(List.of(b), List.of()));
+            assertThat(new HostWatch(kernel, LINKS, carriers, 5114).check(result.dump(), result.hops(), paths, true))
+                    .hasSize(problems)
+                    .allMatch(problem -> !problem.isNote() && problem.command().contains("--dport 5117"));
+        });
     }
 
     @Test

@@ -49,10 +49,10 @@ class EspProtectionTest {
     }
 
     @Test
-    void newestRunAtTheRoutedAddressGetsKeys() throws KernelException {
+    void newestRunAtTheRoutedAddressGetsKeysAlsoAfterAFailedPass() throws KernelException {
         protection.widen(Hops.plan(VIEW));
         protection.observe(
-                List.of(), List.of(run(1, B.nodeIp()), run(2, B.nodeIp()), run(3, ELSEWHERE)), PathFacts.NONE, true);
+                null, List.of(run(1, B.nodeIp()), run(2, B.nodeIp()), run(3, ELSEWHERE)), PathFacts.NONE, false);
         assertThat(protection.peers().get(B.nodeIp()).agent()).isEqualTo(run(2, B.nodeIp()));
     }
 
@@ -61,7 +61,7 @@ class EspProtectionTest {
     void pathIsDownOnlyAfterProbesFail(Trial probes, boolean down) throws KernelException {
         protection.widen(Hops.plan(VIEW));
         protection.observe(
-                List.of(),
+                null,
                 List.of(),
                 new PathFacts() {
                     @Override
@@ -69,7 +69,7 @@ class EspProtectionTest {
                         return probes;
                     }
                 },
-                true);
+                false);
         assertThat(protection.peers().get(B.nodeIp()).pathDown()).isEqualTo(down);
     }
 }

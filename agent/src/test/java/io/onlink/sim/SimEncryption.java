@@ -11,7 +11,6 @@ import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
-import io.onlink.route.ReconcileResult;
 import io.onlink.status.PairStatus;
 import java.util.List;
 import java.util.Map;
@@ -56,11 +55,8 @@ final class SimEncryption implements EspReconciler.Network {
     }
 
     void afterPass(PassReport report) {
-        ReconcileResult result = report.result();
-        if (result != null) {
-            protection.observe(result.hops(), report.news().alive(), report.paths(), true);
-            wake();
-        }
+        protection.observe(report.result(), report.news().alive(), report.paths(), false);
+        wake();
     }
 
     private void poll() {

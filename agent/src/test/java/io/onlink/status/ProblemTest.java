@@ -22,6 +22,16 @@ class ProblemTest {
     }
 
     @Test
+    void onlyARuleThatDropsGossipExplainsASilentSeed() {
+        Problem seed = Code.NO_SEED.error("no answer");
+        Problem esp = Code.FIREWALL_INPUT.error("a rule drops ESP");
+        Problem gossip = Code.FIREWALL_GOSSIP.error("a rule drops gossip");
+        assertThat(Problem.causesAmong(List.of(seed, esp))).containsExactly(esp, seed);
+        assertThat(Problem.causesAmong(List.of(seed, gossip))).containsExactly(gossip);
+        assertThat(gossip.code().label()).isEqualTo("firewall_input");
+    }
+
+    @Test
     void noteHidesNothingAndComesLast() {
         Problem rule = Code.FIREWALL_INPUT.note("a rule");
         assertThat(Problem.causesAmong(List.of(rule, TO_B))).containsExactly(TO_B, rule);

@@ -40,6 +40,7 @@ class HostChecksTest {
                     slow.acquireUninterruptibly();
                     return List.of(RULE);
                 },
+                () -> {},
                 Statuses.history())) {
             host.afterPass(PASS);
             await().until(slow::hasQueuedThreads);
@@ -64,6 +65,7 @@ class HostChecksTest {
                             }
                             return List.of(RULE);
                         },
+                        () -> {},
                         Statuses.history())) {
             await().atMost(Duration.ofSeconds(30)).until(() -> {
                 host.afterPass(PASS);

@@ -24,7 +24,7 @@ public final class ConfigFileCheck {
             }
         }
         try {
-            GrantFiles.check(config);
+            GrantFiles.read(config, config.nodeIp());
         } catch (StartupException e) {
             problems.add(e.text());
         }

@@ -40,12 +40,8 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
         return files;
     }
 
-    /** Makes the same checks as {@link #read}. Ignores the node IP if it is not set. */
-    static void check(Config config) throws StartupException {
-        read(config, config.nodeIp());
-    }
-
-    private static GrantFiles read(Config config, Optional<Ipv4> nodeIp) throws StartupException {
+    /** The same without logging. Ignores the node IP if there is none. */
+    static GrantFiles read(Config config, Optional<Ipv4> nodeIp) throws StartupException {
         Optional<Authority> authority = Optional.empty();
         if (config.authority().isPresent()) {
             Path file = config.authority().get();

@@ -1,8 +1,11 @@
 package io.onlink.host.restore;
 
+import io.onlink.config.AgentLocation;
 import io.onlink.config.IoErrors;
 import io.onlink.config.StartupException;
+import io.onlink.host.workload.NetworkFiles;
 import io.onlink.linux.GuardBackend;
+import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.route.Change;
@@ -18,6 +21,7 @@ import io.onlink.route.RouteDiff;
 import io.onlink.route.Table;
 import io.onlink.route.UnreachableRoutes;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -184,6 +188,22 @@ public class Cleanup {
         long count = done.stream().filter(kind::isInstance).count();
         if (count > 0) {
             parts.add(count + " " + (count == 1 ? one : many));
+        }
+    }
+
+    /** Removes masquerading, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
+    public static int workloads(AgentLocation agent) throws KernelException {
+        if (NatTable.remove()) {
+            System.out.println("removed: masquerading");
+        }
+        try {
+            Optional<Path> removed = new NetworkFiles(agent.runDir(), agent.stateDir()).remove();
+            removed.ifPresent(file -> System.out.println("removed: " + file));
+            return 0;
+        } catch (IOException e) {
+            System.err.println("onlink: cannot delete subnet.env or the CNI configuration: " + IoErrors.text(e)
+                    + "; delete them by hand");
+            return StartupException.UNAVAILABLE;
         }
     }
 }

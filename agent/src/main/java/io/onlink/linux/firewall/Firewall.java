@@ -38,9 +38,6 @@ public final class Firewall {
 
     private static final Firewall NONE = new Firewall(new FirewallRules(), List.of());
 
-    private static final Firewall FORBIDDEN = new Firewall(
-            new FirewallRules(), List.of("the firewall cannot be read without CAP_NET_ADMIN, so it was not judged"));
-
     private final FirewallRules rules;
     private final List<String> unjudged;
 
@@ -49,7 +46,7 @@ public final class Firewall {
         this.unjudged = unjudged;
     }
 
-    /** Reads the firewall. It is empty if the kernel has no nftables or the agent may not read it. */
+    /** Reads the firewall. It is empty if the kernel has no nftables. */
     public static Firewall read() throws KernelException {
         return read(KERNEL);
     }
@@ -83,11 +80,10 @@ public final class Firewall {
                 }
             }
         } catch (KernelException e) {
-            return switch (e.errno()) {
-                case "EPROTONOSUPPORT" -> NONE;
-                case "EPERM", "EACCES" -> FORBIDDEN;
-                default -> throw e;
-            };
+            if (e.errno().equals("EPROTONOSUPPORT")) {
+                return NONE;
+            }
+            throw e;
         }
         throw new KernelException("the firewall changed during each of " + READ_ATTEMPTS + " readings", "EINTR");
     }

@@ -95,6 +95,7 @@ public enum Metric {
                     Arrays.stream(Code.values())
                             .filter(Code::isObstacle)
                             .map(Code::label)
+                            .distinct()
                             .toList())),
     RECONCILE_DURATION(
             Type.HISTOGRAM,

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
-import io.onlink.host.restore.WorkloadCleanup;
+import io.onlink.host.restore.Cleanup;
 import io.onlink.host.workload.NetworkSetup.Stage;
 import io.onlink.linux.Namespace;
 import java.nio.file.Files;
@@ -102,7 +102,7 @@ class NetworkSetupTest {
     void cleanupRemovesFilesAndRules() throws Exception {
         Namespace.inside(() -> {
             apply(Stage.READY, 1446, "--masquerade=true");
-            assertThat(WorkloadCleanup.run(new AgentLocation(directory, directory, "tunl0")))
+            assertThat(Cleanup.workloads(new AgentLocation(directory, directory, "tunl0")))
                     .isZero();
             assertThat(cni).isEmptyDirectory();
             assertThat(directory.toFile().list()).containsExactly("net.d");

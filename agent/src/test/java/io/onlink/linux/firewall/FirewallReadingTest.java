@@ -118,9 +118,9 @@ class FirewallReadingTest {
     }
 
     @Test
-    void missingPermissionIsNamed() throws Exception {
-        assertThat(Firewall.read(() -> new Refusing(Errno.EPERM)).unjudged())
-                .containsExactly("the firewall cannot be read without CAP_NET_ADMIN, so it was not judged");
+    void missingPermissionIsNoEmptyFirewall() {
+        assertThatThrownBy(() -> Firewall.read(() -> new Refusing(Errno.EPERM)))
+                .hasMessageStartingWith("cannot read the firewall: EPERM");
     }
 
     @Test
