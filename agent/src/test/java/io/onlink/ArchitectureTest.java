@@ -268,7 +268,7 @@ class ArchitectureTest {
                 .anyMatch(caught -> caught.getSimpleName().matches(unexpected));
     }
 
-    /** Two wait for another process, and encryption limits the rate of its passes. All others wait for events. */
+    /** Three wait for another process, and encryption limits the rate of its passes. All others wait for events. */
     @Test
     void onlyListedClassesSleep() {
         assertThat(users(target -> target.getFullName().matches("java\\..*\\.(sleep|park\\w*)\\(.*")))
