@@ -42,9 +42,12 @@ class GeneratedTablesTest {
     }
 
     private static String row(Code code) {
-        String causes =
-                code.causes().stream().map(cause -> "`" + cause.label() + "`").collect(Collectors.joining(", "));
-        return "| `" + code.label() + "` | " + code.meaning() + " | " + causes + " |\n";
+        String causes = code.causes().stream().map(GeneratedTablesTest::name).collect(Collectors.joining(", "));
+        return "| " + name(code) + " | " + code.meaning() + " | " + causes + " |\n";
+    }
+
+    private static String name(Code code) {
+        return "`" + code.label() + "`" + (code == Code.FIREWALL_GOSSIP ? " (gossip)" : "");
     }
 
     /** Compares or replaces the first table below a heading. */
