@@ -106,13 +106,14 @@ final class FirewallAdvice {
                 });
     }
 
+    /** ufw prepends, because a rule that denies some sources cannot be judged for hosts that are not known yet. */
     private String port(String... protocols) {
         int port = rule.outer().port();
         boolean out = rule.way() == Way.GOSSIP_OUT || rule.way() == Way.TO_PEER;
         return switch (rule.owner()) {
             case FIREWALLD -> firewalld(each(" ", protocols, protocol -> "--add-port=" + port + "/" + protocol));
             case UFW ->
-                "ufw " + ufwAllow() + (out ? " out " : " ") + port + (protocols.length == 1 ? "/" + protocols[0] : "");
+                "ufw prepend allow" + (out ? " out " : " ") + port + (protocols.length == 1 ? "/" + protocols[0] : "");
             case DOCKER, IPTABLES -> each("; ", protocols, protocol -> iptables("-p " + protocol + " --dport " + port));
             case NFTABLES -> each("; ", protocols, protocol -> nft(protocol + " dport " + port));
         };
@@ -142,16 +143,11 @@ final class FirewallAdvice {
         String commands = each("; ", directions, direction -> {
             char side = direction.charAt(0);
             if (rule.owner() == Owner.UFW && rule.way() != Way.SUBNET_SOURCE) {
-                return "ufw route " + ufwAllow() + " " + direction + " on $link";
+                return "ufw route prepend allow " + direction + " on $link";
             }
             return rule.owner() == Owner.NFTABLES ? nft(side + "ifname \"$link\"") : iptables("-" + side + " $link");
         });
         return "for link in " + all + "; do " + commands + "; done";
-    }
-
-    /** A rule of the user that denies the packets comes before all that are added later. */
-    private String ufwAllow() {
-        return rule.chain().matches(".* ufw6?-user-.*") ? "prepend allow" : "allow";
     }
 
     private static String firewalld(String options) {

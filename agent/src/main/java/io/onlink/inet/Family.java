@@ -35,14 +35,15 @@ public enum Family {
 
     /** The prefixes of this family, in the same order. */
     public List<Prefix> among(Collection<Prefix> prefixes) {
+        int count = 0;
         for (Prefix one : prefixes) {
-            if (one.family() != this) {
-                return prefixes.stream()
-                        .filter(prefix -> prefix.family() == this)
-                        .toList();
-            }
+            count += one.family() == this ? 1 : 0;
         }
-        return List.copyOf(prefixes);
+        // A pass calls this for each peer and family, so the usual cases need no stream.
+        if (count == 0 || count == prefixes.size()) {
+            return count == 0 ? List.of() : List.copyOf(prefixes);
+        }
+        return prefixes.stream().filter(prefix -> prefix.family() == this).toList();
     }
 
     @Override

@@ -40,11 +40,11 @@ public record Carriers(
         boolean esp = required || (encrypts && peer.features().contains(Feature.ENCRYPT));
         List<Way> ways = new ArrayList<>(1);
         for (Carrier carrier : list) {
-            if (carrier.format().families().contains(family)) {
-                carrier.to(peer, facts, routedLinks)
-                        .map(way -> esp ? way.withEsp() : way)
-                        .filter(way -> way.esp() || !required)
-                        .ifPresent(ways::add);
+            Way way = carrier.format().families().contains(family)
+                    ? carrier.to(peer, facts, routedLinks).orElse(null)
+                    : null;
+            if (way != null && (!required || way.withEsp().esp())) {
+                ways.add(esp ? way.withEsp() : way);
             }
         }
         return ways;

@@ -42,7 +42,7 @@ public record Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean int
     }
 
     public Route withMtu(int bytes) {
-        return new Route(dst, gateway, nexthop, bytes, intact, via, standby);
+        return bytes == mtu ? this : new Route(dst, gateway, nexthop, bytes, intact, via, standby);
     }
 
     @Override

@@ -161,7 +161,7 @@ class HostCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             DOCKER   | ip6 filter FORWARD | ol-gre6 | for link in tunl0 ol-+; do ip6tables -I DOCKER-USER -i $link -j ACCEPT;
-            UFW      | ip filter FORWARD  | ol-u-b  | for link in tunl0 ol-+; do ufw route allow in on $link; ufw route allow out on $link; done
+            UFW      | ip filter FORWARD  | ol-u-b  | for link in tunl0 ol-+; do ufw route prepend allow in on $link; ufw route prepend allow out on $link; done
             NFTABLES | inet fw forward    | ol-u-b  | for link in tunl0 'ol-*'; do nft insert rule inet fw forward iifname "$link" accept;
             FIREWALLD | inet firewalld f  | tunl0   | firewall-cmd --permanent --zone=trusted --add-interface=tunl0 --add-interface=ol-+ --add-interface=br0;
             UFW      | ip filter FORWARD  | eth0    | accept packets between the mesh's subnets on eth0, or set direct to off
