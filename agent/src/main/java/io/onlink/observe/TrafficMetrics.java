@@ -62,7 +62,7 @@ public final class TrafficMetrics implements Source {
         }
     }
 
-    /** The kernel for the reconciler. It saves the counters that a change would take away. */
+    /** Wraps the kernel, so that the counters are read before a link is created or deleted. */
     public Kernel watching(Kernel kernel) {
         return new Kernel() {
             @Override

@@ -36,7 +36,7 @@ final class EncryptionChecks {
         started.remove(host);
     }
 
-    /** Called after each change of a host's links, routes, states or policies, whoever made it. */
+    /** Called after each change of a host's links, routes, states or policies, by any program. */
     void changed(SimHost host) {
         if (!started.contains(host)) {
             return;

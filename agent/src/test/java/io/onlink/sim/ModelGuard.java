@@ -30,7 +30,7 @@ final class ModelGuard {
         /** Before an agent changes the table for plain IPIP. */
         void guardChanges(InstalledGuard before, InstalledGuard after);
 
-        /** After a change of either table, whoever made it. */
+        /** After a change of either table, by any program. */
         void guardChanged(boolean byAgent);
 
         void violated(String what);

@@ -39,7 +39,7 @@ final class ModelKernel {
 
         void wrote(List<Change> changes, Map<Prefix, Ipv4> before, Map<Prefix, Ipv4> after);
 
-        /** Links, ports or routes have changed, whoever did it. */
+        /** The agent or another program has changed links, ports or routes. */
         void kernelChanged(boolean byAgent);
 
         void violated(String what);
