@@ -334,8 +334,10 @@ public final class Prober {
         Map<Ip, DroppedSource> byInner = new HashMap<>();
         Map<Ip, DroppedSource> byOuter = new HashMap<>();
         for (DroppedSource source : sources) {
-            byInner.put(source.inner(), source);
-            byOuter.put(source.outer(), source);
+            if (!isAdmitted(source)) {
+                byInner.put(source.inner(), source);
+                byOuter.put(source.outer(), source);
+            }
         }
         for (PathState path : List.copyOf(busy)) {
             if (path.isSuspected()) {
@@ -349,6 +351,14 @@ public final class Prober {
                 update(path, now);
             }
         }
+    }
+
+    /** A peer's first packets can arrive before this host knows it, and the guard remembers them for a minute. */
+    private boolean isAdmitted(DroppedSource source) {
+        return busy.stream()
+                .map(PathState::target)
+                .anyMatch(target -> target.endpoint().equals(source.outer())
+                        && target.hop().peer().subnets().stream().anyMatch(subnet -> subnet.contains(source.inner())));
     }
 
     private static String reason(Target target, DroppedSource source) {

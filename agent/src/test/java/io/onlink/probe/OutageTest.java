@@ -155,4 +155,14 @@ class OutageTest {
         assertThat(network.verdict(1, 2))
                 .isEqualTo("guard drops: its packets have the inner source 10.99.0.1, which is in none of its subnets");
     }
+
+    @Test
+    void dropBeforeThePeerWasKnownExplainsNothing() {
+        FakeNetwork network = FakeNetwork.settled(2, 1);
+        network.cutBoth(1, 2);
+        network.run(WITHIN);
+        network.prober(1)
+                .dropped(List.of(new DroppedSource(FakeNetwork.nodeIp(2), FakeNetwork.address(2))), network.now);
+        assertThat(network.path(1, 2).verdict()).isEqualTo(PathVerdict.PROTOCOL_4_DROPPED);
+    }
 }
