@@ -32,6 +32,8 @@
     <!-- Tests with these tags are excluded unless the profile of that name is active. -->
     <excluded.netns>netns</excluded.netns>
     <excluded.uml>uml</excluded.uml>
+    <!-- deploy/test sets this to slow. -->
+    <excluded.slow>nothing</excluded.slow>
     <test.jvm>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --add-exports=java.base/sun.nio.ch=ALL-UNNAMED
       -Djdk.serialFilter=!* -Dio.prometheus.metrics.exemplars_enabled=false
       -Djazzer.hooks=${fuzzing}</test.jvm>
@@ -190,7 +192,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${test.jvm} ${test.jvm.native}</argLine>
-            <excludedGroups>${excluded.netns} | ${excluded.uml}</excludedGroups>
+            <excludedGroups>${excluded.netns} | ${excluded.uml} | ${excluded.slow}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessExitTimeoutInSeconds>60</forkedProcessExitTimeoutInSeconds>
             <!-- Many tests wait for a time limit, so four at once keep two processors busy. -->
@@ -204,7 +206,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${test.jvm} ${test.jvm.native}</argLine>
-            <excludedGroups>${excluded.netns} | ${excluded.uml}</excludedGroups>
+            <excludedGroups>${excluded.netns} | ${excluded.uml} | ${excluded.slow}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessExitTimeoutInSeconds>60</forkedProcessExitTimeoutInSeconds>
             <!-- These tests mostly wait for agents, so four at once keep two processors busy. -->

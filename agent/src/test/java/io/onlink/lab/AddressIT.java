@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reboots, name services that do not answer, and changes of the node's address. */
+@Tag("slow")
 class AddressIT extends OnHosts {
     AddressIT() {
         super(3);

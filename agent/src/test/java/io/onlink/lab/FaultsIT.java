@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Faults that an operator meets; docs/failures.md describes them. */
+@Tag("slow")
 class FaultsIT extends OnHosts {
     FaultsIT() {
         super(3);

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@code lab/scenarios/require}: a lost peer and a deleted key, with real ESP. */
 @Tag("uml")
+@Tag("slow")
 class RequireIT {
     @Test
     void nothingLeaksAndADeletedKeyExpels() throws Exception {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("netns")
 @Timeout(900)
+@Tag("slow")
 class LiveMeshIT {
     private static final int AGENTS = 6;
     private static final int WATCHER = AGENTS + 1;

@@ -2,6 +2,7 @@ package io.onlink.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,7 @@ class SimulationTest {
     }
 
     /** Ten virtual minutes with 2 to 8 hosts. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 42, 84, 159, 387, 21_300, 28_580, 221_441, 271_567})
     void invariantsHoldInLongRuns(long seed) {
@@ -46,6 +48,7 @@ class SimulationTest {
     }
 
     /** Ten virtual minutes with 2 to 50 hosts. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {140_140, 151_297, 181_345})
     void invariantsHoldInLargeMeshes(long seed) {

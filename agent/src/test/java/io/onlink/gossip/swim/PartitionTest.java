@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.gossip.swim.Mesh.Host;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Network partitions, and single hosts that are isolated: what happens when the network heals. */
+@Tag("slow")
 class PartitionTest {
     private static final long MINUTE = 60_000;
 
