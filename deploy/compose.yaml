@@ -1,9 +1,7 @@
 # Runs the agent in a container that changes the routes of this host. Before the first start:
 #
 #   podman load -i onlink-0.3.0-image-amd64.tar       (or: docker load)
-#   sysctl -w net.ipv4.ip_forward=1                   (a container cannot change it)
 #   systemctl enable podman-restart                   (starts the container at boot; Docker does that itself)
-#   modprobe fou                                      (optional, for IPIP in UDP)
 #
 # The settings are those of /etc/onlink on this host. For commands: podman exec onlink onlink status
 services:
@@ -18,6 +16,8 @@ services:
     volumes:
       - /etc/onlink:/etc/onlink:ro
       - state:/var/lib/onlink
+      # For forwarding and the sysctls of the bridge: /proc/sys is read-only in a container.
+      - /proc/sys/net:/host/proc/sys/net
     tmpfs: /run/onlink
     restart: always
     mem_limit: 256m

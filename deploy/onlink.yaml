@@ -17,6 +17,13 @@ seed: seed.example.net
 # This node's name, unique in the mesh: 1 to 63 characters of A-Z a-z 0-9 . _ -.
 #node-name: a  # default: the host name
 
+# An existing network on a link of this host that it offers to the mesh; at most 8. Of several hosts that
+# offer it, the one that joined first and has its link is the gateway.
+#lan: [none]
+
+# The prefixes in which the LANs of other hosts must lie to get a route here; at most 64.
+#accept-lans: [none]
+
 # The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused, this
 # node's own and a peer's.
 #overlay-cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, fc00::/7]
@@ -65,9 +72,14 @@ seed: seed.example.net
 # creates no bridge.
 #bridge: none
 
-# Whether packets from this node's subnets to addresses outside overlay-cidr get the host's address as source.
-# Needs overlay-cidr.
+# Whether to translate addresses at the edge of the mesh: packets from this node's subnets to the outside, and
+# packets that this host sends or port-forwards into the mesh, get one of its addresses as source. Needs
+# overlay-cidr.
 #masquerade: false
+
+# Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the
+# bridge, replies, and forwarded ports.
+#forward-rules: false
 
 # A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none. Needs
 # bridge.
@@ -138,7 +150,8 @@ seed: seed.example.net
 #on-stop: stay
 
 # Whether to turn on net.ipv4.ip_forward, and forwarding on the tunnel and the bridge. Without it, the host
-# forwards no packets between tunnel and subnet. 'onlink cleanup' restores the previous values.
+# forwards no packets between tunnel and subnet. 'onlink cleanup' restores the previous values, unless other
+# networks may need them.
 #ip-forward: true
 
 # The directory of the control socket onlink.sock and of subnet.env; absolute, at most 95 bytes.

@@ -30,6 +30,21 @@ spec:
       # A Service named onlink would add variables such as ONLINK_PORT, which the agent rejects as unknown settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 20
+      initContainers:
+        # After a boot, pods must wait for the agent: another node may have taken the subnet.
+        - name: prepare
+          image: localhost/onlink
+          command: [sh, -c, "echo 'r! /etc/cni/net.d/10-onlink.conflist' >/host/etc/tmpfiles.d/onlink.conf"]
+          securityContext:
+            runAsUser: 0
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+            seccompProfile:
+              type: RuntimeDefault
+          volumeMounts:
+            - {name: tmpfiles, mountPath: /host/etc/tmpfiles.d}
       containers:
         - name: onlink
           image: localhost/onlink
@@ -82,8 +97,9 @@ spec:
             seccompProfile:
               type: RuntimeDefault
           volumeMounts:
-            # Without subPath the file is a symbolic link, which the agent refuses.
-            - {name: key, mountPath: /etc/onlink/key, subPath: key, readOnly: true}
+            - {name: key, mountPath: /etc/onlink, readOnly: true}
+            # For forwarding and the sysctls of the bridge: /proc/sys is read-only in a container.
+            - {name: sysctls, mountPath: /host/proc/sys/net}
             - {name: cni, mountPath: /etc/cni/net.d}
             - {name: ipam, mountPath: /run/cni/networks, readOnly: true}
             - {name: run, mountPath: /run/onlink}
@@ -93,6 +109,10 @@ spec:
           secret:
             secretName: onlink-key
             defaultMode: 256 # 0400
+        - name: sysctls
+          hostPath: {path: /proc/sys/net, type: Directory}
+        - name: tmpfiles
+          hostPath: {path: /etc/tmpfiles.d, type: DirectoryOrCreate}
         - name: cni
           hostPath: {path: /etc/cni/net.d, type: DirectoryOrCreate}
         - name: ipam

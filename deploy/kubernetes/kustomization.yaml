@@ -19,3 +19,4 @@ configMapGenerator:
       - ONLINK_SUBNET=auto
       - ONLINK_BRIDGE=onlink0
       - ONLINK_MASQUERADE=true
+      - ONLINK_FORWARD_RULES=true

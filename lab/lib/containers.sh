@@ -37,7 +37,8 @@ make_machines() {
   make_router
   on r ip address add "$OUTSIDE" dev lo
   on r ip address add "$OUTSIDE6" dev lo
-  on r ip address add 2001:db8:165::1/64 dev lan165 nodad
+  for host in 165 168; do on r ip address add "2001:db8:$host::1/64" dev "lan$host" nodad; done
+  on r sysctl -qw net.ipv6.conf.all.forwarding=1
   for host in a b; do
     make_host "$host"
     start_on "$host" unshare --mount --uts sleep infinity
@@ -49,7 +50,7 @@ make_machines() {
         mount -t tmpfs -o mode=755 none \$directory
       done
       ip address add ${NODE_IP6[$host]}/64 dev eth0 nodad
-      ip route add default via 2001:db8:165::1"
+      ip route add default via ${NODE_IP6[$host]%::*}::1"
   done
 }
 
@@ -117,8 +118,8 @@ make_image() {
   tar -C "$root" -cf "$LAB_RUN/busybox.tar" .
 }
 
-# box_address HOST 4|6
-box_address() { at "$1" "ip -n box -$2 -o address show dev eth0 scope global" | awk -F '[ /]+' '{ print $4 }'; }
+# box_address HOST 4|6 [NAME]
+box_address() { at "$1" "ip -n ${3:-box} -$2 -o address show dev eth0 scope global" | awk -F '[ /]+' '{ print $4 }'; }
 
 # reaches HOST ADDRESS [OPTION...]: whether the container of HOST gets an answer to a ping.
 reaches() { quiet at "$1" "ip netns exec box ping -c 1 -W 3 ${*:2}"; }

@@ -125,6 +125,7 @@ install_for_lab() {
   need modprobe kmod
   need unshare util-linux
   need nft nftables
+  need ethtool ethtool
   need iptables-legacy iptables
   need python3 python3
   need mount mount

@@ -100,11 +100,11 @@ finish() {
 
 # --- Onlink on these hosts ---
 
-# As docs/install.md says.
+# install_archive HOST ARCHIVE UNIT: by hand, as the first release needs it.
 install_archive() {
   enter "$1" "tar -C /opt -xzf $2"
   enter "$1" 'ln -s /opt/onlink/bin/onlink /usr/local/bin/onlink'
-  enter "$1" "install -m 644 ${3:-/opt/onlink/deploy/systemd/onlink.service} /etc/systemd/system/onlink.service"
+  enter "$1" "install -m 644 $3 /etc/systemd/system/onlink.service"
   enter "$1" 'systemctl daemon-reload'
 }
 

@@ -37,6 +37,6 @@ record AdoptedRoutes(Map<Prefix, Ipv4> gateways) {
                         .map(gateways::get)
                         .allMatch(gateway -> gateway == null || gateway.equals(peer.nodeIp())))
                 .toList();
-        return new PeerView(peers, view.rejections());
+        return new PeerView(peers, view.rejections(), view.lans());
     }
 }

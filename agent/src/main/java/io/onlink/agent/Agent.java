@@ -301,7 +301,7 @@ public final class Agent {
         members.due(now).forEach(context.membership::ask);
         view.peers().stream()
                 .filter(peer -> departures.containsKey(peer.name()))
-                .forEach(peer -> claimedSubnets.addAll(peer.subnets()));
+                .forEach(peer -> claimedSubnets.addAll(peer.destinations()));
         Collection<Advertisement> claims = members.claims(now);
         schedule.wants(claims);
         boolean changed = claim.reconsider(members.peers(), gossip.complete());
@@ -316,6 +316,9 @@ public final class Agent {
 
     /** Decides which claims get routes, given the addresses and links that this host has now. */
     private PeerView admit(Dump dump, Collection<Advertisement> claims) {
+        if (claim.attach(settings.attachment(dump))) {
+            context.membership.advertise(claim.now());
+        }
         Set<Ipv4> reserved = seedsInUse();
         reserved.addAll(dump.gateways());
         LocalConstraints here = new LocalConstraints(
@@ -336,7 +339,7 @@ public final class Agent {
         admitted.rejections().forEach(rejection -> rejections.add(withAdvice(rejection)));
         gossip.malformed()
                 .forEach(m -> rejections.add(new Rejection(m.member(), Rejection.Reason.MALFORMED, m.reason())));
-        return new PeerView(admitted.peers(), rejections);
+        return new PeerView(admitted.peers(), rejections, admitted.lans());
     }
 
     /** If this node's own claim is refused, adds what to change on this host. */
@@ -424,7 +427,7 @@ public final class Agent {
         if (adopting) {
             now.peers().stream()
                     .filter(peer -> !members.isCached(peer.name()))
-                    .forEach(peer -> claimedSubnets.addAll(peer.subnets()));
+                    .forEach(peer -> claimedSubnets.addAll(peer.destinations()));
         }
         viewHash = ViewHash.of(claim.now(), now, members.lost().keySet());
         view = now;

@@ -2,12 +2,16 @@ package io.onlink.agent;
 
 import io.onlink.config.Seed;
 import io.onlink.crypto.Keyring;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.Attachment;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.route.Dump;
+import io.onlink.route.Link;
 import io.onlink.route.TunnelSettings;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +22,7 @@ import java.util.Set;
  *
  * @param bind address for the gossip sockets
  * @param links the node IP, and the desired state of the tunnel and the bridge
+ * @param lans the existing networks that it offers while it has a link to them
  * @param rules what a node of this mesh may claim
  * @param hold how long routes stay when a peer's host answers on the underlay only. Also how long routes of the previous
  *     run stay after the first complete view
@@ -36,6 +41,7 @@ public record NodeSettings(
         Keyring keyring,
         TunnelSettings links,
         List<Prefix> subnets,
+        List<Prefix> lans,
         GrantToken grant,
         ClaimPolicy rules,
         Duration hold,
@@ -45,4 +51,16 @@ public record NodeSettings(
         Duration cachedPeersMaxAge,
         boolean nexthops,
         String version,
-        Set<Feature> features) {}
+        Set<Feature> features) {
+    /**
+     * What this node tells about its links. IPv4 needs no MTU: its probes find a smaller one at the peer. Those of IPv6 do not,
+     * because routers may fragment their outer packets.
+     */
+    public Attachment attachment(Dump dump) {
+        int mtu = links.subnet(Family.IPV6)
+                .flatMap(any -> dump.link(links.tunnel()))
+                .map(Link::mtu)
+                .orElse(0);
+        return new Attachment(lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535));
+    }
+}

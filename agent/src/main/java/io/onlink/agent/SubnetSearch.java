@@ -137,6 +137,11 @@ public final class SubnetSearch {
         return !mesh.complete();
     }
 
+    /** Whether it only waits for objections to the subnet that it wants. Any thread. */
+    public boolean isSettling() {
+        return told.isPresent() && problem.isEmpty();
+    }
+
     /** Why this node has no subnet yet. Any thread. */
     public String text() {
         Optional<Prefix> wanted = told;

@@ -4,6 +4,7 @@ import io.onlink.cli.ControlClient.Reply;
 import io.onlink.config.AgentLocation;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.inet.Ip;
@@ -78,7 +79,20 @@ final class AgentCommands {
             String problem = runtime.isEmpty() ? "the runtime is missing" : "there is no runtime '" + runtime + "'";
             throw StartupException.config("network: " + problem + "; give one of " + ContainerRuntime.labels());
         }
-        return show(call, "/" + runtime);
+        if (!call.has(CommandTable.APPLY)) {
+            return show(call, "/" + runtime);
+        }
+        call.out().println(of(call).connect(ContainerRuntime.of(runtime).orElseThrow()));
+        return call.written(0);
+    }
+
+    /** Creates or updates the network of a runtime, and returns what to tell the user. */
+    String connect(ContainerRuntime runtime) throws StartupException {
+        Reply script = ask("GET", "/v1/network/" + runtime.label());
+        if (script.status() != OK) {
+            throw new StartupException(1, refusal(script));
+        }
+        return Runtimes.connect(runtime, script.body(), agent);
     }
 
     /** Prints the page that has the command's name, or one below it. */
@@ -96,7 +110,13 @@ final class AgentCommands {
 
     /** If the location is uncertain, this fails: the wrong agent might leave. */
     static int leave(Invocation call) throws ConfigException, StartupException {
-        return new AgentCommands(call, call.location()).post(LEAVE);
+        AgentLocation agent = call.location();
+        int status = new AgentCommands(call, agent).post(LEAVE);
+        if (agent.runDir().toString().equals(Setting.RUN_DIR.defaultText())
+                && Service.state("UnitFileState").equals("enabled")) {
+            call.out().println("the service joins again at the next boot; to leave for good: onlink reset");
+        }
+        return status;
     }
 
     private int post(String page) throws StartupException {
@@ -128,25 +148,27 @@ final class AgentCommands {
         try {
             return new ControlClient(agent.socket()).request(method, page);
         } catch (IOException e) {
-            throw StartupException.unavailable(noAnswer(page, e));
+            throw noAnswer(page, e);
         }
     }
 
-    private String noAnswer(String page, IOException failure) {
+    private StartupException noAnswer(String page, IOException failure) {
         Path socket = agent.socket();
         boolean missing = failure instanceof ConnectException;
         try {
             socket.getFileSystem().provider().checkAccess(socket, AccessMode.WRITE);
         } catch (AccessDeniedException e) {
-            return "permission denied; run this command as root";
+            return new StartupException(StartupException.NO_PERMISSION, "permission denied; run this command as root");
         } catch (IOException e) {
             missing = true;
         }
         if (!missing) {
-            return "the agent at " + agent.runDir() + " does not answer: " + failure.getMessage() + "; see its log";
+            return StartupException.unavailable(
+                    "the agent at " + agent.runDir() + " does not answer: " + failure.getMessage() + "; see its log");
         }
         String next = page.equals(LEAVE) ? "remove its routes with 'onlink cleanup'" : howToStart();
-        return "no agent is running at " + agent.runDir() + "; " + next + ", or give its --run-dir";
+        return StartupException.unavailable(
+                "no agent is running at " + agent.runDir() + "; " + next + ", or give its --run-dir");
     }
 
     private String howToStart() {

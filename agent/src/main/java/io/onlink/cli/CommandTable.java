@@ -20,13 +20,18 @@ final class CommandTable {
     static final Option JSON = optional("--json", "", "The same as -o json.");
     static final Option CHECK = optional("--check", "", "End with exit status 1 if there is a problem.");
     static final Option FIX = optional("--fix", "", "Make the safe repairs. Some of them write files in /etc.");
+    static final Option OPEN_FIREWALL =
+            optional("--open-firewall", "", "Let ufw or firewalld accept what the settings need, without a question.");
+    static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
+    static final Option YES = optional("--yes", "", "Do not ask.");
     static final Option ADDRESS = required("", "ADDRESS", "An IPv4 or IPv6 address.");
     static final Option RUNTIME =
-            required("", "RUNTIME", "docker (28 and newer), docker-27 (27 and older), podman or cni.");
+            required("", "RUNTIME", "docker, podman or cni. docker-27 is another name of docker.");
 
     static final Option NEW_NAME = optional("--node-name", "NAME", "The node-name of the new host.");
     static final Option NEW_IP = optional("--node-ip", "ADDRESS", "The node-ip of the new host.");
     static final Option NEW_SUBNET = optional("--subnet", "PREFIX", "The subnet of the new host." + Option.REPEATABLE);
+    static final Option NEW_LAN = optional("--lan", "PREFIX", "A LAN that the new host offers." + Option.REPEATABLE);
     static final Option SIGNER = optional("--authority", "DIR", "Add a grant, signed with the key in this directory.");
 
     static final Option DIR = required("", "DIR", "The directory of authority.key and authority.pub.");
@@ -39,20 +44,24 @@ final class CommandTable {
     private static final List<Option> ALL = settings(Setting.values());
     private static final List<Option> PLACE = settings(Setting.RUN_DIR, Setting.CONFIG);
     private static final List<Option> PAGE = with(PLACE, JSON, FORMAT);
-    private static final List<Option> INVITE = with(PLACE, NEW_NAME, NEW_IP, NEW_SUBNET, SIGNER);
+    private static final List<Option> INVITE = with(PLACE, NEW_NAME, NEW_IP, NEW_SUBNET, NEW_LAN, SIGNER);
     private static final List<Option> CLEANUP =
             settings(Setting.STATE_DIR, Setting.TUNNEL, Setting.RUN_DIR, Setting.CONFIG);
 
     // init and join accept all settings. Help lists those that differ from host to host.
     private static final List<Option> INIT = with(
-            settings(Setting.NODE_NAME, Setting.MASQUERADE, Setting.CONFIG),
+            settings(Setting.NODE_NAME, Setting.LAN, Setting.ACCEPT_LANS, Setting.CONFIG),
+            OPEN_FIREWALL,
+            Option.of(Setting.MASQUERADE, "Default: true."),
             Option.of(Setting.OVERLAY_CIDR, "Default: a private /16 that this host does not use."),
             Option.of(Setting.NODE_IP, "Default: the address from which this host reaches other networks."),
             Option.of(Setting.SUBNET, "Default: auto."),
             Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
             Option.of(Setting.BRIDGE, "Default: " + InitCommand.BRIDGE + "."));
     private static final List<Option> JOIN = with(
-            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.MASQUERADE, Setting.CONFIG),
+            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.LAN, Setting.CONFIG),
+            OPEN_FIREWALL,
+            Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),
             Option.of(Setting.SUBNET, "Default: auto."),
             Option.of(Setting.BRIDGE, "Default: the same as on the host that invites."));
 
@@ -71,21 +80,31 @@ final class CommandTable {
 
     /** The command {@code onlink}. {@code agent} runs an agent until it stops, and returns the exit status. */
     static Command root(ToIntFunction<Config> agent) {
+        return root(agent, new HostPreflight());
+    }
+
+    static Command root(ToIntFunction<Config> agent, Preflight preflight) {
         List<Command> commands = List.of(
-                new Command("init", SET_UP, INIT, call -> new InitCommand(call).run(), """
+                new Command(
+                        "init",
+                        SET_UP,
+                        INIT,
+                        call -> new InitCommand(call, preflight, Questions.atTerminal(call.streams(), false)).run(),
+                        """
                         Start a new mesh with this host as the first one.
-                        Writes its settings and the mesh key, and starts its agent.
+                        Checks the host, writes its settings and the mesh key, and starts its agent. Can be repeated.
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink init
-                        $ onlink init --overlay-cidr 10.42.0.0/16 --encrypt require --masquerade"""),
+                        $ onlink init --overlay-cidr 10.42.0.0/16 --encrypt require --open-firewall"""),
                 new Command("invite", SET_UP, INVITE, InviteCommand::run, """
                         Print an invitation for another host. It is as secret as the mesh key.
                         A grant needs the new host's name and node IP. Without --subnet, it allows any in the overlay.
                         $ onlink invite | ssh root@NEW-HOST onlink join
                         $ onlink invite --authority /srv/mesh --node-name b --node-ip 172.16.0.7"""),
-                new Command("join", SET_UP, JOIN, call -> new JoinCommand(call).run(), """
+                new Command("join", SET_UP, JOIN, call -> new JoinCommand(call, preflight).run(), """
                         Join a mesh with an invitation.
-                        Reads the invitation from standard input, writes this host's settings, and starts its agent.
+                        Reads the invitation from standard input, checks the host, writes its settings, starts its agent, \
+                        and waits until a packet has passed through the tunnel. Can be repeated.
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink join                # then paste the invitation
                         $ ssh root@FIRST-HOST onlink invite | onlink join --subnet 10.42.7.0/24"""),
@@ -94,12 +113,11 @@ final class CommandTable {
                         The output has colour on a terminal, unless NO_COLOR is set.
                         $ onlink status
                         $ onlink status --check --json"""),
-                new Command("doctor", SEE, with(ALL, FIX, JSON, FORMAT), HostCommands::doctor, """
+                new Command("doctor", SEE, with(ALL, FIX, OPEN_FIREWALL, JSON, FORMAT), HostCommands::doctor, """
                         Find what on this host blocks the mesh. Needs no running agent.
                         --fix enables forwarding and loads the tunnel's module if that is needed. It also writes \
                         files in /etc/systemd/network and /etc/NetworkManager/conf.d, so that systemd-networkd and \
-                        NetworkManager leave the mesh's links alone. 'onlink cleanup' and a purge of the package \
-                        leave these files there.
+                        NetworkManager leave the mesh's links alone. With the setting cni, it lets the service write that directory.
                         $ onlink doctor
                         $ onlink doctor --fix"""),
                 new Command("paths", SEE, PAGE, call -> AgentCommands.show(call, ""), """
@@ -111,10 +129,11 @@ final class CommandTable {
                 new Command("history", SEE, PAGE, call -> AgentCommands.show(call, ""), """
                         Show recent changes and their causes.
                         $ onlink history --json"""),
-                new Command("network", "Connect containers", with(PLACE, RUNTIME), AgentCommands::network, """
-                        Print the commands or the file that connect Docker, Podman or CNI to the mesh.
-                        $ onlink network docker | sh
-                        $ onlink network podman | sh"""),
+                new Command("network", "Connect containers", with(PLACE, RUNTIME, APPLY), AgentCommands::network, """
+                        Connect Docker, Podman or CNI to the mesh.
+                        Without --apply, prints the commands or the file that do it.
+                        $ onlink network docker --apply
+                        $ onlink network podman --apply"""),
                 new Command("renumber", CHANGE, PLACE, AgentCommands::request, """
                         Choose another subnet, if another host has this one's.
                         Needs subnet: auto. This host's workloads then need new addresses.
@@ -129,6 +148,10 @@ final class CommandTable {
                 new Command("cleanup", CHANGE, CLEANUP, HostCommands::cleanup, """
                         Remove what a stopped agent left on this host.
                         $ onlink leave; onlink cleanup"""),
+                new Command("reset", CHANGE, with(CLEANUP, YES), ResetCommand::run, """
+                        Leave the mesh for good, and delete this host's settings, key and state.
+                        Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes.
+                        $ onlink reset"""),
                 new Command("agent", BY_HAND, ALL, call -> agent.applyAsInt(call.config()), """
                         Run the agent until SIGTERM or 'onlink leave'.
                         Each setting is read from its flag, such as --node-ip, or else from the environment \
@@ -152,7 +175,7 @@ final class CommandTable {
                 $ onlink init                                      # on the first host
                 $ onlink invite | ssh root@NEW-HOST onlink join    # add a host
                 $ onlink status                                    # does it work?
-                $ onlink network docker | sh                       # connect Docker
+                $ onlink network docker --apply                    # connect Docker
                 $ onlink COMMAND --help                            # flags and examples of a command""");
     }
 

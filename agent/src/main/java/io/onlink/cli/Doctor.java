@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -21,18 +22,33 @@ import java.util.stream.Stream;
 final class Doctor {
     private Doctor() {}
 
+    /** Opens the firewall if the user wants that. */
+    interface FirewallOffer {
+        /** Returns whether anything has changed. {@code inTheWay} means that a check has found a rule that matters. */
+        boolean opens(boolean inTheWay) throws StartupException;
+    }
+
+    static boolean isFirewall(Problem problem) {
+        return Set.of(Code.FIREWALL_GOSSIP, Code.FIREWALL_INPUT, Code.FIREWALL_FORWARD)
+                .contains(problem.code());
+    }
+
     /**
      * Prints what blocks the mesh, one line each, and what was checked. Returns the exit status: 0 if nothing does.
-     *
      * @param fix whether to apply the safe repairs first
+     * @param firewall offers to open the firewall
      */
-    static int run(Config config, boolean fix, boolean json, PrintStream out) throws StartupException {
+    static int run(Config config, boolean fix, FirewallOffer firewall, boolean json, PrintStream out)
+            throws StartupException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             DoctorChecks first = new DoctorChecks(config, kernel);
             List<Problem> fixed = new ArrayList<>();
             DoctorChecks now = first;
-            if (fix && first.repair()) {
+            first.checkService();
+            boolean opened = firewall.opens(first.problems.stream().anyMatch(Doctor::isFirewall));
+            if ((fix && first.repair()) || opened) {
                 now = new DoctorChecks(config, kernel);
+                now.checkService();
                 fixed.addAll(first.problems);
                 fixed.removeAll(now.problems);
             }

@@ -1,6 +1,8 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
+import io.onlink.config.ConfigReader;
+import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.MembershipException;
@@ -11,10 +13,13 @@ import io.onlink.host.restore.OriginalState;
 import io.onlink.host.workload.CniFiles;
 import io.onlink.host.workload.Network;
 import io.onlink.host.workload.NetworkCheck;
+import io.onlink.host.workload.NetworkRules;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
@@ -39,7 +44,6 @@ import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.PacketGuard;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -56,13 +60,13 @@ import java.util.TreeSet;
 
 /** One run of the checks of {@code onlink doctor}: those of the agent, for all peers, and those that it makes at its start. */
 final class DoctorChecks {
-    /** An address for documentation (RFC 5737). Only the kernel is asked for the route to it. */
-    private static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.1");
-
-    private static final Path FORWARD = Path.of("/proc/sys/net/ipv4/ip_forward");
 
     /** The program that the kernel loads modules with. */
     private static final Path MODPROBE = Path.of("/proc/sys/kernel/modprobe");
+
+    private static final Problem CNI_FILES = Code.WORKLOAD
+            .note("the service lacks the files that let it write the CNI directory")
+            .run("run", "onlink doctor --fix");
 
     final List<Problem> problems = new ArrayList<>();
 
@@ -79,12 +83,7 @@ final class DoctorChecks {
         this.config = config;
         this.kernel = kernel;
         this.dump = kernel.dump();
-        // The node IP that the agent would detect. Names of seeds are not resolved.
-        Ipv4 target = config.seeds().stream()
-                .flatMap(seed -> seed.address().stream())
-                .findFirst()
-                .orElse(ELSEWHERE);
-        this.nodeIp = config.nodeIp().isPresent() ? config.nodeIp() : HostSetup.sourceFor(target, dump, kernel);
+        this.nodeIp = nodeIp(config, dump, kernel);
 
         if (dump.link(config.tunnel()).isEmpty() && lacksModule("ipip")) {
             problems.add(Code.MODULE
@@ -108,6 +107,30 @@ final class DoctorChecks {
             }
         }
         unjudged("forwarding, firewall, routes and workloads, because they depend on the node IP and the settings");
+    }
+
+    /** The node IP that the agent would detect. Names of seeds are not resolved. */
+    private static Optional<Ipv4> nodeIp(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
+        Ipv4 target = config.seeds().stream()
+                .flatMap(seed -> seed.address().stream())
+                .findFirst()
+                .orElse(HostSetup.ELSEWHERE);
+        return config.nodeIp().isPresent() ? config.nodeIp() : HostSetup.sourceFor(target, dump, kernel);
+    }
+
+    /** The name of the link with the node IP; empty if there is none. */
+    static String underlay(Config config) throws StartupException {
+        try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
+            Dump dump = kernel.dump();
+            Ip address = nodeIp(config, dump, kernel).orElse(Ipv4.ANY);
+            return dump.links().stream()
+                    .filter(link -> link.allAddresses().anyMatch(one -> one.ip().equals(address)))
+                    .map(Link::name)
+                    .findFirst()
+                    .orElse("");
+        } catch (KernelException e) {
+            throw StartupException.of(e.errno(), e.text());
+        }
     }
 
     void unjudged(String text) {
@@ -138,7 +161,7 @@ final class DoctorChecks {
         }
         checkTraffic(links, carriers);
         Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.smallestMtu(tunnel.mtu()));
-        checkWorkloads(Network.of(config, links.subnets(), mtu.orElse(Integer.MAX_VALUE)));
+        checkWorkloads(links, Network.of(config, links.subnets(), mtu.orElse(Integer.MAX_VALUE)));
     }
 
     /** The kernel loads a module for the first link of its kind, unless it is missing or on a blacklist. Each one creates such a link. */
@@ -152,24 +175,9 @@ final class DoctorChecks {
             List<String> command =
                     new ArrayList<>(List.of(Files.readString(MODPROBE).strip()));
             command.addAll(List.of(arguments));
-            return output(command).isPresent();
+            return Programs.run(command.toArray(String[]::new)).succeeded();
         } catch (IOException e) {
             return false;
-        }
-    }
-
-    /** Runs a command. Empty if it fails or does not exist. */
-    private static Optional<String> output(List<String> command) {
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return process.waitFor() == 0 ? Optional.of(output) : Optional.empty();
-        } catch (IOException e) {
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
         }
     }
 
@@ -202,7 +210,8 @@ final class DoctorChecks {
                                         + "\\n[Link]\\nUnmanaged=yes\\n' > /etc/systemd/network/00-onlink-" + name
                                         + ".network; networkctl reload")));
         // It leaves links alone that it calls unmanaged, unavailable or connected (externally).
-        output(List.of("nmcli", "-g", "GENERAL.STATE", "device", "show", link))
+        Optional.of(Programs.run("nmcli", "-g", "GENERAL.STATE", "device", "show", link)
+                        .output())
                 .filter(state -> state.matches("(?s)[0-9]+ \\((?!unmanaged|unavailable|.*externally).*"))
                 .ifPresent(state -> problems.add(Code.NETWORKMANAGER
                         .error("NetworkManager manages " + link + ", so it may remove the mesh's addresses and routes")
@@ -243,10 +252,9 @@ final class DoctorChecks {
         };
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
                 .hops(links, facts, dump);
-        for (Problem problem :
-                new HostWatch(kernel, links, carriers, config.gossipPort()).check(dump, hops, facts, true)) {
+        for (Problem problem : new HostWatch(kernel, links, carriers, config).check(dump, hops, facts, true)) {
             // The agent enables forwarding itself if it may.
-            if (problem.code() != Code.FORWARDING || !config.ipForward() || !Files.isWritable(FORWARD)) {
+            if (problem.code() != Code.FORWARDING || !config.ipForward() || !ProcFiles.isWritable()) {
                 // A firewall that accepts replies is open only as long as the agents probe each other.
                 boolean counts = problem.code().label().equals(Code.FIREWALL_INPUT.label()) && !config.probe();
                 problems.add(
@@ -259,15 +267,15 @@ final class DoctorChecks {
         checked.add("routes to " + peers.size() + (peers.size() == 1 ? " peer" : " peers"));
     }
 
-    private void checkWorkloads(Network network) throws KernelException {
+    private void checkWorkloads(TunnelSettings links, Network network) throws KernelException {
         checked.add("workloads");
         NetworkCheck.subnetInUse(network, dump.links())
                 .map(Code.WORKLOAD::error)
                 .ifPresent(problems::add);
         problems.addAll(NetworkCheck.read(network, dump.links()).problems());
-        config.cni().map(CniFiles::others).ifPresent(problems::addAll);
+        config.cni().map(directory -> CniFiles.others(directory, network)).ifPresent(problems::addAll);
         if (config.masquerade()) {
-            try (NatTable nat = new NatTable(network.subnets(), network.overlay())) {
+            try (NatTable nat = new NatTable(new NetworkRules(config, links).scope(dump.links()))) {
                 nat.probe();
             } catch (KernelException e) {
                 problems.add(Code.MASQUERADE.error(e.text()));
@@ -298,7 +306,7 @@ final class DoctorChecks {
     }
 
     /** Applies the safe repairs, and returns whether there was one. What fails is found again by the next run. */
-    boolean repair() throws KernelException {
+    boolean repair() throws KernelException, StartupException {
         List<Problem> safe = problems.stream()
                 .filter(one -> EnumSet.of(Code.MODULE, Code.FORWARDING, Code.NETWORKD, Code.NETWORKMANAGER)
                         .contains(one.code()))
@@ -311,9 +319,32 @@ final class DoctorChecks {
                 case FORWARDING ->
                     kernel.apply(LinkPlan.forwarding(
                             dump, config.tunnel(), config.bridge().orElse("")));
-                default -> output(List.of("/bin/sh", "-c", problem.command()));
+                default -> {
+                    if (isService(config)) {
+                        Undo.note(
+                                "network-managers",
+                                "rm -f /etc/systemd/network/00-onlink-*.network /etc/NetworkManager/conf.d/onlink-*.conf");
+                    }
+                    Programs.shell(problem.command());
+                }
             }
         }
-        return !safe.isEmpty();
+        boolean cni = problems.contains(CNI_FILES);
+        if (cni) {
+            Service.allowCni(config);
+        }
+        return cni || !safe.isEmpty();
+    }
+
+    /** Whether these are the settings of the systemd service. */
+    private static boolean isService(Config config) {
+        return config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString()) && Service.isInstalled();
+    }
+
+    /** The start of a new host writes these files itself. */
+    void checkService() throws StartupException {
+        if (Service.lacksCniFiles(config) && isService(config)) {
+            problems.add(CNI_FILES);
+        }
     }
 }

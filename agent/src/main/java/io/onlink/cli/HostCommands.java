@@ -41,11 +41,25 @@ final class HostCommands {
 
     static int doctor(Invocation call) throws ConfigException, StartupException {
         Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
-        return call.written(Doctor.run(config, call.has(CommandTable.FIX), call.wantsJson(), call.out()));
+        boolean json = call.wantsJson();
+        boolean flag = call.has(CommandTable.OPEN_FIREWALL);
+        Questions questions = json ? question -> "" : Questions.atTerminal(call.streams(), false);
+        Doctor.FirewallOffer firewall =
+                inTheWay -> (flag || (inTheWay && call.streams().terminal()))
+                        && HostFirewall.offer(
+                                config,
+                                DoctorChecks.underlay(config),
+                                flag,
+                                questions,
+                                json ? call.streams().err() : call.out());
+        return call.written(Doctor.run(config, call.has(CommandTable.FIX), firewall, json, call.out()));
     }
 
     static int cleanup(Invocation call) throws ConfigException, StartupException {
-        AgentLocation agent = call.location();
+        return cleanup(call.location());
+    }
+
+    static int cleanup(AgentLocation agent) throws StartupException {
         try (LinuxKernel kernel = LinuxKernel.open(agent.tunnel());
                 NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
             LoggerFactory.getLogger(HostCommands.class).debug("took {}", lock);

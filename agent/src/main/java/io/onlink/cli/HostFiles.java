@@ -11,8 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the small text files in {@code /etc/onlink}. */
+/** Reads and writes small text files in {@code /etc}. */
 final class HostFiles {
     private static final int MAX_BYTES = 64 * 1024;
 
@@ -40,15 +41,55 @@ final class HostFiles {
 
     private static void write(Path file, String text, String permissions) throws StartupException {
         try {
-            Path directory = file.toAbsolutePath().getParent();
-            if (directory != null && !Files.isDirectory(directory)) {
-                AtomicFiles.makeDirectory(directory);
-                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-            }
+            makeDirectory(file.toAbsolutePath().getParent());
             AtomicFiles.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
         } catch (IOException e) {
             throw StartupException.config("cannot write " + file + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** Readable by all, whatever the umask is. */
+    private static void makeDirectory(@Nullable Path directory) throws IOException {
+        if (directory != null && !Files.isDirectory(directory)) {
+            makeDirectory(directory.getParent());
+            AtomicFiles.makeDirectory(directory);
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+    }
+
+    static boolean has(Path file, String text) throws StartupException {
+        return Files.isReadable(file) && read(file).equals(text);
+    }
+
+    /** Writes a file that all users can read, unless it has this text. Returns whether it did. */
+    static boolean update(Path file, String text) throws StartupException {
+        boolean differs = !has(file, text);
+        if (differs) {
+            writePublic(file, text);
+        }
+        return differs;
+    }
+
+    /** Makes a symbolic link, in place of whatever has its name. */
+    static void link(Path file, Path target) throws StartupException {
+        try {
+            if (!Files.isSymbolicLink(file) || !Files.readSymbolicLink(file).equals(target)) {
+                makeDirectory(file.getParent());
+                Files.deleteIfExists(file);
+                Files.createSymbolicLink(file, target);
+            }
+        } catch (IOException e) {
+            throw StartupException.config("cannot write " + file + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** Returns whether there was one. */
+    static boolean delete(Path file) throws StartupException {
+        try {
+            return Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw StartupException.unavailable("cannot delete " + file + ": " + IoErrors.text(e));
         }
     }
 

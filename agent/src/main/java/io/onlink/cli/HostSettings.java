@@ -1,18 +1,21 @@
 package io.onlink.cli;
 
-import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.Config.Effective;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.InputText;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
+import io.onlink.http.Json;
+import io.onlink.status.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The settings that {@code onlink init} and {@code onlink join} write for a new host. */
 final class HostSettings {
@@ -21,6 +24,8 @@ final class HostSettings {
 
     private final Path file;
     private final List<String> flags = new ArrayList<>();
+    /** Those of them that the user gave. */
+    private final List<String> given;
 
     /** Takes the flags that the user gave. They take precedence over {@link #add} and are written to the file, too. */
     HostSettings(Invocation call) {
@@ -34,6 +39,7 @@ final class HostSettings {
             }
         }
         file = Path.of(path).toAbsolutePath();
+        given = List.copyOf(flags);
     }
 
     /** The settings file. */
@@ -69,6 +75,15 @@ final class HostSettings {
                 .toList());
     }
 
+    /** The values that a setting has so far, as they were given. */
+    List<String> values(Setting setting) {
+        String start = setting.flag() + "=";
+        return flags.stream()
+                .filter(flag -> flag.startsWith(start))
+                .flatMap(flag -> InputText.values(flag.substring(start.length())).stream())
+                .toList();
+    }
+
     /** Fails before anybody pastes a secret. */
     void checkPermission() throws StartupException {
         Path directory = file.getParent();
@@ -97,13 +112,38 @@ final class HostSettings {
         return new ConfigReader().read(all, Map.of());
     }
 
-    /** Where the agent with this file is. */
-    AgentLocation agent() throws ConfigException {
-        return new ConfigReader()
-                .location(
-                        EnumSet.of(Setting.RUN_DIR, Setting.STATE_DIR, Setting.TUNNEL),
-                        List.of(Setting.CONFIG.flag(), file.toString()),
-                        Map.of());
+    /**
+     * The settings in the file, which must exist.
+     *
+     * @throws StartupException if a flag of the user says something else
+     */
+    Config existing() throws ConfigException, StartupException {
+        String config = Setting.CONFIG.flag() + "=" + file;
+        Config found = new ConfigReader().read(List.of(config), Map.of());
+        Config wanted = new ConfigReader()
+                .read(Stream.concat(given.stream(), Stream.of(config)).toList(), Map.of());
+        String differences = differing(found, wanted).stream()
+                .map(setting -> setting.key() + ": " + (found.text(setting).isEmpty() ? "none" : found.text(setting))
+                        + ", not " + wanted.text(setting))
+                .collect(Collectors.joining("; "));
+        if (!differences.isEmpty()) {
+            throw StartupException.config("this host already has settings, and " + file + " has " + differences
+                    + ". Nothing was changed. Edit that file and restart the agent, or start again after: " + reset());
+        }
+        return found;
+    }
+
+    private static List<Setting> differing(Config one, Config other) {
+        return Stream.of(Setting.values())
+                .filter(setting ->
+                        setting != Setting.CONFIG && !one.text(setting).equals(other.text(setting)))
+                .toList();
+    }
+
+    /** The command that removes these settings. */
+    String reset() {
+        return "onlink reset"
+                + (file.equals(ConfigReader.DEFAULT_FILE) ? "" : " --config " + Problem.word(file.toString()));
     }
 
     /** Writes the settings that are not defaults, each with a comment. */
@@ -111,12 +151,43 @@ final class HostSettings {
         StringBuilder text = new StringBuilder(HEAD);
         for (Effective line : config.effective()) {
             if (line.origin().startsWith("flag") && line.setting() != Setting.CONFIG) {
-                String value = line.value().contains(",") ? "[" + line.value().replace(",", ", ") + "]" : line.value();
+                List<String> values = (line.setting().repeatable()
+                                ? Stream.of(line.value().split(",", -1))
+                                : Stream.of(line.value()))
+                        .map(HostSettings::scalar)
+                        .toList();
                 text.append("\n# ").append(comment(line.setting())).append('\n');
-                text.append(line.setting().key()).append(": ").append(value).append('\n');
+                text.append(line.setting().key())
+                        .append(": ")
+                        .append(values.size() == 1 ? values.get(0) : values.toString())
+                        .append('\n');
             }
         }
+        checkReadable(text.toString(), config);
         HostFiles.writePublic(file, text.toString());
+    }
+
+    /** In quotes unless YAML reads it as it is. A JSON string is a YAML string too. */
+    private static String scalar(String value) {
+        return value.matches("(?i)(?!null$)[\\w/]([\\w./:-]*[\\w/])?") ? value : Json.text(value);
+    }
+
+    private void checkReadable(String text, Config config) throws StartupException {
+        Path trial = file.resolveSibling(file.getFileName() + ".trial");
+        HostFiles.writePublic(trial, text);
+        try {
+            List<Setting> changed =
+                    differing(config, new ConfigReader().read(List.of(Setting.CONFIG.flag() + "=" + trial), Map.of()));
+            if (!changed.isEmpty()) {
+                throw StartupException.config(
+                        changed.get(0).key() + ": a settings file cannot hold this value; choose another one");
+            }
+        } catch (ConfigException e) {
+            throw StartupException.config(
+                    "a settings file cannot hold these values: " + e.problems().get(0));
+        } finally {
+            HostFiles.delete(trial);
+        }
     }
 
     /** The first part of the setting's help. */

@@ -1,6 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.ConfigException;
+import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
@@ -9,6 +10,8 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** {@code onlink invite}: prints an {@link Invitation} to the mesh of this host. */
 final class InviteCommand {
@@ -29,6 +33,9 @@ final class InviteCommand {
         host.put(
                 Setting.SUBNET,
                 String.join(" ", call.values(CommandTable.NEW_SUBNET)).strip().replaceAll("[\\s,]+", ","));
+        host.put(
+                Setting.LAN,
+                String.join(" ", call.values(CommandTable.NEW_LAN)).strip().replaceAll("[\\s,]+", ","));
         host.values().removeIf(String::isEmpty);
 
         List<String> settings = new ArrayList<>();
@@ -57,6 +64,7 @@ final class InviteCommand {
                 settings.add(setting.key() + "=" + one);
             }
         });
+        warnOfFirewall(call);
         call.out().println("# This is as secret as the mesh key: whoever has it can join the mesh.");
         call.out().println("# On the new host, run 'onlink join' and paste it.");
         call.out().println(new Invitation(settings, files).text());
@@ -70,6 +78,22 @@ final class InviteCommand {
             throw StartupException.unavailable(AgentCommands.refusal(reply));
         }
         return reply.body();
+    }
+
+    /** The new host could only say that this one does not answer. */
+    private static void warnOfFirewall(Invocation call) throws ConfigException {
+        try {
+            new AgentCommands(call, call.location())
+                    .ask("GET", "/v1/problems")
+                    .body()
+                    .lines()
+                    .flatMap(line -> Problem.decode(line).stream())
+                    .filter(problem -> problem.code() == Code.FIREWALL_GOSSIP)
+                    .limit(1)
+                    .forEach(problem ->
+                            call.streams().err().println("onlink: warning: on the host that invites, " + problem));
+        } catch (StartupException e) { // The invitation is valid without this.
+        }
     }
 
     /** A grant for the new host. Without a subnet of its own it may have any in the overlay. */
@@ -93,7 +117,11 @@ final class InviteCommand {
                     new Grant(
                             host.get(Setting.NODE_NAME),
                             List.of(Ipv4.parse(host.get(Setting.NODE_IP))),
-                            subnets.stream().map(Prefix::parse).toList()));
+                            Stream.concat(
+                                            subnets.stream(),
+                                            InputText.values(host.getOrDefault(Setting.LAN, "")).stream())
+                                    .map(Prefix::parse)
+                                    .toList()));
             String signers = files.getOrDefault(Setting.AUTHORITY, "");
             if (!signers.isEmpty() && Authority.parse(signers).verify(grant).grant() == null) {
                 throw new IllegalArgumentException(directory + " is not the authority of this mesh");

@@ -5,20 +5,24 @@ import io.onlink.config.ConfigException;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Key;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /** {@code onlink join}: reads an {@link Invitation} and makes this host a member of its mesh. */
 final class JoinCommand {
     private final Invocation call;
     private final PrintStream out;
 
-    JoinCommand(Invocation call) {
+    private final Preflight preflight;
+
+    JoinCommand(Invocation call, Preflight preflight) {
+        this.preflight = preflight;
         this.call = call;
         this.out = call.out();
     }
@@ -30,15 +34,14 @@ final class JoinCommand {
                     "an invitation is secret, but other users can see arguments, and the shell keeps them in its history;"
                             + " run 'onlink join' and paste the invitation");
         }
-        AgentStarter starter = new AgentStarter(out);
+
         HostSettings settings = new HostSettings(call);
         settings.checkPermission();
         Invitation invitation = readInvitation();
         settings.addAll(invitation.settings());
-        settings.add(Setting.SUBNET, "auto");
-        if (settings.has(Setting.OVERLAY_CIDR)) {
-            settings.add(Setting.OVERLAY_UNREACHABLE, "true");
-        }
+
+        NewHost host = new NewHost(call, settings, preflight, Questions.atTerminal(call.streams(), true));
+        host.addDefaults();
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
             if (invitation.files().containsKey(file)) {
                 settings.add(file, settings.fileOf(file).toString());
@@ -47,15 +50,60 @@ final class JoinCommand {
         Config config = settings.check();
         boolean member = isMember(config.keyFile(), invitation, settings);
         if (!settings.exist()) {
-            starter.checkNoneRuns(config);
+            checkSeeds(config);
+            checkOverlay(config);
+            host.check(config);
             write(invitation, settings, config);
-        } else if (member) {
+            unacceptedLans(config)
+                    .forEach(lan ->
+                            out.println("other hosts reach " + lan + " once they have it in the setting accept-lans"));
+        } else if (member || (config.insecure() && settings.existing().insecure())) {
+            config = settings.existing();
             out.println("this host already has settings for this mesh; " + settings.file() + " was not changed");
+            host.offerFirewall(config, false);
         } else {
-            throw occupied("this host already has settings", settings, config.keyFile());
+            throw occupied("this host already has settings", settings);
         }
-        starter.start(settings);
+        // A playbook may also run this on the first host.
+        host.start(config, !config.seeds().isEmpty());
         return call.written(0);
+    }
+
+    /** The LANs of this host that the inviting host does not accept. */
+    private static List<Prefix> unacceptedLans(Config config) {
+        return config.lans().stream()
+                .filter(lan -> config.acceptLans().stream().noneMatch(accepted -> accepted.contains(lan)))
+                .toList();
+    }
+
+    /** Two virtual machines may have the same address on a card with NAT. */
+    private static void checkSeeds(Config config) throws StartupException {
+        List<Ipv4> own = OwnAddresses.read().all();
+        if (!config.seeds().isEmpty()
+                && config.seeds().stream()
+                        .allMatch(seed -> seed.address().filter(own::contains).isPresent())) {
+            throw StartupException.config(
+                    "the invitation leads to " + config.seeds().get(0).host()
+                            + ", which is an address of this host. On the host that invites, set node-ip to an address that this host can reach, restart its agent, and invite again");
+        }
+    }
+
+    /** The mesh would take these addresses from connections that use them now. */
+    private static void checkOverlay(Config config) throws StartupException {
+        UsedNetworks used = UsedNetworks.of(Path.of("/"));
+        for (Prefix overlay : config.isSet(Setting.OVERLAY_CIDR) ? config.overlay() : List.<Prefix>of()) {
+            Optional<Prefix> partner = used.partnerWithin(overlay);
+            if (partner.isPresent()
+                    && config.overlayUnreachable()
+                    && config.seeds().stream()
+                            .flatMap(seed -> seed.address().stream())
+                            .noneMatch(overlay::contains)) {
+                throw StartupException.config(
+                        "overlay-cidr: this host has a connection with "
+                                + partner.get().base() + ", which is in the mesh's " + overlay
+                                + " and would be cut off; start the mesh with another --overlay-cidr, or give --overlay-unreachable false");
+            }
+        }
     }
 
     private Invitation readInvitation() throws StartupException {
@@ -83,8 +131,7 @@ final class JoinCommand {
             throw occupied(
                     "the invitation has the key " + fingerprint(invited.get(0)) + ", but this host has settings for"
                             + " another mesh, with the key " + fingerprint(present.get(0)),
-                    settings,
-                    keyFile);
+                    settings);
         }
         return true;
     }
@@ -98,14 +145,9 @@ final class JoinCommand {
     }
 
     /** Names the command that removes the settings of another mesh. */
-    private static StartupException occupied(String why, HostSettings settings, Path keyFile) {
-        String files = Stream.of(
-                        settings.file(), keyFile, settings.fileOf(Setting.AUTHORITY), settings.fileOf(Setting.GRANT))
-                .filter(Files::exists)
-                .map(Path::toString)
-                .collect(Collectors.joining(" "));
-        return StartupException.config(why
-                + ". To replace them, leave the old mesh, then join again: onlink leave; onlink cleanup; rm " + files);
+    private static StartupException occupied(String why, HostSettings settings) {
+        return StartupException.config(
+                why + ". To replace them, leave the old mesh, then join again: " + settings.reset());
     }
 
     /** Writes the settings file last, so that an interrupted command can be repeated. */
@@ -115,7 +157,7 @@ final class JoinCommand {
             Path path = settings.fileOf(file);
             if (text != null) {
                 if (Files.exists(path) && !HostFiles.read(path).equals(text)) {
-                    throw occupied("this host already has " + path, settings, config.keyFile());
+                    throw occupied("this host already has " + path, settings);
                 }
                 HostFiles.writePublic(path, text);
                 out.println("created " + path);

@@ -19,6 +19,8 @@ import java.util.OptionalInt;
  * @param subnets 1 to {@value #MAX_PREFIXES}, inside the overlay, without overlaps, IPv4 first and otherwise in the
  *     order given; empty if the agent chooses them
  * @param autoSubnet prefix lengths of the subnets that the agent chooses; empty if the subnets are set
+ * @param lans 0 to {@value #MAX_LANS}, ascending, outside the overlay, without overlaps
+ * @param acceptLans 0 to {@value #MAX_PREFIXES}
  * @param seeds 0 to {@value #MAX_SEEDS}, in the order given, without duplicates
  * @param overlay 1 to {@value #MAX_PREFIXES}
  * @param minPrefixLength 0 to 32 for IPv4, 33 to 128 for IPv6
@@ -49,6 +51,8 @@ public record Config(
         Optional<Ipv4> nodeIp,
         List<Prefix> subnets,
         Optional<PrefixLengths> autoSubnet,
+        List<Prefix> lans,
+        List<Prefix> acceptLans,
         List<Seed> seeds,
         List<Prefix> overlay,
         boolean overlayUnreachable,
@@ -65,6 +69,7 @@ public record Config(
         OptionalInt mtu,
         Optional<String> bridge,
         boolean masquerade,
+        boolean forwardRules,
         Optional<Path> cni,
         Encrypt encrypt,
         CarrierSettings carriers,
@@ -89,11 +94,15 @@ public record Config(
     /** The largest number of subnets if one of them is IPv6. More would not always fit into an advertisement. */
     public static final int MAX_SUBNETS_WITH_IPV6 = 16;
 
+    /** The largest number of LANs that one node offers. */
+    public static final int MAX_LANS = 8;
     /** The largest number of seeds. */
     public static final int MAX_SEEDS = 256;
 
     public Config {
         subnets = subnets.stream().sorted(Comparator.comparing(Prefix::family)).toList();
+        lans = lans.stream().sorted().toList();
+        acceptLans = List.copyOf(acceptLans);
         seeds = List.copyOf(seeds);
         overlay = List.copyOf(overlay);
         effective = List.copyOf(effective);
@@ -103,6 +112,15 @@ public record Config(
     public boolean has(Family family) {
         return !family.among(subnets.isEmpty() && autoSubnet.isPresent() ? overlay : subnets)
                 .isEmpty();
+    }
+
+    /** The values of a setting as text, separated by commas. */
+    public String text(Setting setting) {
+        return effective.stream()
+                .filter(line -> line.setting() == setting)
+                .findFirst()
+                .orElseThrow()
+                .value();
     }
 
     /** Whether a setting was given by flag, environment or file, even if it equals the default. */

@@ -174,6 +174,8 @@ public final class ConfigReader {
                         ? Optional.of(
                                 lengths(values, Setting.SUBNET, ValueParser::autoSubnet, ValueParser.AUTO_LENGTHS))
                         : Optional.empty(),
+                prefixes(values, Setting.LAN, Config.MAX_LANS),
+                prefixes(values, Setting.ACCEPT_LANS, Config.MAX_PREFIXES),
                 seeds.stream().map(Located::value).distinct().toList(),
                 overlay.stream().map(Located::value).toList(),
                 values.one(Setting.OVERLAY_UNREACHABLE, ValueParser::bool, false),
@@ -190,6 +192,7 @@ public final class ConfigReader {
                 values.one(Setting.MTU, ValueParser::mtu, OptionalInt.empty()),
                 values.oneUnless("none", Setting.BRIDGE, ValueParser::bridge),
                 values.one(Setting.MASQUERADE, ValueParser::bool, false),
+                values.one(Setting.FORWARD_RULES, ValueParser::bool, false),
                 values.oneUnless("none", Setting.CNI, ValueParser::absolute),
                 values.one(Setting.ENCRYPT, text -> ValueParser.choice(Config.Encrypt.class, text), Config.Encrypt.OFF),
                 CarrierSettings.read(values),
@@ -212,8 +215,16 @@ public final class ConfigReader {
             values.problem(Setting.SUBNET, NO_SUBNET);
         }
         new CrossChecks(config, values).check(subnets, seeds);
+        LanChecks.check(config, values);
         config.carriers().check(config, values);
         return config;
+    }
+
+    private static List<Prefix> prefixes(Values values, Setting setting, int max) {
+        return values.manyUnless("none", setting, max, Prefix::parse).stream()
+                .map(Located::value)
+                .distinct()
+                .toList();
     }
 
     /** At most one length for each family. A length above 32 is for IPv6. */

@@ -149,7 +149,10 @@ final class CrossChecks {
     private void checkOwnAddresses(Located<Prefix> subnet) {
         config.nodeIp()
                 .filter(subnet.value()::contains)
-                .ifPresent(ip -> problem(subnet, "contains the node IP " + ip + ", which must be outside the overlay"));
+                .ifPresent(ip -> problem(
+                        subnet,
+                        "contains the node IP " + ip
+                                + ", which must be outside the overlay; to offer that network, use the setting lan"));
         config.bind()
                 .filter(subnet.value()::contains)
                 .ifPresent(ip ->

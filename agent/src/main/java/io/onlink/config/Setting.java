@@ -18,9 +18,9 @@ public enum Setting {
     NODE_IP(
             Form.one("ADDRESS", "", "auto"),
             "This host's IPv4 address on the underlay. Peers send their tunnel packets to it.",
-            "auto takes the source address of the route to the first seed that resolves, or, without a seed, of the"
-                    + " routes to most peers of the previous run. Set it on the first node, which has no seed, and on"
-                    + " hosts with several addresses."),
+            "auto takes the source address of the route to the first seed that resolves, or else of the routes to most"
+                    + " peers of the previous run. A node without seeds and peers takes that of the default route. Set it"
+                    + " if that is not the address at which peers reach this host."),
     SUBNET(
             Form.many("PREFIX", "", "none, required"),
             "The network behind this node. Every peer routes it here. 1 to 64 IPv4 prefixes, or up to 16 prefixes"
@@ -28,6 +28,16 @@ public enum Setting {
                     + " has an IPv6 prefix, and keeps them. auto/26 chooses a /26, auto/80 a /80.",
             "auto, unless you plan the addresses yourself. Then give each node its own part of the overlay, such as"
                     + " 10.42.1.0/24, fd42:1::/64 or both. Subnets of different nodes must not overlap."),
+    LAN(
+            Form.many("PREFIX", "", "none"),
+            "An existing network on a link of this host that it offers to the mesh; at most 8. Of several hosts that offer it, the"
+                    + " one that joined first and has its link is the gateway.",
+            "Such as 192.168.75.0/24, outside overlay-cidr. With masquerade, that network needs no route back. Other hosts need accept-lans."),
+    ACCEPT_LANS(
+            Form.many("PREFIX", "", "none"),
+            "The prefixes in which the LANs of other hosts must lie to get a route here; at most 64.",
+            "The LANs that this host should reach through the mesh. It then also answers them through the mesh, so their machines can no"
+                    + " longer reach its node IP."),
     SEED(
             Form.many("HOST[:PORT]", "", "none"),
             "A node through which this node joins the mesh: IPv4 address or DNS name, port 5114 unless given; at most"
@@ -90,8 +100,8 @@ public enum Setting {
     TUNNEL(
             Form.one("NAME", "", "tunl0"),
             "The IPIP tunnel interface: 1 to 15 characters of A-Z a-z 0-9 . _ -.",
-            "Leave it at tunl0, which every kernel with the ipip module has. Choose another name if another program"
-                    + " uses tunl0."),
+            "Leave it at tunl0, which every kernel with the ipip module has. If another program uses tunl0, choose another"
+                    + " name and set guard to off."),
     MTU(
             Form.one("SIZE", "bytes", "auto"),
             "The tunnel's MTU in bytes, 68 to 65508. auto is the underlay's MTU minus 20 for the outer header.",
@@ -103,9 +113,14 @@ public enum Setting {
             "A name such as mybr0, on a host whose workloads have no network yet."),
     MASQUERADE(
             Form.one("BOOLEAN", "", "false"),
-            "Whether packets from this node's subnets to addresses outside overlay-cidr get the host's address as"
-                    + " source. Needs overlay-cidr.",
-            "true, if workloads need the internet and the network has no route back to their subnet."),
+            "Whether to translate addresses at the edge of the mesh: packets from this node's subnets to the outside, and packets that"
+                    + " this host sends or port-forwards into the mesh, get one of its addresses as source. Needs overlay-cidr.",
+            "true, unless the network has a route back to the subnets and must see the addresses of workloads."),
+    FORWARD_RULES(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the bridge, replies, and"
+                    + " forwarded ports.",
+            "true, so that a policy of DROP does not stop the mesh; Docker and ufw set one. Rules that drop packets still have priority."),
     CNI(
             Form.one("DIR", "", "none"),
             "A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none."
@@ -206,7 +221,8 @@ public enum Setting {
     IP_FORWARD(
             Form.one("BOOLEAN", "", "true"),
             "Whether to turn on net.ipv4.ip_forward, and forwarding on the tunnel and the bridge. Without it, the host"
-                    + " forwards no packets between tunnel and subnet. 'onlink cleanup' restores the previous values.",
+                    + " forwards no packets between tunnel and subnet. 'onlink cleanup' restores the previous values, unless other"
+                    + " networks may need them.",
             "Leave it at true. With false the agent only checks them; use it if another program must be the only one"
                     + " that sets them."),
     RUN_DIR(

@@ -95,6 +95,10 @@ public final class ControlApi implements AutoCloseable {
                                 200,
                                 status.problems().stream().map(Problem::encode).collect(Collectors.joining()))),
                 page("/v1/joined", status -> Response.text(200, StatusPage.joined(status))),
+                page(
+                        "/v1/progress",
+                        status -> Response.text(
+                                200, ProgressPage.of(status, config.seeds()).encode())),
                 page("/v1/mesh", status -> Response.lines(200, MeshPage.text(config, status))),
                 page("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
                 page("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),

@@ -57,7 +57,7 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
     private Map<String, Object> facts(Ip address) {
         Map<String, Object> facts = Json.object("address", address);
         for (PeerStatus peer : status.peers()) {
-            for (Prefix subnet : peer.peer().subnets()) {
+            for (Prefix subnet : peer.peer().destinations()) {
                 if (subnet.contains(address)) {
                     addRoute(facts, address, peer, subnet);
                     addHostProblems(facts);

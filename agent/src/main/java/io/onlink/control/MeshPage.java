@@ -5,8 +5,11 @@ import io.onlink.config.Config.Effective;
 import io.onlink.config.Seed;
 import io.onlink.config.Setting;
 import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Peer;
 import io.onlink.status.NodeStatus;
+import io.onlink.status.PeerStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +21,8 @@ public final class MeshPage {
     /** Enough to join while three of them are down. */
     private static final int MAX_SEEDS = 4;
 
+    private static final int MAX_NAMED_SEEDS = 16;
+
     /** Sent if they are set. The others belong to one host, or have defaults that suit every host. */
     private static final Set<Setting> SHARED = EnumSet.of(
             Setting.OVERLAY_CIDR,
@@ -26,6 +31,8 @@ public final class MeshPage {
             Setting.BRIDGE,
             Setting.INSECURE,
             Setting.MASQUERADE,
+            Setting.MTU,
+            Setting.ACCEPT_LANS,
             Setting.ENCRYPT,
             Setting.DIRECT,
             Setting.UDP,
@@ -42,12 +49,21 @@ public final class MeshPage {
     public static String text(Config config, NodeStatus status) {
         List<String> lines = new ArrayList<>();
         String port = config.gossipPort() == Seed.DEFAULT_PORT ? "" : ":" + config.gossipPort();
+        // A host inside a LAN of the mesh reaches only its gateways at first.
         Stream<Ipv4> live = status.peers().stream()
                 .filter(peer -> peer.lost().isEmpty())
-                .map(peer -> peer.peer().nodeIp());
-        Stream.concat(Stream.of(status.self().nodeIp()), live)
+                .map(PeerStatus::peer)
+                .sorted(Comparator.comparing(peer -> peer.lanRoutes().isEmpty()))
+                .map(Peer::nodeIp);
+        Stream<String> members = Stream.concat(Stream.of(status.self().nodeIp()), live)
                 .limit(MAX_SEEDS)
-                .forEach(address -> add(lines, Setting.SEED, address + port));
+                .map(address -> address + port);
+        // Names and long-lived seeds outlast these members.
+        Stream<String> named = config.seeds().stream()
+                .filter(seed -> !seed.host().equals("localhost") && !seed.host().startsWith("127."))
+                .map(seed -> seed.port() == Seed.DEFAULT_PORT ? seed.host() : seed.toString())
+                .limit(MAX_NAMED_SEEDS);
+        Stream.concat(members, named).distinct().forEach(seed -> add(lines, Setting.SEED, seed));
         for (Effective line : config.effective()) {
             // Subnets of one size, but not one subnet.
             boolean shared = SHARED.contains(line.setting())
@@ -58,10 +74,10 @@ public final class MeshPage {
                 }
             }
         }
-        // Only false is sent: join sets true by itself, and version 0.2.0 does not know the setting.
-        if (config.isSet(Setting.OVERLAY_UNREACHABLE) && !config.overlayUnreachable()) {
-            add(lines, Setting.OVERLAY_UNREACHABLE, false);
-        }
+        // Only false is sent: join sets true by itself, and version 0.2.0 does not know these settings.
+        Stream.of(Setting.OVERLAY_UNREACHABLE, Setting.FORWARD_RULES)
+                .filter(setting -> config.isSet(setting) && config.text(setting).equals("false"))
+                .forEach(setting -> add(lines, setting, false));
         if (!config.insecure()) {
             add(lines, Setting.KEY_FILE, config.keyFile());
         }

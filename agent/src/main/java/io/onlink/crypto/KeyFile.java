@@ -92,9 +92,16 @@ public final class KeyFile {
         }
     }
 
+    /** Follows only the links of a Kubernetes volume, which lead through {@code ..data} to the present version of a Secret. */
+    private Path file() throws IOException {
+        return Files.isSymbolicLink(path) && Files.readSymbolicLink(path).startsWith("..data")
+                ? path.resolveSibling(Files.readSymbolicLink(path))
+                : path;
+    }
+
     private Map<String, Object> attributes() throws IOException {
         return Files.readAttributes(
-                path, "unix:mode,uid,ino,dev,size,lastModifiedTime,ctime", LinkOption.NOFOLLOW_LINKS);
+                file(), "unix:mode,uid,ino,dev,size,lastModifiedTime,ctime", LinkOption.NOFOLLOW_LINKS);
     }
 
     private void check(Map<String, Object> file) throws BadKeyFile, IOException {
@@ -113,7 +120,7 @@ public final class KeyFile {
         int excess = mode & GROUP_AND_OTHERS & (credential ? ~GROUP_READ : ~0);
         if (excess != 0) {
             throw bad("has mode " + Integer.toOctalString(mode & 0777) + " ("
-                    + PosixFilePermissions.toString(Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS))
+                    + PosixFilePermissions.toString(Files.getPosixFilePermissions(file(), LinkOption.NOFOLLOW_LINKS))
                     + "), so other users can access it; run: chmod 600 " + path);
         }
         if (number(file, "size") > MAX_BYTES) {
@@ -127,7 +134,7 @@ public final class KeyFile {
 
     private byte[] bytes() throws IOException {
         OpenOption[] options = {StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS};
-        try (InputStream in = Files.newInputStream(path, options)) {
+        try (InputStream in = Files.newInputStream(file(), options)) {
             return in.readNBytes(MAX_BYTES);
         }
     }

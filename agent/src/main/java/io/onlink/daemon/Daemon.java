@@ -104,7 +104,12 @@ public final class Daemon implements ControlApi.Agent {
 
     /** What all phases use. */
     public record Shared(
-            Resources resources, Subsystems subsystems, EventQueue events, History history, LoopWatchdog watchdog) {}
+            Resources resources,
+            Subsystems subsystems,
+            EventQueue events,
+            History history,
+            LoopWatchdog watchdog,
+            Runnable restart) {}
 
     /** A node whose tunnel is up. */
     private record Prepared(Node node, Platform.Routing routing, TrafficMetrics traffic) {}
@@ -123,12 +128,12 @@ public final class Daemon implements ControlApi.Agent {
         this.subsystems = new Subsystems(resources, metrics);
     }
 
-    /** Runs an agent, and another one after {@code onlink renumber}, until it is stopped; returns the exit status. */
+    /** Runs an agent until it is stopped, and another one after {@code onlink renumber} or a late module; returns the exit status. */
     public static int run(Config config, Version version) {
         Daemon agent = new Daemon(config, version, Platform.HOST, false);
         int status = agent.run();
         while (agent.startAgain) {
-            agent = new Daemon(config, version, Platform.HOST, true);
+            agent = new Daemon(config, version, Platform.HOST, agent.renumbering);
             status = agent.run();
         }
         return status;
@@ -137,7 +142,7 @@ public final class Daemon implements ControlApi.Agent {
     /** Runs until stopped; returns the exit status. */
     public int run() {
         Logging.begin(given.logLevel().name(), given.logFormat() == Config.LogFormat.JSON);
-        Shared shared = new Shared(resources, subsystems, events, history, watchdog);
+        Shared shared = new Shared(resources, subsystems, events, history, watchdog, this::restart);
         try (resources) {
             subsystems.add(new LoopStatus(
                     given.nodeName(), given.tunnel(), given.autoSubnet().isPresent(), history));
@@ -241,6 +246,7 @@ public final class Daemon implements ControlApi.Agent {
         Platform.Routing routing = platform.addSubsystems(startup, shared);
         Node node = startup.node(version.version(), subnets, traffic.watching(startup.kernel()), routing);
         startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
+        node.observe(startup.kernel().dump());
         return new Prepared(node, routing, traffic);
     }
 
@@ -374,12 +380,18 @@ public final class Daemon implements ControlApi.Agent {
         return Response.text(202, text);
     }
 
+    /** Ends this run after the pass, and starts the next one in the same process. For the loop's thread. */
+    private void restart() {
+        startAgain = true;
+        events.stop();
+    }
+
     /** Ends without removing routes, so that traffic goes on. */
     private int stop(Joined mesh) {
-        if (given.onStop() == Config.OnStop.LEAVE) {
+        if (given.onStop() == Config.OnStop.LEAVE && !startAgain) {
             mesh.membership.leave();
         }
-        LOG.info("stopped; routes stay. To remove them: onlink cleanup");
+        LOG.info(startAgain ? "starting again; routes stay" : "stopped; routes stay. To remove them: onlink cleanup");
         refuseLeave();
         return nodeIpChanged ? StartupException.UNAVAILABLE : 0;
     }

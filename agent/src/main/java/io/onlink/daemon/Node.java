@@ -13,6 +13,7 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Reservations;
 import io.onlink.route.Carriers;
+import io.onlink.route.Dump;
 import io.onlink.route.Kernel;
 import io.onlink.route.Protection;
 import io.onlink.route.Reconciler;
@@ -34,7 +35,7 @@ public final class Node {
     private final NodeStateFile state;
     private final List<Advertisement> cachedPeers;
     private final RandomGenerator random;
-    private final Advertisement self;
+    private Advertisement self;
     private final Reconciler reconciler;
 
     /**
@@ -80,6 +81,11 @@ public final class Node {
                 Reservations.NONE,
                 Stream.concat(settings.features().stream(), carriers.features().stream())
                         .collect(Collectors.toSet()));
+    }
+
+    /** Adds LANs and MTU to the first advertisement, so that a restart does not withdraw them for a moment. */
+    void observe(Dump dump) {
+        self = self.attached(settings.attachment(dump));
     }
 
     /** The first advertisement of this run. */

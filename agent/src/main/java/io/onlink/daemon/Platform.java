@@ -16,9 +16,11 @@ import io.onlink.route.Protection;
 import io.onlink.route.TunnelSettings;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.HostChecks;
+import io.onlink.subsystem.LanReport;
 import io.onlink.subsystem.PacketGuard;
 import io.onlink.subsystem.PathProbing;
 import io.onlink.subsystem.Subsystems;
+import io.onlink.subsystem.UdpModule;
 import io.onlink.subsystem.Workloads;
 import java.io.IOException;
 import java.util.List;
@@ -62,9 +64,13 @@ public interface Platform {
         PathProbing.Others others = new PathProbing.Others(
                 startup.keys()::keyring, passSoon, guard::droppedSources, startup.keyProofs()::probeFrom);
         PathProbing probing = list.add(new PathProbing(config, links, others, history));
-        list.add(new Workloads(config, links.subnets(), history));
+        list.add(new Workloads(config, links, startup.original(), history));
+        list.add(new LanReport(config, history));
+        if (startup.host().waitsForUdp(links, guard.coversCarriers())) {
+            list.add(new UdpModule(LinuxKernel::hasUdpPortsNow, shared.restart()));
+        }
         LinuxKernel own = LinuxKernel.open(config.tunnel());
-        HostWatch watch = new HostWatch(own, links, carriers, config.gossipPort());
+        HostWatch watch = new HostWatch(own, links, carriers, config);
         list.add(new HostChecks(
                 (result, paths) -> watch.check(result.dump(), result.hops(), paths, false), own::close, history));
         return new Routing(

@@ -46,12 +46,14 @@ import java.util.stream.Stream;
  *
  * @param links with {@code subnet: auto}, they have the subnet that this host wants first, until one is chosen
  * @param kernel makes all changes
+ * @param original the notes for {@code onlink cleanup}
  */
 public record Startup(
         Config config,
         TunnelSettings links,
         LinuxKernel linux,
         Kernel kernel,
+        OriginalState original,
         HostSetup host,
         KeyReloader keys,
         KeyProofs keyProofs,
@@ -96,6 +98,7 @@ public record Startup(
                 links,
                 linux,
                 kernel,
+                original,
                 host,
                 keys,
                 proofs,
@@ -129,6 +132,7 @@ public record Startup(
                 host.links(links.nodeIp(), subnets),
                 linux,
                 kernel,
+                original,
                 host,
                 keys,
                 keyProofs,
@@ -146,7 +150,7 @@ public record Startup(
     }
 
     ClaimPolicy rules() {
-        return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority());
+        return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority(), config.acceptLans());
     }
 
     /** A run of this node with these subnets. */
@@ -159,6 +163,7 @@ public record Startup(
                 keys.keyring(),
                 links,
                 subnets,
+                config.lans(),
                 grants.grant(),
                 rules(),
                 config.hold(),

@@ -7,6 +7,7 @@ import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
@@ -41,6 +42,8 @@ public final class AdvertisementCodec {
         }
         Family.IPV4.among(advertisement.subnets()).forEach(subnet -> message.addSubnets(prefix(subnet)));
         Family.IPV6.among(advertisement.subnets()).forEach(subnet -> message.addIpv6Subnets(prefix(subnet)));
+        advertisement.attachment().lans().forEach(lan -> message.addLans(prefix(lan)));
+        message.setMtu(advertisement.attachment().mtu());
         Reservations reservations = advertisement.reservations();
         reservations.wanted().ifPresent(subnet -> message.setWanted(prefix(subnet)));
         reservations
@@ -94,6 +97,10 @@ public final class AdvertisementCodec {
         }
         List<Prefix> subnets = new ArrayList<>(subnets(Family.IPV4, message.getSubnetsList()));
         subnets.addAll(subnets(Family.IPV6, message.getIpv6SubnetsList()));
+        if (message.getLansCount() > 0
+                && subnets.size() + message.getLansCount() > Advertisement.MAX_SUBNETS_WITH_IPV6) {
+            throw new IllegalArgumentException("subnets and LANs are more than " + Advertisement.MAX_SUBNETS_WITH_IPV6);
+        }
         GrantToken grant =
                 GrantToken.of(message.getGrant().concat(message.getIpv6Grant()).toByteArray());
         if (grant.ipv4Part().length != message.getGrant().size()) {
@@ -116,7 +123,12 @@ public final class AdvertisementCodec {
                                 .map(held ->
                                         new Reservations.Held(new NodeName(held.getOwner()), prefix(held.getSubnet())))
                                 .toList()),
-                Feature.decode(message.getFeatures()));
+                Feature.decode(message.getFeatures()),
+                new Attachment(
+                        message.getLansList().stream()
+                                .map(AdvertisementCodec::prefix)
+                                .toList(),
+                        message.getMtu()));
     }
 
     private static List<Prefix> subnets(Family family, List<io.onlink.proto.v1.Prefix> prefixes) {

@@ -196,7 +196,7 @@ public final class GuardReconciler implements Protection {
         SortedSet<AllowedSource> pairs = new TreeSet<>();
         for (Plan.Candidates to : plan.peers()) {
             for (Ipv4 endpoint : to.endpoints()) {
-                to.peer().subnets().forEach(subnet -> pairs.add(new AllowedSource(endpoint, subnet)));
+                to.peer().destinations().forEach(subnet -> pairs.add(new AllowedSource(endpoint, subnet)));
             }
         }
         plan.kept().routes().stream()

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Says how to let the mesh pass a firewall, with the command of the program that owns the rules. */
 final class FirewallAdvice {
-    private static final String DOCKER_NETWORK = "; 'onlink network docker' prints the whole command";
+    private static final String DOCKER_NETWORK = "; 'onlink network docker --apply' does that";
 
     private final BlockingRule rule;
     private final HostFacts facts;
@@ -86,6 +86,10 @@ final class FirewallAdvice {
             // A rule for the whole link would admit every host of the underlay.
             return problem.advise("accept packets between the mesh's subnets on " + link + ", or set direct to off");
         }
+        if (rule.owner() == Owner.DOCKER_NFTABLES) {
+            return problem.run(
+                    "let Docker accept the mesh, because it rewrites that table", "onlink network docker --apply");
+        }
         if (rule.way() == Way.TO_SUBNET && rule.base().endsWith(" raw PREROUTING")) {
             return problem.advise(
                     "if Docker wrote the rule, set \"allow-direct-routing\": true in its daemon.json, or create the"
@@ -96,12 +100,15 @@ final class FirewallAdvice {
             return problem.advise("if Docker wrote the rule, create the network with"
                     + " -o com.docker.network.bridge.enable_ip_masquerade=false" + DOCKER_NETWORK);
         }
+        String lasting = rule.owner() == Owner.UFW || rule.owner() == Owner.FIREWALLD
+                ? "run 'onlink doctor --open-firewall' for all that the mesh needs, or "
+                : rule.isForwardPolicy() ? "set forward-rules to true, or until the next boot, " : "";
         return problem.run(
-                purpose,
+                lasting + purpose,
                 switch (rule.way()) {
                     case GOSSIP_IN, GOSSIP_OUT -> port("tcp", "udp");
                     case FROM_PEER, TO_PEER -> rule.outer().port() == 0 ? protocol() : port("udp");
-                    case TO_SUBNET, FROM_SUBNET -> links("in", "out");
+                    case TO_SUBNET, FROM_SUBNET -> links("in", "out") + bridge();
                     case SUBNET_SOURCE -> links("out");
                 });
     }
@@ -115,7 +122,7 @@ final class FirewallAdvice {
             case UFW ->
                 "ufw prepend allow" + (out ? " out " : " ") + port + (protocols.length == 1 ? "/" + protocols[0] : "");
             case DOCKER, IPTABLES -> each("; ", protocols, protocol -> iptables("-p " + protocol + " --dport " + port));
-            case NFTABLES -> each("; ", protocols, protocol -> nft(protocol + " dport " + port));
+            case NFTABLES, DOCKER_NFTABLES -> each("; ", protocols, protocol -> nft(protocol + " dport " + port));
         };
     }
 
@@ -128,7 +135,7 @@ final class FirewallAdvice {
                 "sed -i '/^# End required lines/a -A ufw-before-" + (rule.way() == Way.TO_PEER ? "output" : "input")
                         + " -p " + number + " -j ACCEPT' /etc/ufw/before.rules; ufw reload";
             case DOCKER, IPTABLES -> iptables("-p " + number);
-            case NFTABLES -> nft("ip protocol " + number);
+            case NFTABLES, DOCKER_NFTABLES -> nft("ip protocol " + number);
         };
     }
 
@@ -148,6 +155,25 @@ final class FirewallAdvice {
             return rule.owner() == Owner.NFTABLES ? nft(side + "ifname \"$link\"") : iptables("-" + side + " $link");
         });
         return "for link in " + all + "; do " + commands + "; done";
+    }
+
+    /** Workloads also need the outside, each other and their published ports. */
+    private String bridge() {
+        String bridge = facts.bridge();
+        return bridge.isEmpty()
+                ? ""
+                : switch (rule.owner()) {
+                    case FIREWALLD -> "";
+                    case UFW -> "; ufw route prepend allow in on " + bridge;
+                    case DOCKER, IPTABLES ->
+                        "; " + iptables("-i " + bridge) + "; "
+                                + iptables("-o " + bridge + " -m conntrack --ctstate RELATED,ESTABLISHED,DNAT");
+                    case NFTABLES, DOCKER_NFTABLES -> {
+                        String to = "oifname " + bridge;
+                        yield "; " + nft("iifname " + bridge) + "; " + nft(to + " ct state related,established") + "; "
+                                + nft(to + " ct status dnat");
+                    }
+                };
     }
 
     private static String firewalld(String options) {

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param tunnel name of the tunnel
  * @param underlay name of the link with the node IP
  * @param workloads name of the link with this node's subnet; may be empty
+ * @param bridge the setting of that name; may be empty
  * @param notForwarding paths of the sysctls for forwarding that are 0, relative to {@code net.ipv4}
  * @param detours endpoints whose route leads through another link than the underlay, with the name of that link. Empty
  *     unless the underlay has a strict {@code rp_filter}
@@ -29,6 +30,7 @@ record HostFacts(
         String tunnel,
         String underlay,
         String workloads,
+        String bridge,
         List<String> notForwarding,
         Map<Ipv4, String> detours,
         Map<Ipv4, Ipv4> sources,

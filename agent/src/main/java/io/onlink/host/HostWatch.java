@@ -1,9 +1,11 @@
 package io.onlink.host;
 
+import io.onlink.config.Config;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.LegacyIptables;
+import io.onlink.linux.firewall.BlockingRule;
 import io.onlink.linux.firewall.Firewall;
 import io.onlink.linux.firewall.MeshTraffic;
 import io.onlink.linux.firewall.MeshTraffic.Device;
@@ -50,6 +52,7 @@ public final class HostWatch {
     private final TunnelSettings settings;
     private final Carriers carriers;
     private final int gossipPort;
+    private final boolean forwardRules;
 
     private @Nullable Firewall firewall;
     private int nextGroup;
@@ -57,11 +60,12 @@ public final class HostWatch {
     /** The groups in which the last check found its problems. They are checked every time. */
     private Set<Integer> troubled = Set.of();
 
-    public HostWatch(LinuxKernel kernel, TunnelSettings settings, Carriers carriers, int gossipPort) {
+    public HostWatch(LinuxKernel kernel, TunnelSettings settings, Carriers carriers, Config config) {
         this.kernel = kernel;
         this.settings = settings;
         this.carriers = carriers;
-        this.gossipPort = gossipPort;
+        this.gossipPort = config.gossipPort();
+        this.forwardRules = config.forwardRules();
     }
 
     /**
@@ -141,11 +145,14 @@ public final class HostWatch {
                 settings.tunnel(),
                 underlay,
                 workloads,
+                settings.bridge(),
                 notForwarding(),
                 detours,
                 sources,
                 shadowed(hops),
-                rules.blocking(traffic),
+                rules.blocking(traffic).stream()
+                        .filter(rule -> !forwardRules || !rule.isForwardPolicy() || isDirect(rule))
+                        .toList(),
                 inUse,
                 LegacyIptables.drops(),
                 ProcFiles.trackedPercent().orElse(0),
@@ -153,6 +160,13 @@ public final class HostWatch {
                         .flatMap(link -> link.fixedAddresses().stream())
                         .map(Link.Address::local)
                         .collect(Collectors.toSet()));
+    }
+
+    /** The agent's forward rules do not cover the link of direct routes. */
+    private boolean isDirect(BlockingRule rule) {
+        return !rule.link().isEmpty()
+                && !rule.link().equals(settings.tunnel())
+                && !rule.link().startsWith(io.onlink.route.Device.PREFIX);
     }
 
     /** A peer needs the way in use, and would take a better one if that passed. */

@@ -4,13 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Writes JSON (RFC 8259). */
 public final class Json {
     private Json() {}
 
-    /** The text of a map, list, number or boolean. Anything else becomes a string. */
-    public static String text(Object value) {
+    /** The text of a map, list, number, boolean or null. Anything else becomes a string. */
+    public static String text(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             return map.entrySet().stream()
                     .map(entry -> quoted(entry.getKey().toString()) + ":" + text(entry.getValue()))
@@ -19,7 +20,9 @@ public final class Json {
         if (value instanceof List<?> list) {
             return list.stream().map(Json::text).collect(Collectors.joining(",", "[", "]"));
         }
-        return value instanceof Number || value instanceof Boolean ? value.toString() : quoted(value.toString());
+        return value == null || value instanceof Number || value instanceof Boolean
+                ? String.valueOf(value)
+                : quoted(value.toString());
     }
 
     /** An array with one element a line, so that a terminal can show it. */

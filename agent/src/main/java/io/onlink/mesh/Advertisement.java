@@ -23,6 +23,7 @@ import java.util.Set;
  * @param established whether this run has seen the whole mesh and found its name unused
  * @param reservations for nodes that choose their subnet
  * @param features what the node supports besides plain IPIP
+ * @param attachment its LANs and its MTU
  */
 public record Advertisement(
         NodeName name,
@@ -36,7 +37,8 @@ public record Advertisement(
         GrantToken grant,
         boolean established,
         Reservations reservations,
-        Set<Feature> features) {
+        Set<Feature> features,
+        Attachment attachment) {
     /** Most subnets of one node. */
     public static final int MAX_SUBNETS = 64;
 
@@ -67,6 +69,54 @@ public record Advertisement(
         features = Set.copyOf(features);
     }
 
+    /** Without LANs and MTU. */
+    public Advertisement(
+            NodeName name,
+            long boot,
+            long generation,
+            Ipv4 nodeIp,
+            int gossipPort,
+            List<Prefix> subnets,
+            long seniority,
+            String version,
+            GrantToken grant,
+            boolean established,
+            Reservations reservations,
+            Set<Feature> features) {
+        this(
+                name,
+                boot,
+                generation,
+                nodeIp,
+                gossipPort,
+                subnets,
+                seniority,
+                version,
+                grant,
+                established,
+                reservations,
+                features,
+                Attachment.NONE);
+    }
+
+    /** The same claim with other LANs or another MTU. */
+    public Advertisement attached(Attachment now) {
+        return new Advertisement(
+                name,
+                boot,
+                generation,
+                nodeIp,
+                gossipPort,
+                subnets,
+                seniority,
+                version,
+                grant,
+                established,
+                reservations,
+                features,
+                now);
+    }
+
     /** The same claim with another generation and seniority. */
     public Advertisement ranked(long newGeneration, long newSeniority) {
         return new Advertisement(
@@ -81,7 +131,8 @@ public record Advertisement(
                 grant,
                 established,
                 reservations,
-                features);
+                features,
+                attachment);
     }
 
     /** The same claim with other reservations. */
@@ -98,7 +149,8 @@ public record Advertisement(
                 grant,
                 established,
                 others,
-                features);
+                features,
+                attachment);
     }
 
     /** The same node with these subnets, established or not. */
@@ -115,7 +167,8 @@ public record Advertisement(
                 grant,
                 isEstablished,
                 reservations,
-                features);
+                features,
+                attachment);
     }
 
     /** Whether both come from the same node, perhaps from different runs: same name, node IP and subnets. */

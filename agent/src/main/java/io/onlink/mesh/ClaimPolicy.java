@@ -15,13 +15,32 @@ import java.util.Optional;
  * @param overlay prefixes that subnets must lie in
  * @param minPrefixLength shortest prefix of a subnet, in bits
  * @param authority the authority that must have signed each claim; empty if any member may claim anything
+ * @param lans prefixes that a LAN must lie in to get a route. Unlike the others, this rule may differ from node to node
  */
-public record ClaimPolicy(List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<Authority> authority) {
+public record ClaimPolicy(
+        List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<Authority> authority, List<Prefix> lans) {
     /** Highest valid generation and seniority. No honest node gets this far, and one more does not overflow. */
     public static final long MAX_COUNT = 1L << 62;
 
     public ClaimPolicy {
         overlay = List.copyOf(overlay);
+        lans = List.copyOf(lans);
+    }
+
+    /** Rules that accept no LAN. */
+    public ClaimPolicy(List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<Authority> authority) {
+        this(overlay, minPrefixLength, authority, List.of());
+    }
+
+    /** Whether the node of a valid claim may offer this LAN: it is no part of the overlay, and its grant covers it. */
+    boolean mayOffer(Advertisement claim, Prefix lan) {
+        return lan.base().isUnicast()
+                && lan.last().isUnicast()
+                && overlay.stream().noneMatch(lan::overlaps)
+                && authority
+                        .map(signer -> signer.verify(claim.grant()).grant())
+                        .map(grant -> grant.subnets().stream().anyMatch(granted -> granted.contains(lan)))
+                        .orElse(true);
     }
 
     /** Why a claim is invalid by itself, whatever others claim; empty if it is valid. */

@@ -137,6 +137,17 @@ public final class LocalClaim {
         return changed;
     }
 
+    /**
+     * Follows this host's links.
+     *
+     * @return whether the advertisement has changed and needs to be sent
+     */
+    public boolean attach(Attachment attachment) {
+        boolean changed = !attachment.equals(now.attachment());
+        now = changed ? now.attached(attachment) : now;
+        return changed;
+    }
+
     private static long after(long count) {
         return Math.min(count + 1, ClaimPolicy.MAX_COUNT);
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejections the claims, or parts of claims, that lost or are invalid
  */
 record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
-    private static final Comparator<Advertisement> BY_SENIORITY = (a, b) -> {
+    static final Comparator<Advertisement> BY_SENIORITY = (a, b) -> {
         int order = Long.compareUnsigned(a.seniority() - 1, b.seniority() - 1); // 0 (not ranked) becomes the highest
         return order != 0 ? order : a.name().compareTo(b.name());
     };
@@ -61,7 +61,16 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
                 } else if (claimNodeIp(claim)) {
                     List<Prefix> subnets = new ArrayList<>(claim.subnets());
                     subnets.removeIf(subnet -> !claimSubnet(claim, subnet));
-                    owners.put(claim.name(), new Peer(claim.name(), claim.nodeIp(), subnets, 0, claim.features()));
+                    owners.put(
+                            claim.name(),
+                            new Peer(
+                                    claim.name(),
+                                    claim.nodeIp(),
+                                    subnets,
+                                    0,
+                                    claim.features(),
+                                    claim.attachment().mtu(),
+                                    List.of()));
                 }
             }
             return new Ownership(owners, rejections);

@@ -21,8 +21,9 @@ import java.util.TreeSet;
  *
  * @param peers ordered by name
  * @param rejections ordered by member
+ * @param lans those that peers or this node offer
  */
-public record PeerView(List<Peer> peers, List<Rejection> rejections) {
+public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans) {
     /** Most members with accepted claims; those with the newest claims are rejected. */
     public static final int MAX_MEMBERS = 10_000;
 
@@ -32,6 +33,12 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
     public PeerView {
         peers = List.copyOf(peers);
         rejections = List.copyOf(rejections);
+        lans = List.copyOf(lans);
+    }
+
+    /** Without LANs. */
+    public PeerView(List<Peer> peers, List<Rejection> rejections) {
+        this(peers, rejections, List.of());
     }
 
     /** Decides about the claims of all other nodes. */
@@ -55,7 +62,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections) {
             }
         }
         local.rejections.sort(Comparator.comparing(Rejection::member).thenComparing(Rejection::text));
-        return new PeerView(peers, local.rejections);
+        return Lans.add(new PeerView(peers, local.rejections), here, all);
     }
 
     /** Rejects what conflicts with this host's own addresses and networks, even if another node owns it. */

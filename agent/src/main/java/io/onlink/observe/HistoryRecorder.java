@@ -231,7 +231,7 @@ public final class HistoryRecorder {
 
     private void conflict(What what, Prefix dst, String text) {
         String peer = peers.values().stream()
-                .filter(one -> one.subnets().contains(dst))
+                .filter(one -> one.destinations().contains(dst))
                 .findFirst()
                 .map(one -> one.name().text())
                 .orElse("");

@@ -270,7 +270,8 @@ final class PathState {
         }
         roundTrip.measured(now - probe.sentAt);
         boolean wasUnresponsive = isUnresponsive();
-        if (isSilent()) {
+        // Probes before the first reply were lost because the peer had no route to this host yet.
+        if (isSilent() || !answered) {
             losses.clear();
         }
         if (!probe.searching) {

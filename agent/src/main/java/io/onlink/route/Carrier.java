@@ -21,12 +21,8 @@ public interface Carrier {
 
     Format format();
 
-    /**
-     * The way to a peer; empty if this carrier is no candidate for it now.
-     *
-     * @param routedLinks the links that our installed routes use for traffic
-     */
-    Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks);
+    /** The way to a peer; empty if this carrier is no candidate for it now. */
+    Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links);
 
     /** Whether a peer may be unable to receive its packets, so that a probe has to pass first. */
     default boolean needsTrial() {

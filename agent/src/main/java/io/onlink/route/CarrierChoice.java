@@ -48,7 +48,9 @@ final class CarrierChoice {
         Link link = links.get(way.via().linkOr(settings.tunnel()));
         boolean encrypted = way.carrier().format().outer().isPresent() && facts.encrypted(way.endpoint());
         int linkMtu = link == null ? 0 : link.mtu();
-        int max = Math.min(linkMtu, Math.max(family.minMtu(), Carriers.mtu(way.carrier(), tunnelMtu, encrypted)));
+        // A larger IPv6 packet would arrive in fragments of the outer one, and the peer could not forward it.
+        int common = family == Family.IPV6 && peer.tunnelMtu() > 0 ? Math.min(tunnelMtu, peer.tunnelMtu()) : tunnelMtu;
+        int max = Math.min(linkMtu, Math.max(family.minMtu(), Carriers.mtu(way.carrier(), common, encrypted)));
         int measured = facts.mtu(peer, family, way.via().link())
                 .orElseGet(() ->
                         installed.map(route -> inheritedMtu(route, way, ways)).orElse(0));

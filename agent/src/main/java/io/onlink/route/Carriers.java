@@ -36,12 +36,12 @@ public record Carriers(
     private static final int ESP_TRAILER = 2;
 
     /** The ways to a peer for one family, the best one first. */
-    List<Way> ways(Peer peer, Family family, PathFacts facts, Set<String> routedLinks) {
+    List<Way> ways(Peer peer, Family family, PathFacts facts, PeerLinks links) {
         boolean esp = required || (encrypts && peer.features().contains(Feature.ENCRYPT));
         List<Way> ways = new ArrayList<>(1);
         for (Carrier carrier : list) {
             Way way = carrier.format().families().contains(family)
-                    ? carrier.to(peer, facts, routedLinks).orElse(null)
+                    ? carrier.to(peer, facts, links).orElse(null)
                     : null;
             if (way != null && (!required || way.withEsp().esp())) {
                 ways.add(esp ? way.withEsp() : way);

@@ -37,7 +37,7 @@ final class DesiredTable {
                     tunnelled.add(hop);
                     continue;
                 }
-                for (Prefix subnet : peer.subnets()) {
+                for (Prefix subnet : peer.destinations()) {
                     routes.add(
                             new Route(subnet, way.endpoint(), 0, standby ? 0 : peer.mtu(), true, way.via(), standby));
                 }
@@ -76,7 +76,7 @@ final class DesiredTable {
             }
             Nexthop nexthop = new Nexthop(ids[i], peers.get(i).way().endpoint(), true);
             nexthops.add(nexthop);
-            peer.subnets()
+            peer.destinations()
                     .forEach(subnet -> routes.add(Route.through(subnet, nexthop).withMtu(peer.mtu())));
         }
         return nexthops;
@@ -116,7 +116,7 @@ final class DesiredTable {
             }
             List<Prefix> dsts = dstsById.get(id);
             // If other peers' subnets use the object too, changing it would send their packets to this peer.
-            if (dsts != null && peer.subnets().containsAll(dsts) && used.add(id)) {
+            if (dsts != null && peer.destinations().containsAll(dsts) && used.add(id)) {
                 ids[i] = id;
             }
         }

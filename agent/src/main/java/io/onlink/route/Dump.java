@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
  * @param forwarding whether {@code net.ipv4.ip_forward} is on
  * @param ipv6Forwarding whether {@code net.ipv6.conf.all.forwarding} is on
  * @param notForwarding names of the links that do not forward the IPv4 packets that arrive on them
+ * @param noCarrier names of the links that are down or have lost their carrier
  * @param udpPorts ports of ours on which the kernel decapsulates packets
  */
 public record Dump(
@@ -30,6 +31,7 @@ public record Dump(
         boolean forwarding,
         boolean ipv6Forwarding,
         Set<String> notForwarding,
+        Set<String> noCarrier,
         Set<Integer> udpPorts) {
     public Dump {
         links = List.copyOf(links);
@@ -39,7 +41,7 @@ public record Dump(
 
     /** Without a default route, IPv6 forwarding and ports. */
     public Dump(List<Link> links, Table table, Set<Long> foreignNexthops, boolean nexthopObjects, boolean forwarding) {
-        this(links, table, foreignNexthops, nexthopObjects, Set.of(), forwarding, false, Set.of(), Set.of());
+        this(links, table, foreignNexthops, nexthopObjects, Set.of(), forwarding, false, Set.of(), Set.of(), Set.of());
     }
 
     /** The link with that name. */
@@ -55,6 +57,14 @@ public record Dump(
                 .flatMap(Link::allAddresses)
                 .map(Link.Address::prefix)
                 .collect(Collectors.toSet());
+    }
+
+    /** Whether a working link has a network that overlaps this one. */
+    public boolean isAttachedTo(Prefix lan) {
+        return links.stream()
+                .filter(link -> link.up() && !noCarrier.contains(link.name()))
+                .flatMap(Link::networks)
+                .anyMatch(lan::overlaps);
     }
 
     /** All IPv4 addresses of this host. */

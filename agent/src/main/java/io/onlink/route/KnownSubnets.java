@@ -50,7 +50,7 @@ public final class KnownSubnets {
         lost.addAll(routed);
         routed = new LinkedHashSet<>();
         for (Peer peer : view.peers()) {
-            for (Prefix subnet : peer.subnets()) {
+            for (Prefix subnet : peer.destinations()) {
                 present.add(peer.name());
                 routed.add(subnet);
                 owners.put(subnet, peer.name());

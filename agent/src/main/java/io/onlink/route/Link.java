@@ -7,6 +7,8 @@ import io.onlink.inet.OuterHeader;
 import io.onlink.inet.Prefix;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +58,14 @@ public record Link(
     /** The addresses of both families. */
     public Stream<Address> allAddresses() {
         return Stream.concat(addresses.stream(), ipv6.stream());
+    }
+
+    /** The networks that other programs have put on it. A single address is none. */
+    public Stream<Prefix> networks() {
+        return allAddresses()
+                .filter(address -> address.maker() != Maker.US)
+                .map(Address::prefix)
+                .filter(prefix -> !prefix.isSingleAddress() && prefix.base().isUnicast());
     }
 
     /** The same link with these addresses of both families. */
@@ -137,6 +147,11 @@ public record Link(
     /** The addresses that an agent has added. */
     public List<Address> ownAddresses() {
         return allAddresses().filter(address -> address.maker == Maker.US).toList();
+    }
+
+    /** The same without their prefix lengths. */
+    public Set<Ip> ownIps() {
+        return ownAddresses().stream().map(Address::ip).collect(Collectors.toSet());
     }
 
     /** The addresses that another program has or may have added. */

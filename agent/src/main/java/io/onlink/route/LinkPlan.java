@@ -104,6 +104,7 @@ public final class LinkPlan {
         if (!want.bridge().isEmpty()) {
             List<Link.Address> gateways = want.firstSubnets().stream()
                     .map(subnet -> Link.Address.ours(subnet.firstHost(), subnet.length()))
+                    .filter(gateway -> mayHave(dump, want.bridge(), gateway))
                     .toList();
             link(dump, new Change.CreateLink(want.bridge(), "bridge", Ipv4.ANY), gateways, 0, changes);
         }
@@ -116,6 +117,15 @@ public final class LinkPlan {
                 mtu(dump, want),
                 changes);
         return changes;
+    }
+
+    /** An address in the network of another link may be that network's router. One that workloads use already stays. */
+    private static boolean mayHave(Dump dump, String bridge, Link.Address gateway) {
+        return dump.link(bridge).filter(link -> link.has(gateway)).isPresent()
+                || dump.links().stream()
+                        .filter(link -> link.up() && !link.name().equals(bridge))
+                        .flatMap(Link::networks)
+                        .noneMatch(network -> network.contains(gateway.ip()));
     }
 
     /** The changes that make the host and these links forward IPv4. The switch of the host sets those of all links. */

@@ -1,7 +1,9 @@
 package io.onlink.route;
 
+import io.onlink.inet.Ip;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /** Details of links that a {@link Dump} does not contain. */
 public interface Links {
@@ -14,6 +16,8 @@ public interface Links {
     /**
      * Something of another program that needs the link, such as {@code route 10.99.0.0/24 (protocol 4, table 254)} or
      * the port of a bridge; empty if there is nothing. IPv4 addresses do not count.
+     *
+     * @param ours addresses that an agent has added; before Linux 5.18 the kernel does not mark them
      */
-    Optional<String> foreignUse(String link) throws KernelException;
+    Optional<String> foreignUse(String link, Set<Ip> ours) throws KernelException;
 }

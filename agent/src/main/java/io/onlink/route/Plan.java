@@ -68,15 +68,16 @@ public record Plan(
             Set<Prefix> unreachable) {
         Map<Device, Carrier> devices = new LinkedHashMap<>();
         carriers.list().forEach(carrier -> carrier.sharedDevice().ifPresent(device -> devices.put(device, carrier)));
-        Set<String> routedLinks =
-                dump.table().routes().stream().map(route -> route.via().link()).collect(Collectors.toSet());
+        PeerLinks links = new PeerLinks(
+                view.peers(),
+                dump.table().routes().stream().map(route -> route.via().link()).collect(Collectors.toSet()));
         List<Candidates> peers = new ArrayList<>();
         for (Family family : Family.values()) {
             boolean carried = settings.subnet(family).isPresent();
             for (Peer peer : view.peers()) {
                 List<Prefix> subnets = family.among(peer.subnets());
                 if (!subnets.isEmpty()) {
-                    List<Way> ways = carried ? carriers.ways(peer, family, facts, routedLinks) : List.of();
+                    List<Way> ways = carried ? carriers.ways(peer, family, facts, links) : List.of();
                     ways.forEach(way -> way.device().ifPresent(device -> devices.put(device, way.carrier())));
                     peers.add(new Candidates(peer.withSubnets(subnets), ways));
                 }

@@ -16,7 +16,7 @@ public final class SharedIpip implements Carrier {
     }
 
     @Override
-    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         return Optional.of(Way.of(this, peer.nodeIp(), Via.TUNNEL));
     }
 

@@ -18,6 +18,7 @@ import io.onlink.route.Link;
 import io.onlink.state.NodeStateFile;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -144,10 +145,19 @@ public final class AutoSubnet implements Subsystem {
             to.fact("subnet", Prefix.joined(chosen) + " (auto)");
         } else if (running != null) {
             to.fact("subnet", "none yet: " + running.text());
-            to.problem(Code.NO_SUBNET
-                    .error("this host has no subnet yet: " + running.text())
-                    .advise(running.isAlone() ? "check the seed: " + SeedReport.ADVICE : ""));
-            to.problem(Code.STARTING.error("starting"));
+            String seeds = running.isAlone() && !config.seeds().isEmpty()
+                    ? "; no answer from " + SeedReport.names(config.seeds())
+                    : "";
+            Problem waiting = Code.NO_SUBNET
+                    .error("this host has no subnet yet: " + running.text() + seeds)
+                    .advise(seeds.isEmpty() ? "" : "check the seed: " + SeedReport.ADVICE);
+            to.problem(
+                    running.isSettling()
+                            ? Code.CHOOSING.error(waiting.text()).advise("ask again in a few seconds")
+                            : waiting);
+            if (running.isAlone() || running.isSettling()) {
+                to.problem(Code.STARTING.error("starting"));
+            }
         }
     }
 

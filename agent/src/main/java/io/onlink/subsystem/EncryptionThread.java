@@ -7,7 +7,7 @@ import io.onlink.ipsec.EspProtection;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.KeyMessage;
-import io.onlink.linux.xfrm.SegmentLimit;
+import io.onlink.linux.xfrm.Segmentation;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.linux.xfrm.XfrmEvents;
 import io.onlink.mesh.Advertisement;
@@ -52,7 +52,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     private final Resources resources = new Resources();
     private final Listener listener;
     private final XfrmEvents events;
-    private final SegmentLimit segments;
+    private final Segmentation segments;
     private final DatagramChannel testSocket;
     private final Thread thread = Worker.thread("onlink-encrypt", this::run);
 
@@ -61,7 +61,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     private volatile long nextPass = System.nanoTime();
     private volatile Collection<String> links;
 
-    /** Whether the links have the segment limit. */
+    /** Whether the links have their segmentation offload off. */
     private boolean limited;
 
     /** Told what the thread does. */
@@ -84,7 +84,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         this.links = List.of(tunnel);
         try {
             events = resources.add(XfrmEvents.open());
-            segments = resources.add(SegmentLimit.open());
+            segments = resources.add(Segmentation.open());
             // Not bound to the node IP: the kernel chooses the source of a test as it does for the tunnel.
             testSocket = resources.add(DatagramChannel.open(StandardProtocolFamily.INET));
             testSocket.setOption(StandardSocketOptions.SO_RCVBUF, 1).bind(null).configureBlocking(false);
@@ -151,7 +151,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         // A key carries traffic one pass after it is installed, at the earliest.
         boolean needed = result.pairs().values().stream().anyMatch(PairStatus::hasKeys);
         if (needed || limited) {
-            segments.set(links, needed);
+            segments.offload(links, !needed);
             limited = needed;
         }
     }

@@ -59,7 +59,13 @@ public final class LoopStatus implements Subsystem {
         to.readyIf(now.ready());
         to.view(now.view(), now.viewComplete(), now.lost());
         to.fact("tunnel", now.tunnelUp() ? "up" : "down");
-        to.fact("view", now.viewComplete() ? "complete" : "incomplete: waiting for a seed");
+        to.fact(
+                "view",
+                now.viewComplete()
+                        ? "complete"
+                        : auto && now.equals(Status.STARTING)
+                                ? "incomplete: this host has no subnet yet"
+                                : "incomplete: waiting for a seed");
         if (now.cachedPeers() > 0) {
             to.fact("cached", now.cachedPeers() + " of the peers are from the previous run and not confirmed yet");
         }
@@ -78,7 +84,7 @@ public final class LoopStatus implements Subsystem {
         for (Hop hop : hops) {
             to.route(hop.peer().name(), route(hop));
             if (!now.tunnelUp()) {
-                hop.peer().subnets().forEach(subnet -> to.unrouted(subnet, "the tunnel " + tunnel + " is down"));
+                hop.peer().destinations().forEach(subnet -> to.unrouted(subnet, "the tunnel " + tunnel + " is down"));
             }
         }
         if (now.tunnelUp()) {

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +87,10 @@ public final class PacketGuard implements Subsystem {
         LOG.info("the packet guard uses {}", backend);
         List<GuardBackend> others =
                 backEnds.stream().filter(one -> !one.name().equals(backend)).toList();
-        GuardReconciler reconciler = new GuardReconciler(guard, subnets, found -> repaired(backend, found, history));
+        GuardReconciler reconciler = new GuardReconciler(
+                guard,
+                Stream.concat(subnets.stream(), config.lans().stream()).toList(),
+                found -> repaired(backend, found, history));
         return new PacketGuard(guard, reconciler, others, config);
     }
 
@@ -190,8 +194,8 @@ public final class PacketGuard implements Subsystem {
         Map<Ipv4, Problem> problems = new TreeMap<>();
         for (DroppedSource source : dropped.stream().limit(MAX_SOURCES).toList()) {
             Optional<NodeName> sender = peer(plan, to -> to.endpoints().contains(source.outer()));
-            Optional<NodeName> owner =
-                    peer(plan, to -> to.peer().subnets().stream().anyMatch(subnet -> subnet.contains(source.inner())));
+            Optional<NodeName> owner = peer(
+                    plan, to -> to.peer().destinations().stream().anyMatch(subnet -> subnet.contains(source.inner())));
             String drops = "the packet guard drops packets from "
                     + sender.map(NodeName::text).orElse(source.outer().toString());
             if (sender.isEmpty()) {
@@ -206,7 +210,7 @@ public final class PacketGuard implements Subsystem {
                                 .error(drops + ": their source " + source.inner() + " is in none of its subnets")
                                 .about(sender.get())
                                 .advise("on " + sender.get()
-                                        + ", add that network to subnet, or masquerade these packets"));
+                                        + ", offer that network with the setting lan, or masquerade these packets"));
             }
         }
         return problems.values();

@@ -70,13 +70,18 @@ public final class SeedReport implements Subsystem {
         if (answered || seeds.isEmpty()) {
             return Optional.empty();
         }
-        String names = seeds.stream().limit(MAX_NAMED).map(Seed::toString).collect(Collectors.joining(", "));
-        String more = seeds.size() > MAX_NAMED ? " and " + (seeds.size() - MAX_NAMED) + " more" : "";
+
         long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.getAsLong() - startedAt);
         return Optional.of(Code.NO_SEED
-                .error("no answer from " + names + more + " for " + seconds
+                .error("no answer from " + names(seeds) + " for " + seconds
                         + " s, so this host has not joined the mesh")
                 .advise(ADVICE));
+    }
+
+    /** The first few, with their ports. */
+    public static String names(List<Seed> seeds) {
+        String more = seeds.size() > MAX_NAMED ? " and " + (seeds.size() - MAX_NAMED) + " more" : "";
+        return seeds.stream().limit(MAX_NAMED).map(Seed::toString).collect(Collectors.joining(", ", "", more));
     }
 
     @Override

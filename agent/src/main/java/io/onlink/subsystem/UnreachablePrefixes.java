@@ -92,7 +92,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
                                     networks(config, dump),
                                     seedsAndGateways(config, dump).navigableKeySet())
                             .stream()
-                            .filter(dst -> isInOverlay(config, dst)
+                            .filter(dst -> isAccepted(config, dst)
                                     && !dump.table().unreachable().contains(dst))
                             .<Change>map(dst -> new Change.SetUnreachable(dst, true))
                             .toList());
@@ -172,12 +172,13 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         cached.forEach(peer -> subnets.addAll(peer.subnets()));
         dump.table().routes().stream().filter(Route::intact).map(Route::dst).forEach(subnets::add);
         dump.table().unreachable().stream().filter(dst -> !isOverlay(dst)).forEach(subnets::add);
-        subnets.removeIf(subnet -> !isInOverlay(config, subnet));
+        subnets.removeIf(subnet -> !isAccepted(config, subnet));
         return subnets;
     }
 
-    private static boolean isInOverlay(Config config, Prefix subnet) {
-        return config.overlay().stream().anyMatch(prefix -> prefix.contains(subnet));
+    private static boolean isAccepted(Config config, Prefix subnet) {
+        return Stream.concat(config.overlay().stream(), config.acceptLans().stream())
+                .anyMatch(prefix -> prefix.contains(subnet));
     }
 
     /** An earlier overlay is known by this host's subnet in it. */

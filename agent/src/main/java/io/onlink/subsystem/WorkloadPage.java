@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -37,19 +36,20 @@ import java.util.function.Consumer;
  */
 public record WorkloadPage(
         Config config, Network network, List<Link> links, Optional<String> conflict, NetworkSetup.Result setup) {
+    /** {@link NetworkSetup#apply}. */
+    interface Setup {
+        NetworkSetup.Result apply(Network network, List<Link> links, Stage stage);
+    }
+
     /** The state after a pass, and after {@code setup} has acted on it. */
-    static WorkloadPage after(
-            Config config,
-            List<Prefix> subnets,
-            PassReport report,
-            BiFunction<Network, Stage, NetworkSetup.Result> setup) {
+    static WorkloadPage after(Config config, List<Prefix> subnets, PassReport report, Setup setup) {
         Status status = report.status();
         ReconcileResult result = Objects.requireNonNull(report.result());
         Network network = Network.of(config, subnets, result.workloadMtu());
         List<Link> links = result.dump().links();
         Optional<String> conflict = refusal(config, network, status).or(() -> NetworkCheck.subnetInUse(network, links));
         Stage stage = conflict.isPresent() ? Stage.CONFLICT : status.ready() ? Stage.READY : Stage.WAITING;
-        return new WorkloadPage(config, network, links, conflict, setup.apply(network, stage));
+        return new WorkloadPage(config, network, links, conflict, setup.apply(network, links, stage));
     }
 
     private static Optional<String> refusal(Config config, Network network, Status status) {
@@ -87,13 +87,13 @@ public record WorkloadPage(
 
     /** Adds to the facts of {@code onlink explain}. */
     public void explain(Ip address, Map<String, Object> facts) {
-        if (network.overlay().stream().noneMatch(prefix -> prefix.contains(address))) {
+        if (!facts.containsKey("owner") && network.overlay().stream().noneMatch(prefix -> prefix.contains(address))) {
             if (!network.bridge().isEmpty() || network.masquerade()) {
                 facts.put(
                         "nat",
                         setup.masquerading()
                                 ? "workloads reach it with this host's address"
-                                : "none by Onlink; workloads need 'masquerade: true', or a route back to their subnet");
+                                : "none by Onlink; workloads need 'masquerade: true', or a route back that avoids the mesh");
             }
             return;
         }

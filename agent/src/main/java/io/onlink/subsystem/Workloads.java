@@ -5,10 +5,12 @@ import io.onlink.config.Config;
 import io.onlink.config.IoErrors;
 import io.onlink.host.workload.NetworkFiles;
 import io.onlink.host.workload.NetworkSetup;
+import io.onlink.host.workload.Notes;
 import io.onlink.inet.Prefix;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.route.ReconcileResult;
+import io.onlink.route.TunnelSettings;
 import io.onlink.status.NodeStatus;
 import io.onlink.thread.Job;
 import java.io.IOException;
@@ -46,10 +48,10 @@ public final class Workloads implements Subsystem {
     /** Of the thread. */
     private long nextCheck;
 
-    public Workloads(Config config, List<Prefix> subnets, History history) {
+    public Workloads(Config config, TunnelSettings links, Notes notes, History history) {
         this.config = config;
-        this.subnets = subnets;
-        this.setup = new NetworkSetup(config);
+        this.subnets = links.subnets();
+        this.setup = new NetworkSetup(config, links, notes);
         this.problems = new ProblemLog(history);
     }
 

@@ -7,6 +7,7 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.route.TunnelSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /** Settings for tests that run the loop without gossip. */
@@ -31,6 +32,7 @@ public final class LoopSettings {
                 Keyring.INSECURE,
                 links,
                 self.subnets(),
+                List.of(),
                 self.grant(),
                 rules,
                 hold,

@@ -2,7 +2,9 @@ package io.onlink.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
+import io.onlink.config.StartupException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code onlink init}, {@code invite} and {@code join}, with real files and without agents. */
 class NewHostTest {
@@ -26,6 +29,8 @@ class NewHostTest {
 
     /** Settings that all hosts of the mesh share, as an agent sends them. */
     private static final String MESH = "overlay-cidr=10.50.0.0/16\nseed=172.16.0.1\nseed=172.16.0.2\nbridge=mybr0\n";
+
+    private static final Preflight HEALTHY = (config, starts) -> List.of();
 
     @TempDir
     Path work;
@@ -61,6 +66,12 @@ class NewHostTest {
                 # A bridge to create for workloads, with the first address of the first subnet of each IP version
                 bridge: mybr0
 
+                # Whether to translate addresses at the edge of the mesh
+                masquerade: true
+
+                # Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the bridge, replies, and forwarded ports
+                forward-rules: true
+
                 # The directory of the control socket onlink.sock and of subnet.env
                 run-dir: DIR
                 """.replace("DIR", file("a").toString()));
@@ -84,10 +95,9 @@ class NewHostTest {
         String settings = Files.readString(file("a/onlink.yaml"));
         assertThat(settings).contains("\nsubnet: 10.50.1.0/24\n");
 
-        assertThat(init()).isEqualTo(78);
-        assertThat(printed(err))
-                .startsWith("onlink: this host already has settings: " + file("a/onlink.yaml")
-                        + ". To add other hosts, run 'onlink invite'.");
+        assertThat(init()).isZero();
+        assertThat(init("--encrypt=require", "--bridge=mybr0")).isEqualTo(78);
+        assertThat(printed(err)).contains("onlink.yaml has encrypt: off, not require. Nothing was changed.");
         assertThat(file("a/onlink.yaml")).hasContent(settings);
     }
 
@@ -100,7 +110,8 @@ class NewHostTest {
                 List.of("--node-ip=172.16.0.1", "--key-file=" + file("key"), "--run-dir=" + work),
                 Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()),
                 streams(""));
-        assertThat(new InitCommand(call, question -> answers.next()).run()).isZero();
+        assertThat(new InitCommand(call, HEALTHY, question -> answers.next()).run())
+                .isZero();
         assertThat(Files.readString(file("onlink.yaml")).contains("\nencrypt: require\n"))
                 .isEqualTo(encrypts);
         assertThat(printed(out).contains("is not encrypted")).isNotEqualTo(encrypts);
@@ -130,6 +141,65 @@ class NewHostTest {
         for (String host : List.of("a", "b")) {
             assertThat(Files.readAllLines(file(host + "/onlink.yaml"))).contains("masquerade: true", "probe: false");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--node-name=null",
+                "--node-name=-",
+                "--node-name=1e3",
+                "--state-dir=/a: b",
+                "--state-dir=/a,b",
+                "--state-dir=/a\"'\\#[b]:"
+            })
+    void anyValueIsReadBack(String flag) {
+        assertThat(init(flag)).as(printed(err)).isZero();
+        assertThat(run("", "config", "a")).as(printed(err)).isZero();
+        assertThat(printed(out)).contains("\n" + flag.substring(2).replace("=", ": ") + "  # " + file("a/onlink.yaml"));
+    }
+
+    @Test
+    void refusalChangesNothing() {
+        Preflight refusing = (config, starts) -> {
+            throw StartupException.config("no");
+        };
+        String[] words = {
+            "init",
+            "--node-ip=172.16.0.1",
+            "--key-file=" + file("a/key"),
+            "--run-dir=" + work,
+            "--config=" + file("a/onlink.yaml")
+        };
+        assertThat(new OnlinkCommand(CommandTable.root(config -> 0, refusing), streams("")).run(words, Map.of()))
+                .isEqualTo(78);
+        assertThat(work).isEmptyDirectory();
+    }
+
+    @Test
+    void sudoUserGetsACommandThatWorks() {
+        String[] words = {
+            "init",
+            "--node-ip=172.16.0.1",
+            "--key-file=" + file("key"),
+            "--run-dir=" + work,
+            "--config=" + file("onlink.yaml")
+        };
+        assertThat(new OnlinkCommand(CommandTable.root(config -> 0, HEALTHY), streams(""))
+                        .run(words, Map.of("SUDO_USER", "admin")))
+                .isZero();
+        assertThat(printed(out))
+                .endsWith("    ssh admin@172.16.0.1 sudo onlink invite | ssh admin@NEW-HOST sudo onlink join\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key-file=/other", "insecure=true", "run-dir=/run/other", "state-dir=/srv/other"})
+    void serviceRefusesWhatItCannotRun(String flag) throws Exception {
+        List<String> flags = new ArrayList<>(List.of("--config=/dev/null", "--node-name=a", "--subnet=10.50.1.0/24"));
+        assertThat(Service.objection(new ConfigReader().read(flags, Map.of()))).isEmpty();
+        flags.add("--" + flag);
+        assertThat(Service.objection(new ConfigReader().read(flags, Map.of())).orElseThrow())
+                .startsWith(flag.replaceFirst("=.*", ": "));
     }
 
     @Test
@@ -174,7 +244,11 @@ class NewHostTest {
         assertThat(join("b", invitation)).isZero();
         String settings = Files.readString(file("b/onlink.yaml"));
         out.reset();
-        assertThat(join("b", invitation, "--mtu=1400")).isZero();
+        assertThat(join("b", invitation)).isZero();
+        assertThat(join("b", invitation, "--mtu=1400")).isEqualTo(78);
+        assertThat(printed(err)).contains("has mtu: auto, not 1400.");
+        assertThat(run("", "init", "b")).isEqualTo(78);
+        assertThat(printed(err)).contains("To add other hosts, run 'onlink invite'");
         assertThat(printed(out))
                 .startsWith("this host already has settings for this mesh; " + file("b/onlink.yaml")
                         + " was not changed\n");
@@ -186,7 +260,7 @@ class NewHostTest {
         String invitation = invite(MESH);
         Files.createDirectories(file("b"));
         Files.writeString(file("b/onlink.yaml"), "subnet: 10.42.1.0/24\n");
-        String command = "onlink leave; onlink cleanup; rm " + file("b/onlink.yaml");
+        String command = "onlink reset --config " + file("b/onlink.yaml");
         assertThat(join("b", invitation)).isEqualTo(78);
         assertThat(printed(err))
                 .startsWith("onlink: this host already has settings. ")
@@ -197,7 +271,7 @@ class NewHostTest {
         assertThat(printed(err))
                 .startsWith(
                         "onlink: the invitation has the key 630dcd29, but this host has settings for another mesh, with the key ")
-                .endsWith(command + " " + file("b/key") + "\n");
+                .endsWith(command + "\n");
         assertThat(file("b/onlink.yaml")).hasContent("subnet: 10.42.1.0/24\n");
         assertThat(file("b/key")).hasContent(OTHER_KEY);
     }
@@ -320,7 +394,7 @@ class NewHostTest {
                             ? List.of()
                             : List.of("--key-file", file(host + "/key").toString()));
         }
-        return new OnlinkCommand(CommandTable.root(config -> 0), streams(input))
+        return new OnlinkCommand(CommandTable.root(config -> 0, HEALTHY), streams(input))
                 .run(
                         words.toArray(String[]::new),
                         Map.of("ONLINK_CONFIG", file(host + "/onlink.yaml").toString()));

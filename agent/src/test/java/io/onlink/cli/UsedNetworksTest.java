@@ -2,10 +2,13 @@ package io.onlink.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +57,7 @@ class UsedNetworksTest {
                         "10.52.0.2/32",
                         "0.0.0.0/32",
                         "10.53.3.5/32");
+        assertThat(used.partners()).containsExactly(Prefix.parse("10.53.3.5/32"));
         assertThat(used.freePrefix()).contains(Prefix.parse("10.51.0.0/16"));
     }
 
@@ -64,6 +68,17 @@ class UsedNetworksTest {
         String unreachable = "fd420000000000000000000000000000 30" + rest.replace("00000001     eth0", "00200200 lo");
         write("proc/net/ipv6_route", unreachable + "fd420000000000070000000000000000 40" + rest + none + " 00" + rest);
         assertThat(UsedNetworks.of(root).networks()).containsExactly(Prefix.parse("fd42:0:0:7::/64"));
+    }
+
+    @Test
+    void manyRoutesAreNotKept() throws Exception {
+        String routes = IntStream.range(0, 100_000)
+                .mapToObj(i -> "|-- " + new Ipv4(0x2000_0000 + (i << 8)) + "\n/24 universe UNICAST\n")
+                .collect(Collectors.joining());
+        write("proc/net/fib_trie", routes + "|-- nonsense\n|-- 10.50.3.0\n/24 link UNICAST\n");
+        UsedNetworks used = UsedNetworks.of(root);
+        assertThat(used.networks()).hasSizeLessThan(11_000);
+        assertThat(used.freePrefix()).contains(Prefix.parse("10.51.0.0/16"));
     }
 
     private void write(String file, String text) throws Exception {
@@ -86,7 +101,7 @@ class UsedNetworksTest {
                 .filter(text -> !text.isEmpty())
                 .map(Prefix::parse)
                 .toList();
-        assertThat(new UsedNetworks(networks).freePrefix().map(Prefix::toString))
+        assertThat(new UsedNetworks(networks, List.of()).freePrefix().map(Prefix::toString))
                 .isEqualTo(java.util.Optional.ofNullable(free));
     }
 }

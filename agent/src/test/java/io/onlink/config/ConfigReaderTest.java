@@ -42,6 +42,9 @@ class ConfigReaderTest {
             mtu: 1480
             bridge: mybr0
             masquerade: true
+            forward-rules: true
+            lan: 192.168.75.0/24
+            accept-lans: 192.168.0.0/16
             cni: /etc/CNI
             encrypt: prefer
             direct: off
@@ -78,6 +81,8 @@ class ConfigReaderTest {
                         "node-name: a  # default",
                         "node-ip: auto  # default",
                         "subnet: 10.42.1.0/24  # flag --subnet",
+                        "lan: none  # default",
+                        "accept-lans: none  # default",
                         "seed: none  # default",
                         "overlay-cidr: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7  # default",
                         "overlay-unreachable: false  # default",
@@ -94,6 +99,7 @@ class ConfigReaderTest {
                         "mtu: auto  # default",
                         "bridge: none  # default",
                         "masquerade: false  # default",
+                        "forward-rules: false  # default",
                         "cni: none  # default",
                         "encrypt: off  # default",
                         "direct: off  # default",
@@ -131,6 +137,8 @@ class ConfigReaderTest {
                         prefixes("10.42.1.0/24"),
                         Optional.empty(),
                         List.of(),
+                        List.of(),
+                        List.of(),
                         prefixes("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"),
                         false,
                         new PrefixLengths(8, 48),
@@ -145,6 +153,7 @@ class ConfigReaderTest {
                         "tunl0",
                         OptionalInt.empty(),
                         Optional.empty(),
+                        false,
                         false,
                         Optional.empty(),
                         Config.Encrypt.OFF,
@@ -196,6 +205,8 @@ class ConfigReaderTest {
                         Optional.of(Ipv4.parse("172.16.165.34")),
                         prefixes("10.42.2.0/24", "10.42.4.0/24"),
                         Optional.empty(),
+                        prefixes("192.168.75.0/24"),
+                        prefixes("192.168.0.0/16"),
                         List.of(new Seed("172.16.165.33", 5114), new Seed("seed.example.net", 6114)),
                         prefixes("10.42.0.0/16"),
                         true,
@@ -211,6 +222,7 @@ class ConfigReaderTest {
                         "onlink0",
                         OptionalInt.of(1480),
                         Optional.of("mybr0"),
+                        true,
                         true,
                         Optional.of(Path.of("/etc/CNI")),
                         Config.Encrypt.PREFER,

@@ -56,7 +56,7 @@ class ProblemsTest {
                     --subnet 8.8.8.0/24    | subnet: 8.8.8.0/24 is outside overlay-cidr 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10 (flag --subnet)
                     --overlay-cidr 10.0.0.0/40 | overlay-cidr: a prefix length of 40 is not between 0 and 32 (flag --overlay-cidr)
                     --overlay-cidr 10.43.0.0/16 | subnet: 10.42.1.0/24 is outside overlay-cidr 10.43.0.0/16 (flag --subnet)
-                    --node-ip 10.42.1.9    | subnet: 10.42.1.0/24 contains the node IP 10.42.1.9, which must be outside the overlay (flag --subnet)
+                    --node-ip 10.42.1.9    | subnet: 10.42.1.0/24 contains the node IP 10.42.1.9, which must be outside the overlay; to offer that network, use the setting lan (flag --subnet)
                     --bind 10.42.1.9       | subnet: 10.42.1.0/24 contains the bind address 10.42.1.9, which must be outside the overlay (flag --subnet)
                     --tunnel sixteen-letters0 | tunnel: 'sixteen-letters0' is not an interface name: 1 to 15 characters of A-Z a-z 0-9 . _ - (flag --tunnel)
                     --tunnel ..            | tunnel: '..' is not an interface name: 1 to 15 characters of A-Z a-z 0-9 . _ - (flag --tunnel)

@@ -20,6 +20,7 @@ import io.onlink.route.Change;
 import io.onlink.route.Failure;
 import io.onlink.route.Hop;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Plan;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Route;
@@ -102,7 +103,8 @@ class ExplanationTest {
 
     private Hop hopToB(Carrier carrier, Family family, int mtu) {
         Peer b = view.peers().get(0);
-        Way way = carrier.to(b, PathFacts.NONE, Set.of()).orElseThrow();
+        Way way = carrier.to(b, PathFacts.NONE, new PeerLinks(List.of(b), Set.of()))
+                .orElseThrow();
         return new Hop(b.withSubnets(family.among(b.subnets())), way, List.of(way), false, mtu);
     }
 

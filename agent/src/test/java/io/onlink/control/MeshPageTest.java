@@ -32,11 +32,24 @@ class MeshPageTest {
                         seed=172.16.0.5:6000
                         overlay-cidr=10.50.0.0/16
                         gossip-port=6000
+                        mtu=1400
                         bridge=br7
                         key-file=/etc/onlink/key
                         authority=/a
                         """);
         assertThat(page(0, "--insecure")).endsWith("\ninsecure=true\n");
+    }
+
+    @Test
+    void namesOfSeedsOutlastTheMembers() throws Exception {
+        assertThat(page(0, "--seed=mesh.example.net,172.16.0.1,localhost,172.16.0.9:6000"))
+                .startsWith("seed=172.16.0.1\nseed=mesh.example.net\nseed=172.16.0.9:6000\noverlay");
+    }
+
+    @Test
+    void settingsThatOlderJoinsRefuseAreLeftOut() throws Exception {
+        assertThat(page(0, "--forward-rules=true")).doesNotContain("forward-rules");
+        assertThat(page(0, "--forward-rules=false")).contains("forward-rules=false");
     }
 
     @Test

@@ -109,6 +109,21 @@ class KeyFileTest {
     }
 
     @Test
+    void mountedSecretIsReadAgainAfterAnUpdate() throws Exception {
+        KeyFile secret =
+                new KeyFile(Files.createSymbolicLink(directory.resolve("secret"), Path.of("..data/key")), null);
+        for (String key : List.of(ONE, TWO)) {
+            Path version = Files.createTempDirectory(directory, "..");
+            Files.move(file(key, "r--------"), version.resolve("key"));
+            Files.deleteIfExists(directory.resolve("..data"));
+            Files.createSymbolicLink(directory.resolve("..data"), version.getFileName());
+            assertThat(secret.changed()).isTrue();
+            assertThat(secret.read()).hasToString(keyFile(key).read().toString());
+            assertThat(secret.changed()).isFalse();
+        }
+    }
+
+    @Test
     void rejectsLinksDirectoriesAndMissingFiles() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), file(ONE, "rw-------"));
         assertThatThrownBy(() -> new KeyFile(link, null).read()).hasMessageContaining("is a symbolic link");

@@ -137,7 +137,7 @@ final class WiredAgent implements AutoCloseable {
                 ChoiceOptions.of(self, rules, List.of(Prefix.parse("10.0.0.0/8")), 24), Optional.empty(), now);
 
         HistoryRecorder recorder = new HistoryRecorder(history, new ChangeAttribution());
-        HostWatch host = new HostWatch(kernel, links, carriers, 5114);
+        HostWatch host = new HostWatch(kernel, links, carriers, config);
         subsystems.addAll(List.of(new LoopStatus("a", config.tunnel(), false, history), guard));
         subsystems.forEach(subsystem -> observers.add(subsystem::afterPass));
         PassMetrics passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
@@ -97,18 +98,20 @@ class KubernetesTest {
         assertThat(environment().keySet()).allMatch(name -> name.startsWith("ONLINK_"));
         Config config = new ConfigReader().read(arguments.subList(1, arguments.size()), environment());
         assertThat(config.masquerade()).isTrue();
+        assertThat(config.forwardRules()).isTrue();
         assertThat(config.http().orElseThrow())
                 .hasToString("192.0.2.11:" + agent.getPorts().get(0).getContainerPort());
         assertThat(agent.getVolumeMounts())
                 .map(mount -> Path.of(mount.getMountPath()))
                 .contains(
-                        config.keyFile(),
+                        config.keyFile().getParent(),
                         config.runDir(),
                         config.stateDir(),
                         config.cni().orElseThrow());
-        assertThat(agent.getVolumeMounts())
+        assertThat(Stream.concat(
+                        agent.getVolumeMounts().stream(), pod.getInitContainers().get(0).getVolumeMounts().stream()))
                 .map(VolumeMount::getName)
-                .containsExactlyElementsOf(
+                .containsExactlyInAnyOrderElementsOf(
                         pod.getVolumes().stream().map(Volume::getName).toList());
     }
 

@@ -9,6 +9,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Advertisements;
+import io.onlink.mesh.Attachment;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
@@ -78,6 +79,10 @@ class AdvertisementCodecTest {
                                 .toList()));
         assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(largest(ipv6, grant))))
                 .isEqualTo(largest(ipv6, grant));
+        Advertisement gateway =
+                largest(ipv6.subList(0, 8), grant).attached(new Attachment(ipv6.subList(8, 16), 65_535));
+        assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(gateway)))
+                .isEqualTo(gateway);
         assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(largest(ipv4, grant))))
                 .isEqualTo(largest(ipv4, GrantToken.of(grant.ipv4Part())));
     }

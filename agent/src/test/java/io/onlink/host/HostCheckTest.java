@@ -26,6 +26,7 @@ class HostCheckTest {
     private Map<Ipv4, Ipv4> sources = Map.of();
     private Map<Prefix, String> shadowed = Map.of();
     private Set<Ipv4> fixed = Set.of();
+    private String bridge = "";
     private boolean legacy;
     private int tracked = 94;
 
@@ -34,6 +35,7 @@ class HostCheckTest {
                 "tunl0",
                 "eth0",
                 "br0",
+                bridge,
                 notForwarding,
                 detours,
                 sources,
@@ -98,6 +100,19 @@ class HostCheckTest {
                 passesReplies);
     }
 
+    @Test
+    void forwardAdviceCoversTheBridge() {
+        bridge = "br0";
+        assertThat(problems(rule(Owner.IPTABLES, "ip filter FORWARD", "ip filter FORWARD", 0, Way.TO_SUBNET)))
+                .singleElement()
+                .satisfies(problem -> {
+                    assertThat(problem.advice()).startsWith("set forward-rules to true");
+                    assertThat(problem.command())
+                            .endsWith(
+                                    "iptables -I FORWARD -i br0 -j ACCEPT; iptables -I FORWARD -o br0 -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT");
+                });
+    }
+
     /** Each program has a command of its own, because it overwrites or rejects rules of others. */
     @Test
     void droppingFirewallIsReportedWithRemedy() {
@@ -113,11 +128,12 @@ class HostCheckTest {
                         rule(Owner.DOCKER, "ip filter FORWARD", "ip filter FORWARD", 0, Way.FROM_SUBNET),
                         rule(Owner.NFTABLES, "inet fw out", "inet fw out", 0, Way.TO_PEER)))
                 .containsExactly(
-                        "firewall_input: the policy of the firewall chain ip filter INPUT drops IP protocol 4 (IPIP) from peers; to allow this:"
+                        "firewall_input: the policy of the firewall chain ip filter INPUT drops IP protocol 4 (IPIP) from peers;"
+                                + " run 'onlink doctor --open-firewall' for all that the mesh needs, or to allow this:"
                                 + " sed -i '/^# End required lines/a -A ufw-before-input -p 4 -j ACCEPT' /etc/ufw/before.rules; ufw reload",
                         "firewall_input: a rule of the firewall chain inet firewalld filter_INPUT ('nft -a list chain"
-                                + " inet firewalld filter_INPUT', handle 7) drops IP protocol 4 (IPIP) from peers; to"
-                                + " allow this: firewall-cmd --permanent --add-protocol=ipencap; firewall-cmd --reload",
+                                + " inet firewalld filter_INPUT', handle 7) drops IP protocol 4 (IPIP) from peers;"
+                                + " run 'onlink doctor --open-firewall' for all that the mesh needs, or to allow this: firewall-cmd --permanent --add-protocol=ipencap; firewall-cmd --reload",
                         "firewall_forward: a rule of the firewall chain ip filter DOCKER ('nft -a list chain ip filter"
                                 + " DOCKER', handle 4) drops packets from tunl0 to this node's subnet; to allow this: for link in tunl0 ol-+; do"
                                 + " iptables -I DOCKER-USER -i $link -j ACCEPT; iptables -I DOCKER-USER -o $link -j ACCEPT; done",

@@ -4,6 +4,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.config.Config;
+import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
@@ -63,7 +64,7 @@ class HostWatchTest {
 
     private void pass(TunnelSettings links, PeerView view) throws KernelException {
         result = new Reconciler(kernel, links, Integer.MAX_VALUE, List.of()).reconcile(dump -> view, dst -> true);
-        watch = new HostWatch(kernel, links, Carriers.PLAIN, 5114);
+        watch = new HostWatch(kernel, links, Carriers.PLAIN, config());
     }
 
     private List<String> check(boolean all) throws KernelException {
@@ -98,7 +99,8 @@ class HostWatchTest {
         onAHost(() -> {
             run("iptables -A INPUT -p udp --dport 5117 -j DROP");
             pass(LINKS, new PeerView(List.of(b), List.of()));
-            assertThat(new HostWatch(kernel, LINKS, carriers, 5114).check(result.dump(), result.hops(), paths, true))
+            assertThat(new HostWatch(kernel, LINKS, carriers, config())
+                            .check(result.dump(), result.hops(), paths, true))
                     .hasSize(problems)
                     .allMatch(problem -> !problem.isNote() && problem.command().contains("--dport 5117"));
         });
@@ -184,5 +186,14 @@ class HostWatchTest {
             run("sysctl -w net.ipv6.conf.all.forwarding=1");
             assertThat(check(false)).isEmpty();
         });
+    }
+
+    private static Config config() {
+        try {
+            return new ConfigReader()
+                    .read(List.of("--config=/dev/null", "--node-name=a", "--subnet=10.42.1.0/24"), Map.of());
+        } catch (ConfigException e) {
+            throw new AssertionError(e);
+        }
     }
 }

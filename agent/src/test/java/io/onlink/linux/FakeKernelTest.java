@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -90,9 +91,9 @@ class FakeKernelTest {
         assertThat(fake.dump().foreignNexthops())
                 .as(said())
                 .isEqualTo(kernel.dump().foreignNexthops());
-        assertThat(fake.foreignUse(Namespace.TUNNEL).isPresent())
+        assertThat(fake.foreignUse(Namespace.TUNNEL, Set.of()).isPresent())
                 .as(said())
-                .isEqualTo(kernel.foreignUse(Namespace.TUNNEL).isPresent());
+                .isEqualTo(kernel.foreignUse(Namespace.TUNNEL, Set.of()).isPresent());
         // Compare as text: only the real kernel distinguishes who added an address.
         assertThat(fake.dump().link(Namespace.TUNNEL))
                 .as(said())

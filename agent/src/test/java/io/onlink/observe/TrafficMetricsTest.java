@@ -22,6 +22,7 @@ import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.LinkCounters;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Plan;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.SharedIpip;
@@ -59,7 +60,7 @@ class TrafficMetricsTest {
         }
 
         @Override
-        public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
             return Optional.empty();
         }
     }

@@ -37,6 +37,16 @@ class ProberTest {
     }
 
     @Test
+    void probesBeforeThePeerHasARouteAreNoLoss() {
+        FakeNetwork network = new FakeNetwork(2, 1);
+        network.cutBoth(1, 2);
+        network.run(Duration.ofMillis(2500));
+        network.repair();
+        network.run(WITHIN);
+        assertThat(network.path(1, 2).toString()).contains(" loss 0% ");
+    }
+
+    @Test
     void newPathIsNotMeasuredYet() {
         assertThat(new FakeNetwork(2, 1).path(1, 2)).hasToString("h2 10.42.2.0: not measured yet");
     }

@@ -11,6 +11,7 @@ import io.onlink.route.Hop;
 import io.onlink.route.Hops;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Via;
 import io.onlink.route.Way;
 import java.util.List;
@@ -47,7 +48,7 @@ final class Targets {
         }
 
         @Override
-        public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+        public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
             return Optional.empty();
         }
     }

@@ -2,11 +2,27 @@ package io.onlink.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DeviceTest {
+    @Test
+    void peersWithOneHashGetALinkEach() {
+        List<Peer> peers = Stream.of("node-283-prod", "node-1601-prod", "web")
+                .map(name -> new Peer(new NodeName(name), new Ipv4(0xc0000200 + name.length()), List.of()))
+                .toList();
+        PeerLinks links = new PeerLinks(peers, Set.of());
+        assertThat(peers)
+                .extracting(peer -> links.name('i', peer))
+                .containsExactly("ol-i_c000020d", "ol-i_c000020e", "ol-i-web");
+    }
+
     @Test
     void shortNodeNameIsKept() {
         assertThat(Device.name('g', new NodeName("web-server"))).isEqualTo("ol-g-web-server");

@@ -1,5 +1,6 @@
 package io.onlink.route;
 
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.util.ArrayList;
@@ -258,6 +259,7 @@ public final class FakeKernel implements Kernel, Links {
                 forwarding,
                 false,
                 Set.of(),
+                Set.of(),
                 Set.copyOf(udpPorts));
     }
 
@@ -513,7 +515,7 @@ public final class FakeKernel implements Kernel, Links {
     }
 
     @Override
-    public Optional<String> foreignUse(String link) {
+    public Optional<String> foreignUse(String link, Set<Ip> ours) {
         return tables.foreignUse(link);
     }
 

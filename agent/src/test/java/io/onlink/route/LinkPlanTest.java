@@ -42,6 +42,16 @@ class LinkPlanTest {
     }
 
     @Test
+    void bridgeTakesNoAddressOfAnotherNetwork() {
+        Link lan = link("eth1", "", 1500, true, "10.42.1.10/24");
+        assertThat(changes(want(0, "mybr0"), true, ETH0, TUNNEL, lan))
+                .containsExactly("ip link add mybr0 type bridge", "ip link set mybr0 up");
+        assertThat(changes(
+                        want(0, "mybr0"), true, ETH0, TUNNEL, lan, link("mybr0", "bridge", 1500, true, "10.42.1.1/24")))
+                .isEmpty();
+    }
+
+    @Test
     void tunnelIsConfiguredBeforeItIsUp() {
         assertThat(changes(want(0, ""), true, ETH0))
                 .containsExactly(

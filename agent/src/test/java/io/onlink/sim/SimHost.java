@@ -324,6 +324,7 @@ final class SimHost {
                 Keyring.INSECURE,
                 links,
                 subnets,
+                List.of(),
                 GrantToken.NONE,
                 POLICY,
                 BareAgent.HOLD,

@@ -9,7 +9,9 @@ import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.control.Statuses;
+import io.onlink.host.restore.OriginalState;
 import io.onlink.host.workload.ContainerRuntime;
+import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.mesh.PeerView;
@@ -18,6 +20,7 @@ import io.onlink.route.Dump;
 import io.onlink.route.Plan;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Table;
+import io.onlink.route.TunnelSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,7 +52,11 @@ class WorkloadsTest {
 
     private void running(Namespace.Body body) throws Exception {
         Namespace.inside(() -> {
-            try (Workloads started = new Workloads(config(), config().subnets(), Statuses.history())) {
+            try (Workloads started = new Workloads(
+                    config(),
+                    new TunnelSettings("tunl0", config().subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true),
+                    OriginalState.in(directory),
+                    Statuses.history())) {
                 workloads = started;
                 body.run();
             }

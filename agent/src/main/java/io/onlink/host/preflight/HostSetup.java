@@ -11,6 +11,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.Carriers;
 import io.onlink.route.Change;
@@ -51,6 +52,9 @@ public final class HostSetup {
 
     /** A destination that no route has. */
     private static final Prefix NOWHERE = Prefix.parse("255.255.255.255/32");
+
+    /** An address for documentation (RFC 5737). The kernel is asked for the route to it, which is the default route. */
+    public static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.1");
 
     private final Config config;
     private final Kernel kernel;
@@ -140,6 +144,16 @@ public final class HostSetup {
         return carriers;
     }
 
+    /** Whether only the module fou keeps this host from having the UDP fallback. */
+    public boolean waitsForUdp(TunnelSettings links, boolean guarded) {
+        return guarded
+                && config.probe()
+                && !linux.hasUdpPorts()
+                && Selection.of(config.carriers(), config.encrypt(), links, true)
+                        .features()
+                        .contains(Feature.UDP);
+    }
+
     /** Rejects an alternative name: the kernel would change the link that has it, such as the underlay. */
     static void checkName(String setting, String name, Links links) throws StartupException, KernelException {
         Optional<String> real = name.isEmpty() ? Optional.empty() : links.realName(name);
@@ -160,7 +174,8 @@ public final class HostSetup {
                         || address.ip().equals(nodeIp);
                 if (network && address.prefix().overlaps(subnet)) {
                     throw StartupException.config("subnet: " + subnet + " overlaps the underlay network "
-                            + address.prefix() + " on " + underlay.name() + "; choose a subnet outside it");
+                            + address.prefix() + " on " + underlay.name()
+                            + "; choose a subnet outside it, and offer that network with the setting lan");
                 }
             }
         }
@@ -254,7 +269,12 @@ public final class HostSetup {
                             "{} is of kind {}, not ipip: it gets the routes, but packets are not encapsulated (for tests only)",
                             link.name(),
                             link.kind()));
-            warnOfOtherTunnels(result.dump());
+            if (config.guard() != Config.PacketGuard.OFF) {
+                Coexistence.ipipUser(result.dump(), links.tunnel(), linux)
+                        .ifPresent(user -> LOG.warn(
+                                "{}. The packet guard drops its packets unless they come from a peer of this mesh. To use it, set guard to off and filter IPIP with your own firewall",
+                                user));
+            }
             warnOfNetworkd(links);
             checkRights();
             return;
@@ -267,16 +287,6 @@ public final class HostSetup {
         throw StartupException.statusOf(first.errno()) == StartupException.NO_PERMISSION
                 ? new StartupException(StartupException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + first)
                 : StartupException.unavailable("cannot create the tunnel: " + first);
-    }
-
-    private void warnOfOtherTunnels(Dump dump) {
-        if (config.guard() != Config.PacketGuard.OFF) {
-            LinkPlan.otherTunnels(dump, config.tunnel())
-                    .forEach(name -> LOG.warn(
-                            "{} is an ipip link too. The packet guard drops packets for it unless they come from a peer of"
-                                    + " this mesh. To use that link, set guard to off and filter IPIP with your own firewall",
-                            name));
-        }
     }
 
     private static void warnOfNetworkd(TunnelSettings links) {
@@ -321,11 +331,9 @@ public final class HostSetup {
         return linux.sourceFor(host).filter(Ipv4::isUnicast).map(source -> LinkPlan.fixedAddress(dump, source));
     }
 
-    /** Uses the source address of the route to the first seed that resolves or, without one, to peers of the previous run. */
+    /** Uses the source address of the route to the first seed that resolves, or else of those to peers of the previous run. */
     private Ipv4 detectNodeIp() throws StartupException, KernelException {
-        if (config.seeds().isEmpty()) {
-            throw StartupException.config("node-ip: cannot be detected without a seed; set --node-ip");
-        }
+
         Optional<SeedLookup.Found> found =
                 new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(config.seeds());
         if (found.isEmpty()) {
@@ -354,6 +362,9 @@ public final class HostSetup {
         for (Advertisement peer : PeerCacheFile.read(config.stateDir())) {
             sourceFor(peer.nodeIp(), dump, linux).ifPresent(source -> sources.put(peer.nodeIp(), source));
         }
+        if (config.seeds().isEmpty()) {
+            return firstNodeIp(mostFrequent(sources).map(Map.Entry::getKey).orElse(ELSEWHERE), dump);
+        }
         String none = "none of the seeds " + config.seeds() + " resolves to an IPv4 address of another host";
         Map.Entry<Ipv4, Ipv4> route = mostFrequent(sources)
                 .orElseThrow(
@@ -367,8 +378,22 @@ public final class HostSetup {
         return route.getValue();
     }
 
-    /**
-     * Chooses the most frequent source address, and the first host with it. A single peer may have an address from a local
+    /** The first node of a mesh has no seed. */
+    private Ipv4 firstNodeIp(Ipv4 target, Dump dump) throws StartupException, KernelException {
+        Ipv4 source = sourceFor(target, dump, linux)
+                .orElseThrow(() -> StartupException.config(
+                        "node-ip: cannot be detected without a seed or a default route; set --node-ip"));
+        detectedBy = target;
+        LOG.info(
+                "node IP {} detected by {}",
+                source,
+                target.equals(ELSEWHERE)
+                        ? "the default route"
+                        : "the route to " + target + ", a peer of the previous run");
+        return source;
+    }
+
+    /** Chooses the most frequent source address, and the first host with it. A single peer may have an address from a local
      * network of this host, such as docker0. A host that is its own source is this host.
      *
      * @param sources source address of the route to each host

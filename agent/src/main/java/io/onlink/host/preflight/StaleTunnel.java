@@ -26,7 +26,7 @@ record StaleTunnel(Link link, boolean ours, List<Link.Address> foreign, Optional
                 link,
                 before.hasMade(link.name(), links.index(link.name())),
                 link.foreignAddresses(),
-                links.foreignUse(link.name()));
+                links.foreignUse(link.name(), link.ownIps()));
     }
 
     /** Why the link cannot be deleted, and what the operator can do; empty if it can. */

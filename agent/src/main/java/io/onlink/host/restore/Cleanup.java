@@ -5,6 +5,8 @@ import io.onlink.config.IoErrors;
 import io.onlink.config.StartupException;
 import io.onlink.host.workload.NetworkFiles;
 import io.onlink.linux.GuardBackend;
+import io.onlink.linux.firewall.Firewall;
+import io.onlink.linux.nft.ForwardRules;
 import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.linux.xfrm.Xfrm;
@@ -58,7 +60,11 @@ public class Cleanup {
         this.tunnel = tunnel;
     }
 
-    /** Tests replace this method and the next two. */
+    /** Tests replace this method and the next three. */
+    boolean hasForeignNat() throws KernelException {
+        return Firewall.read().translates();
+    }
+
     boolean isGuardInstalled() throws KernelException {
         return GuardBackend.isInstalled(tunnel);
     }
@@ -127,7 +133,7 @@ public class Cleanup {
         if (!created && !open && ours.isEmpty()) {
             return;
         }
-        Optional<String> use = links.foreignUse(name);
+        Optional<String> use = links.foreignUse(name, link.ownIps());
         List<Change.DeleteAddress> removals = ours.stream()
                 .map(address -> new Change.DeleteAddress(name, address))
                 .toList();
@@ -156,7 +162,10 @@ public class Cleanup {
         return refused.isEmpty();
     }
 
-    private void restoreSysctls() {
+    private void restoreSysctls() throws KernelException {
+        if (original.sysctls().keySet().stream().anyMatch(ForwardingUse::isSwitch)) {
+            ForwardingUse.find(kernel.dump(), tunnel, hasForeignNat()).ifPresent(this::keepForwarding);
+        }
         original.sysctls().forEach((name, value) -> {
             String command = "sysctl -w " + ProcFiles.sysctl(name) + "=" + value;
             try {
@@ -169,6 +178,21 @@ public class Cleanup {
                 lines.add("not restored: " + command + " (" + IoErrors.text(e) + ")");
             }
         });
+    }
+
+    /** Forwarding is one switch for the host, and programs that started after the agent have found it on. */
+    private void keepForwarding(String user) {
+        List<String> off = new ArrayList<>();
+        original.sysctls().forEach((name, value) -> {
+            if (ForwardingUse.isSwitch(name)) {
+                off.add(ProcFiles.sysctl(name) + "=" + value);
+            }
+            if (ForwardingUse.followsSwitch(name, value)) {
+                original.forgetSysctl(name);
+            }
+        });
+        lines.add("kept: forwarding, because " + user + " may need it; to turn it off: sysctl -w "
+                + String.join(" ", off));
     }
 
     /** Such as "removed: 2 routes, 1 address, the packet guard". */
@@ -191,10 +215,13 @@ public class Cleanup {
         }
     }
 
-    /** Removes masquerading, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
+    /** Removes masquerading, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
     public static int workloads(AgentLocation agent) throws KernelException {
         if (NatTable.remove()) {
             System.out.println("removed: masquerading");
+        }
+        if (ForwardRules.remove()) {
+            System.out.println("removed: the chain " + ForwardRules.CHAIN + " of iptables");
         }
         try {
             Optional<Path> removed = new NetworkFiles(agent.runDir(), agent.stateDir()).remove();

@@ -1,6 +1,7 @@
 package io.onlink.host.restore;
 
 import io.onlink.config.IoErrors;
+import io.onlink.host.workload.Notes;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.route.Link;
 import io.onlink.state.NotesFile;
@@ -27,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * address tunl0 10.42.1.0/32 = ours    an address that an agent has added, for kernels that do not record it
  * </pre>
  *
- * <p>Files of commit ed694e4 also have {@code link} and {@code index} notes, which are ignored.
+ * <p>Files of commit ed694e4 also have {@code link} and {@code index} notes, which are ignored. Thread-safe.
  */
-public final class OriginalState {
+public final class OriginalState implements Notes {
     private static final String HERE = "here";
     private static final String SYSCTL = "sysctl net/ipv4/";
 
@@ -70,22 +71,22 @@ public final class OriginalState {
         return original;
     }
 
-    public boolean isEmpty() {
+    public synchronized boolean isEmpty() {
         return notes.isEmpty();
     }
 
     /** Whether an agent created the link that has this name and index. */
-    public boolean hasMade(String link, OptionalInt index) {
+    public synchronized boolean hasMade(String link, OptionalInt index) {
         return index.isPresent() && Integer.toString(index.getAsInt()).equals(notes.get("made " + link));
     }
 
     /** Notes that an agent has created a link. Replaces the note of an earlier link with that name. */
-    public void noteMade(String link, int index) {
+    public synchronized void noteMade(String link, int index) {
         put("made " + link, Integer.toString(index));
     }
 
     /** The link with the owners of its addresses. Before Linux 5.18 the kernel does not know them, so the notes decide. */
-    Link withOwners(Link link) {
+    synchronized Link withOwners(Link link) {
         List<Link.Address> addresses = link.allAddresses()
                 .map(address -> address.maker() == Link.Maker.UNKNOWN
                                 && (link.tunnel().device().isPresent()
@@ -101,23 +102,28 @@ public final class OriginalState {
     }
 
     /** Notes that an agent adds an address. */
-    public void noteAddress(String link, Link.Address address) {
+    public synchronized void noteAddress(String link, Link.Address address) {
         put(address(link, address), "ours");
     }
 
-    void forgetAddress(String link, Link.Address address) {
+    synchronized void forgetAddress(String link, Link.Address address) {
         forget(address(link, address));
     }
 
-    /** Notes the value of a sysctl below {@code net/ipv4}, unless there is a note for it. */
-    public void noteSysctl(String name, int value) {
+    @Override
+    public synchronized boolean hasChanged(String name) {
+        return notes.containsKey(SYSCTL + name);
+    }
+
+    @Override
+    public synchronized void noteSysctl(String name, int value) {
         if (!notes.containsKey(SYSCTL + name)) {
             put(SYSCTL + name, Integer.toString(value));
         }
     }
 
     /** The original values of sysctls below {@code net/ipv4}. {@code ip_forward} comes first, because it changes the others. */
-    Map<String, Integer> sysctls() {
+    synchronized Map<String, Integer> sysctls() {
         Map<String, Integer> sysctls = new TreeMap<>(Comparator.comparing((String name) -> !name.equals("ip_forward"))
                 .thenComparing(Comparator.naturalOrder()));
         notes.forEach((name, value) -> {
@@ -128,7 +134,7 @@ public final class OriginalState {
         return sysctls;
     }
 
-    void forgetSysctl(String name) {
+    synchronized void forgetSysctl(String name) {
         forget(SYSCTL + name);
     }
 
@@ -145,7 +151,7 @@ public final class OriginalState {
     }
 
     /** Removes all notes. */
-    public void forget() {
+    public synchronized void forget() {
         notes.clear();
         write();
     }

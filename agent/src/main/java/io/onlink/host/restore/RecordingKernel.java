@@ -51,6 +51,7 @@ public final class RecordingKernel implements Kernel {
                 dump.forwarding(),
                 dump.ipv6Forwarding(),
                 dump.notForwarding(),
+                dump.noCarrier(),
                 dump.udpPorts());
     }
 

@@ -1,13 +1,24 @@
 package io.onlink.host.workload;
 
+import io.onlink.config.InputText;
+import io.onlink.http.Json;
 import io.onlink.inet.Ip;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Reads the directories that CNI runtimes and plugins use. One that cannot be read counts as empty. */
 public final class CniFiles {
@@ -20,24 +31,103 @@ public final class CniFiles {
     /** Has a file for each reserved address. */
     static final Path RESERVED = IPAM.resolve(Network.NAME);
 
+    /** The plugins that the agent configures. */
+    private static final Set<Object> OWN_PLUGINS = Set.of("bridge", "portmap");
+
+    private static final int MAX_BYTES = 64 * 1024;
+
     private CniFiles() {}
 
+    /** The text for our file: {@code wanted}, and the plugins that other programs such as Istio have chained into the file. */
+    static String merged(Path file, String wanted) {
+        String text = read(file);
+        if (text.equals(wanted)) {
+            return wanted;
+        }
+        Map<?, ?> found = parse(text);
+        List<Map<?, ?>> chained = plugins(found).stream()
+                .filter(plugin -> !OWN_PLUGINS.contains(String.valueOf(plugin.get("type"))))
+                .toList();
+        if (chained.isEmpty()) {
+            return wanted;
+        }
+        Map<Object, Object> merged = new LinkedHashMap<>(parse(wanted));
+        merged.put(
+                "plugins",
+                Stream.concat(plugins(merged).stream(), chained.stream()).toList());
+        return merged.equals(found) ? text : Json.text(merged) + "\n";
+    }
+
+    /** The configuration of the plugin bridge in a file's text. */
+    private static Optional<Map<?, ?>> bridge(String text) {
+        return plugins(parse(text)).stream()
+                .filter(plugin -> "bridge".equals(plugin.get("type")))
+                .findFirst();
+    }
+
+    private static List<Map<?, ?>> plugins(Map<?, ?> list) {
+        return list.get("plugins") instanceof List<?> plugins
+                ? plugins.stream()
+                        .filter(Map.class::isInstance)
+                        .<Map<?, ?>>map(plugin -> (Map<?, ?>) plugin)
+                        .toList()
+                : List.of();
+    }
+
+    /** YAML 1.2 includes JSON, except that tabs cannot indent. Empty if the text is no object. */
+    private static Map<?, ?> parse(String text) {
+        // The parser recurses.
+        if (text.chars().filter(c -> c == '[' || c == '{').count() > 200) {
+            return Map.of();
+        }
+        try {
+            return new Load(LoadSettings.builder().build()).loadFromString(text.replace('\t', ' '))
+                            instanceof Map<?, ?> map
+                    ? map
+                    : Map.of();
+        } catch (YamlEngineException e) {
+            return Map.of();
+        }
+    }
+
+    private static String read(Path file) {
+        try {
+            return InputText.read(file, MAX_BYTES);
+        } catch (IOException | IllegalArgumentException e) {
+            return "";
+        }
+    }
+
     /** Configurations of other networks. containerd and CRI-O use only the first file by name. */
-    public static List<Problem> others(Path directory) {
+    public static List<Problem> others(Path directory, Network network) {
         return names(directory).stream()
                 .filter(name -> name.matches(".*\\.(conf|conflist|json)") && !name.equals(CONFLIST))
                 // Multus comes first on purpose, and passes the work to the next file.
                 .filter(name -> !name.contains("multus"))
-                .map(name -> name.compareTo(CONFLIST) < 0
+                .flatMap(name -> problem(directory.resolve(name), name.compareTo(CONFLIST) < 0, network).stream())
+                .toList();
+    }
+
+    private static Optional<Problem> problem(Path file, boolean first, Network network) {
+        Optional<Map<?, ?>> copy =
+                bridge(read(file)).filter(plugin -> network.bridge().equals(plugin.get("bridge")));
+        if (copy.isPresent()) { // Istio can write a copy of our file with its own plugin.
+            boolean current = copy.map(plugin -> plugin.get("ipam"))
+                    .equals(bridge(ContainerRuntime.CNI.text(network)).map(plugin -> plugin.get("ipam")));
+            return current
+                    ? Optional.empty()
+                    : Optional.of(Code.WORKLOAD
+                            .error(file + " gives pods on " + network.bridge() + " other addresses than this node's")
+                            .advise("restart the program that has written it, or delete it"));
+        }
+        return Optional.of(
+                first
                         ? Code.WORKLOAD
-                                .error(directory.resolve(name) + " sorts before " + CONFLIST
-                                        + ", so new pods use that network")
+                                .error(file + " sorts before " + CONFLIST + ", so new pods use that network")
                                 .advise("uninstall it and delete the file")
                         : Code.WORKLOAD
-                                .note(directory.resolve(name) + " is used for new pods whenever " + CONFLIST
-                                        + " is missing")
-                                .advise("delete it if it is a leftover"))
-                .toList();
+                                .note(file + " is used for new pods whenever " + CONFLIST + " is missing")
+                                .advise("delete it if it is a leftover"));
     }
 
     /** The addresses that host-local has reserved in its directory of one network. */

@@ -2,9 +2,8 @@ package io.onlink.host.workload;
 
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -12,16 +11,17 @@ import java.util.stream.Collectors;
 
 /** The arguments of {@code onlink network}, and what it prints for each. */
 public enum ContainerRuntime {
-    /** Docker 28 and newer. */
+    /** Every version of Docker. */
     DOCKER,
-    /** Docker 27 and older, which have no gateway mode {@code nat-unprotected}. */
+    /** Another name of {@link #DOCKER}. */
     DOCKER_27,
     /** Podman 4 and newer with netavark. */
     PODMAN,
     /** Every runtime that reads a CNI network configuration list. */
     CNI;
 
-    private static final String DOCKER_OPTION = "-o com.docker.network.";
+    /** Where Podman looks for the network. */
+    public static final Path PODMAN_FILE = Path.of("/etc/containers/networks", Network.NAME + ".json");
 
     /** Podman requires 64 hexadecimal digits that none of its other networks has. These start with "onlink". */
     private static final String PODMAN_ID = "6f6e6c696e6b" + "0".repeat(52);
@@ -60,52 +60,17 @@ public enum ContainerRuntime {
     /** A shell script that connects the runtime to the network; for {@link #CNI}, the file itself. */
     public String text(Network network) {
         return switch (this) {
-            case DOCKER -> docker(network);
-            case DOCKER_27 -> docker27(network);
-            case PODMAN -> podman(network);
+            case DOCKER, DOCKER_27 -> DockerScript.of(network);
+            case PODMAN ->
+                "mkdir -p " + PODMAN_FILE.getParent() + "\nrm -f " + PODMAN_FILE + "\ncat > " + PODMAN_FILE
+                        + " <<'EOF'\n" + podmanFile(network) + "EOF\n";
             case CNI -> conflist(network);
         };
     }
 
-    private static String docker(Network network) {
-        List<String> modes = network.pools().stream()
-                .map(pool -> pool.family().name().toLowerCase(Locale.ROOT))
-                .map(family -> DOCKER_OPTION + "bridge.gateway_mode_" + family + "=nat-unprotected")
-                .toList();
-        return "# For Docker 28 and newer. For older versions: onlink network docker-27\n"
-                + dockerCreate(network, modes);
-    }
-
-    private static String docker27(Network network) {
-        return dockerCreate(network, List.of())
-                + "# Docker drops packets from peers without this. Repeat it after each boot.\n"
-                + each(network, "", pool -> {
-                    // Before version 27, Docker has no chain DOCKER-USER for IPv6.
-                    String insert = pool.family() == Family.IPV4 ? "iptables -I DOCKER-USER" : "ip6tables -I FORWARD";
-                    return pool.family().among(network.overlay()).stream()
-                            .map(overlay -> insert + " -s " + overlay + " -o " + network.bridge() + " -j ACCEPT\n")
-                            .collect(Collectors.joining());
-                });
-    }
-
-    private static String dockerCreate(Network network, List<String> options) {
-        List<String> lines = new ArrayList<>();
-        lines.add("docker network create" + (network.has(Family.IPV4) ? "" : " --ipv4=false")
-                + (network.has(Family.IPV6) ? " --ipv6" : ""));
-        network.pools().forEach(pool -> lines.add("--subnet " + pool + " --gateway " + pool.firstHost()));
-        lines.add(DOCKER_OPTION + "bridge.name=" + network.bridge());
-        lines.add(DOCKER_OPTION + "driver.mtu=" + network.mtu());
-        lines.add(DOCKER_OPTION + "bridge.enable_ip_masquerade=false");
-        lines.addAll(options);
-        lines.add(Network.NAME);
-        return String.join(" \\\n  ", lines) + "\n";
-    }
-
     /** A file, because {@code podman network create} refuses a subnet that the host has already. */
-    private static String podman(Network network) {
+    static String podmanFile(Network network) {
         return """
-                mkdir -p /etc/containers/networks
-                cat > /etc/containers/networks/%1$s.json <<'EOF'
                 {
                   "name": "%1$s",
                   "id": "%2$s",
@@ -117,7 +82,6 @@ public enum ContainerRuntime {
                   "options": {"mtu": "%6$s"},
                   "ipam_options": {"driver": "host-local"}
                 }
-                EOF
                 """.formatted(
                         Network.NAME,
                         PODMAN_ID,

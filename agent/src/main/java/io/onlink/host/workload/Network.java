@@ -16,8 +16,10 @@ import java.util.stream.Collectors;
  * @param overlay the prefixes of the mesh
  * @param mtu for workloads, in bytes
  * @param masquerade whether the agent masquerades packets that leave the overlay
+ * @param forwardRules whether the agent keeps rules in the FORWARD chain
  */
-public record Network(String bridge, List<Prefix> subnets, List<Prefix> overlay, int mtu, boolean masquerade) {
+public record Network(
+        String bridge, List<Prefix> subnets, List<Prefix> overlay, int mtu, boolean masquerade, boolean forwardRules) {
     /** Its name in all runtimes. */
     static final String NAME = "onlink";
 
@@ -26,7 +28,8 @@ public record Network(String bridge, List<Prefix> subnets, List<Prefix> overlay,
         // Below its minimum, the kernel turns IPv6 off on a link.
         int least = (Family.IPV6.among(subnets).isEmpty() ? Family.IPV4 : Family.IPV6).minMtu();
         String bridge = config.bridge().orElse("");
-        return new Network(bridge, subnets, config.overlay(), Math.max(mtu, least), config.masquerade());
+        return new Network(
+                bridge, subnets, config.overlay(), Math.max(mtu, least), config.masquerade(), config.forwardRules());
     }
 
     /** The subnets of the bridge: the first of each family. Their gateway is {@link Prefix#firstHost}. */

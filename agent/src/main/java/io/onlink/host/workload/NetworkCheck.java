@@ -41,24 +41,16 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
     public static Optional<String> subnetInUse(Network network, List<Link> links) {
         return links.stream()
                 .filter(link -> !network.bridge().isEmpty() && !link.name().equals(network.bridge()) && link.up())
-                .flatMap(link -> networks(link)
+                .flatMap(link -> link.networks()
                         .flatMap(used -> network.pools().stream()
                                 .filter(used::overlaps)
                                 .map(pool ->
                                         link.name() + " has the network " + used + " too, so packets for workloads on "
                                                 + network.bridge()
-                                                + " may go there; remove that network from its runtime and delete the"
-                                                + " link, or choose another subnet than " + pool)))
+                                                + " may go there; to offer that network to the mesh, move it from the setting subnet to lan; otherwise"
+                                                + " choose another subnet than " + pool
+                                                + ", or remove that network from its runtime")))
                 .findFirst();
-    }
-
-    /** The networks that other programs have put on a link. A single address is none. */
-    private static Stream<Prefix> networks(Link link) {
-        return link.allAddresses()
-                .filter(address -> address.maker() != Link.Maker.US)
-                .map(Link.Address::prefix)
-                .filter(prefix -> prefix.length() < prefix.family().bits()
-                        && prefix.base().isUnicast());
     }
 
     /** Such as "mybr0: 2 ports, 2 of 253 addresses in 10.42.1.0/24, workload MTU 1446". */
@@ -112,7 +104,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
         return named(wrong)
                 .map(names -> Code.WORKLOAD
                         .error("peers cannot reach workloads outside this node's subnet: " + names)
-                        .advise("create their network again with 'onlink network', and restart them"));
+                        .advise("create their network again with 'onlink network RUNTIME --apply', and restart them"));
     }
 
     private Stream<Problem> fullPools() {
@@ -137,13 +129,13 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                 .map(names -> Code.WORKLOAD
                         .note("the MTU for workloads is " + network.mtu() + ", but " + names
                                 + ", so large packets depend on path MTU discovery")
-                        .advise("update their network ('onlink network') and restart them"));
+                        .advise("update their network ('onlink network RUNTIME --apply') and restart them"));
     }
 
     private Stream<Prefix> otherNetworksOfBridge() {
         return links.stream()
                 .filter(link -> link.name().equals(network.bridge()))
-                .flatMap(NetworkCheck::networks)
+                .flatMap(Link::networks)
                 .filter(prefix -> network.subnets().stream().noneMatch(subnet -> subnet.contains(prefix)));
     }
 
@@ -155,7 +147,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                         !contains(network.overlay(), prefix.base()),
                         "",
                         "another program uses " + network.bridge() + " for " + prefix + ", which peers cannot reach",
-                        "if that was this node's subnet, create the network again with 'onlink network' and delete the old address,"
+                        "if that was this node's subnet, create the network again with 'onlink network RUNTIME --apply' and delete the old address,"
                                 + " otherwise set another name as bridge",
                         ""));
     }
@@ -163,7 +155,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
     private Stream<Problem> localNetworksInOverlay() {
         return links.stream()
                 .filter(link -> network.masquerade() && !link.name().equals(network.bridge()))
-                .flatMap(link -> networks(link)
+                .flatMap(link -> link.networks()
                         .filter(prefix -> contains(network.overlay(), prefix.base())
                                 && !contains(network.subnets(), prefix.base()))
                         .map(prefix -> Code.WORKLOAD

@@ -11,19 +11,25 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The files that the agent writes for other programs: {@code subnet.env} and the CNI configuration.
- *
+ * The files that the agent writes for other programs: {@code subnet.env}, Podman's network and the CNI configuration.
  * <p>The symbolic link {@code conflist} in the state directory points to the CNI configuration, so that it is found after
  * the setting has changed.
  */
 public final class NetworkFiles {
     private final Path environment;
     private final Path link;
+    private final Path podman;
 
     /** The files of the agent with these directories. */
     public NetworkFiles(Path runDir, Path stateDir) {
         this.environment = runDir.resolve("subnet.env");
         this.link = stateDir.resolve("conflist");
+        this.podman = stateDir.resolve("podman.json");
+    }
+
+    /** Podman reads it through a symbolic link. It stays after a leave, because Podman needs it to stop a container. */
+    public Path podman() {
+        return podman;
     }
 
     Path environment() {
@@ -65,7 +71,7 @@ public final class NetworkFiles {
         }
     }
 
-    /** Deletes both files; returns the CNI configuration if there was one. */
+    /** Deletes {@code subnet.env} and the CNI configuration; returns the latter if there was one. */
     public Optional<Path> remove() throws IOException {
         Optional<Path> removed = conflist().filter(Files::exists);
         moveConflist(Optional.empty());

@@ -2,9 +2,10 @@ package io.onlink.host.workload;
 
 import io.onlink.config.Config;
 import io.onlink.config.IoErrors;
-import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.rtnetlink.BridgeAddress;
 import io.onlink.route.KernelException;
+import io.onlink.route.Link;
+import io.onlink.route.TunnelSettings;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import java.io.IOException;
@@ -13,18 +14,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps masquerading, {@code subnet.env} and the CNI configuration as they should be. Not thread-safe. */
+/** Keeps rules, sysctls, {@code subnet.env} and the files for container runtimes as they should be. Not thread-safe. */
 public final class NetworkSetup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkSetup.class);
 
     private final NetworkFiles files;
     private final Optional<Path> cni;
-    private @Nullable NatTable nat;
-    private boolean natRemoved;
+    private final NetworkRules rules;
+    private final LinkSysctls sysctls;
     private boolean bridgePinned;
 
     /** Whether new workloads may get addresses. */
@@ -47,20 +47,44 @@ public final class NetworkSetup implements AutoCloseable {
     public record Result(boolean masquerading, boolean conflist, List<Problem> problems) {}
 
     /** Changes nothing yet. */
-    public NetworkSetup(Config config) {
+    public NetworkSetup(Config config, TunnelSettings links, Notes notes) {
+        this.rules = new NetworkRules(config, links);
+        this.sysctls = new LinkSysctls(notes);
         this.files = new NetworkFiles(config.runDir(), config.stateDir());
         this.cni = config.cni();
     }
 
     /** Writes what differs; one failure does not stop the rest. Only the network's MTU may change between calls. */
-    public Result apply(Network network, Stage stage) {
-        List<Problem> problems = new ArrayList<>();
+    public Result apply(Network network, List<Link> links, Stage stage) {
+        List<Problem> problems = new ArrayList<>(sysctls.refuseRouters(network, links));
+        problems.addAll(sysctls.keepRouters(links));
         boolean masquerading = false;
         try {
-            masquerade(network);
+            rules.masquerade(links);
             masquerading = network.masquerade();
+            // Only behind the rule that keeps workloads from this host's loopback.
+            if (masquerading
+                    && !network.bridge().isEmpty()
+                    && (Files.exists(ContainerRuntime.PODMAN_FILE) || rules.seesPodman())) {
+                problems.addAll(sysctls.routeLoopback(network.bridge()));
+            }
         } catch (KernelException e) {
             problems.add(Code.WORKLOAD.error("masquerade: " + e.text()));
+        }
+        try {
+            rules.forward();
+        } catch (KernelException e) {
+            problems.add(Code.WORKLOAD
+                    .error("forward-rules: " + e.text())
+                    .advise("run 'modprobe -a nft_compat xt_conntrack', or set forward-rules to false"));
+        }
+        try {
+            if (stage != Stage.CONFLICT
+                    && ContainerRuntime.PODMAN.objection(network).isEmpty()) {
+                NetworkFiles.write(files.podman(), ContainerRuntime.podmanFile(network));
+            }
+        } catch (IOException e) {
+            problems.add(Code.WORKLOAD.note("cannot write " + files.podman() + ": " + IoErrors.text(e)));
         }
         try {
             NetworkFiles.write(files.environment(), network.environment());
@@ -82,11 +106,12 @@ public final class NetworkSetup implements AutoCloseable {
         } catch (IOException e) {
             problems.add(Code.WORKLOAD
                     .error("cannot write " + file.orElseThrow() + ": " + IoErrors.text(e))
-                    .advise("the agent needs write access to the directory; for the systemd service see"
-                            + " 'CNI directory' in docs/install.md"));
+                    .run(
+                            "the agent needs write access to the directory; for the systemd service, run",
+                            "onlink doctor --fix"));
         }
         pinBridge(network, problems);
-        cni.map(CniFiles::others).ifPresent(problems::addAll);
+        cni.map(directory -> CniFiles.others(directory, network)).ifPresent(problems::addAll);
         return new Result(masquerading, conflist, List.copyOf(problems));
     }
 
@@ -102,25 +127,9 @@ public final class NetworkSetup implements AutoCloseable {
         }
     }
 
-    private void masquerade(Network network) throws KernelException {
-        if (network.masquerade()) {
-            if (nat == null) {
-                nat = new NatTable(network.subnets(), network.overlay());
-            }
-            if (nat.ensure()) {
-                LOG.info("wrote the rules that masquerade {} outside {}", network.subnets(), network.overlay());
-            }
-        } else if (!natRemoved) {
-            if (NatTable.remove()) {
-                LOG.info("removed the masquerading of an earlier run");
-            }
-            natRemoved = true;
-        }
-    }
-
     private static boolean conflist(Path file, Network network, Stage stage) throws IOException {
         boolean wanted = stage == Stage.READY || (stage == Stage.WAITING && Files.exists(file));
-        if (wanted && NetworkFiles.write(file, ContainerRuntime.CNI.text(network))) {
+        if (wanted && NetworkFiles.write(file, CniFiles.merged(file, ContainerRuntime.CNI.text(network)))) {
             LOG.info("wrote {}: {}, MTU {}", file, network.pools(), network.mtu());
         } else if (stage == Stage.CONFLICT && Files.deleteIfExists(file)) {
             LOG.warn("removed {}, because new containers would not be reachable", file);
@@ -130,9 +139,6 @@ public final class NetworkSetup implements AutoCloseable {
 
     @Override
     public void close() {
-        if (nat != null) {
-            nat.close();
-            nat = null;
-        }
+        rules.close();
     }
 }

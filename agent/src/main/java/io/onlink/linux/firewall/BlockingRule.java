@@ -28,6 +28,11 @@ public record BlockingRule(
         Outer outer,
         Optional<Ip> destination,
         boolean passesReplies) {
+    /** Whether it is the policy of iptables' FORWARD chain, which the setting {@code forward-rules} overcomes. */
+    public boolean isForwardPolicy() {
+        return handle == 0 && base.matches("ip6? filter FORWARD");
+    }
+
     /** How the packets pass this host. */
     public enum Way {
         /** Gossip from other hosts. */
@@ -68,6 +73,8 @@ public record BlockingRule(
         FIREWALLD,
         UFW,
         DOCKER,
+        /** Docker 29 with its own table, which it writes anew at each start. */
+        DOCKER_NFTABLES,
         IPTABLES,
         NFTABLES
     }

@@ -88,6 +88,11 @@ public final class Firewall {
         throw new KernelException("the firewall changed during each of " + READ_ATTEMPTS + " readings", "EINTR");
     }
 
+    /** Whether another program has rules that translate source addresses. */
+    public boolean translates() {
+        return rules.translates();
+    }
+
     /** One sentence for each part of the firewall that {@link #blocking} skips although it could drop packets. */
     public List<String> unjudged() {
         return unjudged;
@@ -202,6 +207,9 @@ public final class Firewall {
         }
         if (rules.hasChain(table, "ufw-") || rules.hasChain(table, "ufw6-")) {
             return Owner.UFW;
+        }
+        if (table.name().equals("docker-bridges")) {
+            return Owner.DOCKER_NFTABLES;
         }
         if (rules.hasChain(table, "DOCKER")) {
             return Owner.DOCKER;

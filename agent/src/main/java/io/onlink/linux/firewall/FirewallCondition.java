@@ -43,6 +43,12 @@ final class FirewallCondition {
     private static final int CONNTRACK_STATE_MASK = 150;
     private static final int XT_CONNTRACK_STATE = 1;
 
+    // struct xt_mark_mtinfo1
+    private static final int MARK_INVERT = 8;
+    /** kube-proxy sets the bit 0x4000 for connections to services only. Other bits of the mark may have any value. */
+    private static final PartialBytes MARK =
+            PartialBytes.unknown(Integer.BYTES).bitwise(PartialBytes.inHostOrder(~0x4000), new byte[Integer.BYTES]);
+
     /** Expressions that let every packet continue with the rule. */
     private static final Set<String> STATEMENTS = Set.of("counter", "log", "last", "notrack", "objref");
 
@@ -135,7 +141,11 @@ final class FirewallCondition {
             }
             case "match" -> matchOfIptables(e);
             case "queue", "synproxy", "tproxy", "fwd", "dup" -> unknownVerdict();
-            default -> Match.MAYBE;
+            default -> { // It may load any register, as fib does.
+                registers = PartialBytes.unknown(REGISTERS_BYTES);
+                destinationAt = -1;
+                yield Match.MAYBE;
+            }
         };
     }
 
@@ -186,6 +196,7 @@ final class FirewallCondition {
             case NftUapi.NFT_META_OIFNAME -> name(packet.output());
             case NftUapi.NFT_META_IIF -> index(packet.input());
             case NftUapi.NFT_META_OIF -> index(packet.output());
+            case NftUapi.NFT_META_MARK -> MARK;
             case NftUapi.NFT_META_L4PROTO -> PartialBytes.of((byte) packet.protocol());
             case NftUapi.NFT_META_NFPROTO -> PartialBytes.of((byte) FirewallRules.protocol(packet.family()));
             default -> PartialBytes.unknown(WIDE_REGISTER_BYTES);
@@ -287,12 +298,17 @@ final class FirewallCondition {
         return (e.number(NftUapi.NFTA_LOOKUP_FLAGS) & NftUapi.NFT_LOOKUP_F_INV) == 0 ? any : any.not();
     }
 
-    /** A match that iptables has not translated. Only the connection state is understood. */
+    /** A match that iptables has not translated. Only the connection state and the mark are understood. */
     private Match matchOfIptables(FirewallExpression e) {
         String name = e.text(NftUapi.NFTA_MATCH_NAME);
         byte[] bytes = e.bytes(NftUapi.NFTA_MATCH_INFO);
         if (name.equals("comment")) {
             return Match.YES;
+        }
+        if (name.equals("mark") && bytes.length > MARK_INVERT) {
+            Match equal = MARK.bitwise(Arrays.copyOfRange(bytes, Integer.BYTES, MARK_INVERT), new byte[Integer.BYTES])
+                    .equal(Arrays.copyOf(bytes, Integer.BYTES));
+            return bytes[MARK_INVERT] == 0 ? equal : equal.not();
         }
         if (!name.equals("conntrack")
                 || e.number(NftUapi.NFTA_MATCH_REV) != CONNTRACK_REVISION

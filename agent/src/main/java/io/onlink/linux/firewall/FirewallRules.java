@@ -92,6 +92,15 @@ final class FirewallRules {
                 .toList();
     }
 
+    /** The rules of a table that is too large are not read, but it has some. */
+    boolean translates() {
+        return baseChains.stream()
+                .anyMatch(base -> base.hook() == NftUapi.NF_INET_POST_ROUTING
+                        && !base.name().table().name().equals(NatTable.NAME)
+                        && (isTooLarge(base.name().table())
+                                || !rules(base.name()).isEmpty()));
+    }
+
     private boolean isTooLarge(Table table) {
         return sizes.getOrDefault(table, 0) > MAX_RULES;
     }

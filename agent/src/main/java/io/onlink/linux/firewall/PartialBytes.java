@@ -31,10 +31,14 @@ final class PartialBytes {
 
     /** A 32-bit number in host byte order. */
     static PartialBytes number(int number) {
-        return of(ByteBuffer.allocate(Integer.BYTES)
+        return of(inHostOrder(number));
+    }
+
+    static byte[] inHostOrder(int number) {
+        return ByteBuffer.allocate(Integer.BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putInt(number)
-                .array());
+                .array();
     }
 
     /** Text that is padded with zeros. */

@@ -2,7 +2,10 @@ package io.onlink.linux.nft;
 
 import static io.onlink.linux.nft.NftExpression.compareAddress;
 import static io.onlink.linux.nft.NftExpression.compareU32;
+import static io.onlink.linux.nft.NftExpression.constant;
 import static io.onlink.linux.nft.NftExpression.goTo;
+import static io.onlink.linux.nft.NftExpression.jump;
+import static io.onlink.linux.nft.NftExpression.loadSourceType;
 import static io.onlink.linux.nft.NftExpression.loadStatus;
 import static io.onlink.linux.nft.NftExpression.mask;
 import static io.onlink.linux.nft.NftExpression.maskU32;
@@ -29,11 +32,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The table {@code inet onlink-nat}: packets from this node's subnets keep their source address inside the overlay, and
- * are masqueraded outside it. Needs Linux 5.2. The table stays when the agent ends. Not thread-safe.
+ * The table {@code inet onlink-nat}, which translates source addresses at the edge of the mesh. Needs Linux 5.2. The table stays
+ * when the agent ends. Not thread-safe.
  *
- * <p>The destination decides, not the outgoing link. The kernel translates a whole connection as it did the first packet,
- * and that one takes the default route while a peer is away.
+ * <ul>
+ *   <li>Packets from this node's subnets keep their source inside the overlay, and are masqueraded outside it. The destination
+ *       decides, not the outgoing link: the kernel translates a whole connection as it did the first packet, and that one takes the
+ *       default route while a peer is away.
+ *   <li>Packets that this host sends or port-forwards into the mesh get the tunnel's address. Other packets keep theirs, so the
+ *       peer's guard drops them: a neighbour of this host cannot enter the mesh.
+ *   <li>Packets from the mesh to a LAN of this node are masqueraded, so that the LAN needs no route back.
+ * </ul>
  */
 public final class NatTable implements AutoCloseable {
     public static final String NAME = "onlink-nat";
@@ -44,6 +53,20 @@ public final class NatTable implements AutoCloseable {
     private static final String BASE = "postrouting";
     private static final String FROM_SUBNET = "from_subnet";
     private static final String TO_OVERLAY = "to_overlay";
+    private static final String TO_LAN = "to_lan";
+    private static final String TO_REMOTE_LAN = "to_remote_lan";
+    private static final String INTO_MESH = "into_mesh";
+    private static final String AS_TUNNEL = "as_tunnel";
+    /** Before connection tracking, which gives replies to a published port their loopback address back. */
+    private static final NftLayout.Chain FROM_BRIDGE =
+            new NftLayout.Chain("from_bridge", NftUapi.NF_INET_PRE_ROUTING, -300);
+
+    private static final Prefix LOOPBACK = Prefix.parse("127.0.0.0/8");
+    /** {@code include/uapi/linux/rtnetlink.h}. */
+    private static final int RTN_LOCAL = 2;
+
+    private static final NftMatch DNAT =
+            ANY.then(loadStatus(), maskU32(NftUapi.IPS_DST_NAT), compareU32(Comparison.NEQ, 0));
 
     /** With br_netfilter, packets between two ports of the bridge pass this table too. */
     private static final List<Prefix> NOT_ROUTED = List.of(
@@ -54,42 +77,89 @@ public final class NatTable implements AutoCloseable {
 
     private final NetlinkConnection connection;
     private final NftReader reader;
+    private final NatScope scope;
     private final NftTable content;
 
-    /**
-     * Connects to nf_tables in the calling thread's network namespace. Changes nothing.
-     *
-     * @param subnets this node's subnets, at most 64
-     * @param overlay the prefixes of the mesh, at most 64
-     */
-    public NatTable(List<Prefix> subnets, List<Prefix> overlay) throws KernelException {
+    /** Connects to nf_tables in the calling thread's network namespace. Changes nothing. */
+    public NatTable(NatScope scope) throws KernelException {
+        this.scope = scope;
         connection = new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
         reader = new NftReader(connection, NftUapi.NFPROTO_INET, NAME, true);
         content = new NftTable(
-                List.of(new NftLayout.Chain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY)),
-                List.of(FROM_SUBNET, TO_OVERLAY),
+                List.of(new NftLayout.Chain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY), FROM_BRIDGE),
+                List.of(FROM_SUBNET, TO_OVERLAY, TO_LAN, TO_REMOTE_LAN, INTO_MESH, AS_TUNNEL),
                 Map.of(),
-                rules(subnets, overlay),
+                rules(scope),
                 List.of());
     }
 
-    private static List<NftRule> rules(List<Prefix> subnets, List<Prefix> overlay) {
+    private static List<NftRule> rules(NatScope scope) {
         List<NftRule> rules = new ArrayList<>();
         BiConsumer<String, NftMatch> add = (chain, match) -> rules.add(new NftRule(chain, match.steps()));
+        addToLans(scope, add);
+        addFromSubnets(scope, add);
+        addIntoMesh(scope, add);
+        if (!scope.bridge().isEmpty()) {
+            // With route_localnet on the bridge, workloads could otherwise reach the services on this host's loopback.
+            NftMatch fromBridge = ANY.named(NftUapi.NFT_META_IIFNAME, scope.bridge());
+            add.accept(FROM_BRIDGE.name(), to(fromBridge, LOOPBACK).then(NftLayout.DROP));
+            add.accept(
+                    FROM_BRIDGE.name(),
+                    within(fromBridge, NftMatch.source(Family.IPV4, 0), LOOPBACK)
+                            .then(NftLayout.DROP));
+        }
+        return rules;
+    }
+
+    private static void addToLans(NatScope scope, BiConsumer<String, NftMatch> add) {
+        for (Prefix lan : scope.lans()) {
+            add.accept(BASE, to(from(lan), lan).accept());
+            add.accept(BASE, to(ANY, lan).then(jump(TO_LAN)));
+        }
+        if (!scope.lans().isEmpty()) {
+            scope.mesh().forEach(prefix -> add.accept(TO_LAN, from(prefix).then(masquerade())));
+        }
+    }
+
+    private static void addFromSubnets(NatScope scope, BiConsumer<String, NftMatch> add) {
         // A pod that reaches itself through IPVS needs the masquerading of kube-proxy, but has no DNAT status.
-        subnets.forEach(subnet -> add.accept(BASE, to(from(subnet), subnet).accept()));
-        subnets.forEach(subnet -> add.accept(BASE, from(subnet).then(goTo(FROM_SUBNET))));
-        overlay.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).then(goTo(TO_OVERLAY))));
+        scope.subnets()
+                .forEach(subnet -> add.accept(BASE, to(from(subnet), subnet).accept()));
+        scope.subnets().forEach(subnet -> add.accept(BASE, from(subnet).then(goTo(FROM_SUBNET))));
+        scope.overlay()
+                .forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).then(goTo(TO_OVERLAY))));
+        // Without a gateway, the default route may lead to such a LAN.
+        scope.remoteLans()
+                .forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).then(jump(TO_REMOTE_LAN))));
+        scope.links().forEach(link -> add.accept(TO_REMOTE_LAN, through(link).then(jump(TO_OVERLAY))));
         NOT_ROUTED.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).accept()));
         add.accept(FROM_SUBNET, ANY.then(masquerade()));
         // Published ports and Kubernetes services need their own masquerading when a container connects to itself.
-        NftMatch translated = ANY.then(loadStatus(), maskU32(NftUapi.IPS_DST_NAT), compareU32(Comparison.NEQ, 0));
-        add.accept(TO_OVERLAY, translated.accept());
+        add.accept(TO_OVERLAY, DNAT.accept());
         for (Family family : Family.values()) {
             NftExpression keep = sourceNat(NftMatch.protocol(family));
             add.accept(TO_OVERLAY, ANY.of(family).then(NftMatch.source(family, 0), keep));
         }
-        return rules;
+    }
+
+    private static void addIntoMesh(NatScope scope, BiConsumer<String, NftMatch> add) {
+        scope.links().forEach(link -> add.accept(BASE, through(link).then(goTo(INTO_MESH))));
+        add.accept(INTO_MESH, DNAT.then(goTo(AS_TUNNEL)));
+        add.accept(INTO_MESH, ANY.then(loadSourceType(), compareU32(Comparison.EQ, RTN_LOCAL), goTo(AS_TUNNEL)));
+        for (Prefix prefix : scope.mesh()) {
+            prefix.family().among(scope.subnets()).stream()
+                    .limit(1)
+                    .forEach(own -> add.accept(
+                            AS_TUNNEL,
+                            to(ANY, prefix)
+                                    .then(
+                                            constant(own.tunnelAddress().bytes()),
+                                            sourceNat(NftMatch.protocol(prefix.family())))));
+        }
+    }
+
+    private static NftMatch through(String link) {
+        return ANY.named(NftUapi.NFT_META_OIFNAME, link);
     }
 
     private static NftMatch from(Prefix prefix) {
@@ -120,6 +190,21 @@ public final class NatTable implements AutoCloseable {
         return true;
     }
 
+    /**
+     * Makes the table apply to flows that began before it. The kernel keeps its first decision as long as packets come, also if
+     * nobody can answer them.
+     *
+     * @return the number of flows without an answer that the kernel has forgotten
+     */
+    public int restartUnanswered() throws KernelException {
+        return Conntrack.deleteUnanswered(connection, scope::concerns);
+    }
+
+    /** Whether Podman has rules in a table of its own, as it has from netavark 1.16 on. */
+    public boolean seesPodman() throws KernelException {
+        return new NftReader(connection, NftUapi.NFPROTO_INET, "netavark", true).exists();
+    }
+
     /** Fails if the kernel would refuse the table. Changes nothing. */
     public void probe() throws KernelException {
         transact("write", NAME + "-trial", batch -> {
@@ -130,7 +215,7 @@ public final class NatTable implements AutoCloseable {
 
     /** Removes the table; returns whether there was one. A kernel without nf_tables has none. */
     public static boolean remove() throws KernelException {
-        try (NatTable table = new NatTable(List.of(), List.of())) {
+        try (NatTable table = new NatTable(NatScope.NONE)) {
             boolean exists = table.exists();
             if (exists) {
                 table.transact("remove", NAME, NftBatch::delete);
@@ -163,7 +248,7 @@ public final class NatTable implements AutoCloseable {
             NetlinkError error = refusal.get().error();
             if (error.errno() == Errno.ENOENT || error.errno() == Errno.EOPNOTSUPP) {
                 throw new KernelException(
-                        "this kernel has no NAT for nftables; run 'modprobe -a nft_chain_nat nft_nat nft_masq nft_ct',"
+                        "this kernel has no NAT for nftables; run 'modprobe -a nft_chain_nat nft_nat nft_masq nft_ct nft_fib_inet',"
                                 + " or install the kernel's extra modules",
                         Errno.name(error.errno()));
             }

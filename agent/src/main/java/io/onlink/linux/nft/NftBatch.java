@@ -68,9 +68,19 @@ final class NftBatch {
         MessageWriter writer = connection.request((int) bytes);
         NftBatch batch = new NftBatch(writer, family, table);
         content.accept(batch);
-        return connection.execute(batch.end(), message -> null).entrySet().stream()
-                .findFirst()
-                .map(error -> new Refusal(writer.type(error.getKey()), error.getValue()));
+        try {
+            return connection.execute(batch.end(), message -> null).entrySet().stream()
+                    .findFirst()
+                    .map(error -> new Refusal(writer.type(error.getKey()), error.getValue()));
+        } catch (KernelException e) {
+            throw !e.errno().equals("EMSGSIZE")
+                    ? e
+                    : new KernelException(
+                            "the rules of the table " + table
+                                    + " exceed the send buffer that a user namespace may have; outside it, run 'sysctl -w net.core.wmem_max="
+                                    + 2 * bytes + "'",
+                            e.errno());
+        }
     }
 
     /** Upper limit for the length of {@link #rewrite}, in bytes. */
@@ -315,7 +325,7 @@ final class NftBatch {
         rule(NftLayout.peerRule(peer, prefixes, setId));
     }
 
-    private void rule(NftRule rule) {
+    void rule(NftRule rule) {
         rule.write(start(NftUapi.NFT_MSG_NEWRULE, Uapi.NLM_F_CREATE | Uapi.NLM_F_APPEND)
                 .text(NftUapi.NFTA_RULE_CHAIN, rule.chain()));
     }

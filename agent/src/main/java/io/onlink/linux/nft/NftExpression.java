@@ -67,12 +67,23 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
 
     /** Loads a number into the first register, in host byte order. */
     static NftExpression constant(int value) {
+        return constant(inHostOrder(value));
+    }
+
+    static NftExpression constant(byte[] value) {
         return new NftExpression(
                 "immediate",
                 message -> message.be32(NftUapi.NFTA_IMMEDIATE_DREG, NftUapi.NFT_REG_1)
-                        .nest(
-                                NftUapi.NFTA_IMMEDIATE_DATA,
-                                data -> data.bytes(NftUapi.NFTA_DATA_VALUE, inHostOrder(value))));
+                        .nest(NftUapi.NFTA_IMMEDIATE_DATA, data -> data.bytes(NftUapi.NFTA_DATA_VALUE, value)));
+    }
+
+    /** Loads the type of the packet's source address ({@code RTN_*}) into the first register. */
+    static NftExpression loadSourceType() {
+        return new NftExpression(
+                "fib",
+                message -> message.be32(NftUapi.NFTA_FIB_DREG, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_FIB_RESULT, NftUapi.NFT_FIB_RESULT_ADDRTYPE)
+                        .be32(NftUapi.NFTA_FIB_FLAGS, NftUapi.NFTA_FIB_F_SADDR));
     }
 
     /** Applies a mask, given in hexadecimal, to the first register. */

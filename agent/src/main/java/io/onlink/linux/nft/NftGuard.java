@@ -108,8 +108,10 @@ public final class NftGuard implements Guard {
 
     private static Datagrams connect() throws KernelException {
         NetlinkSocket socket = NetlinkConnection.connect(Uapi.NETLINK_NETFILTER);
-        // A transaction must fit one datagram. SO_SNDBUFFORCE needs CAP_NET_ADMIN, as do all changes of nf_tables.
-        socket.option(Uapi.SOL_SOCKET, Uapi.SO_SNDBUFFORCE, MAX_TRANSACTION_BYTES);
+        // A transaction must fit one datagram. In a user namespace, only SO_SNDBUF is allowed, up to net.core.wmem_max.
+        if (socket.option(Uapi.SOL_SOCKET, Uapi.SO_SNDBUFFORCE, MAX_TRANSACTION_BYTES) < 0) {
+            socket.option(Uapi.SOL_SOCKET, Uapi.SO_SNDBUF, MAX_TRANSACTION_BYTES);
+        }
         return socket;
     }
 

@@ -17,6 +17,7 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
 import io.onlink.route.Outer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -43,6 +44,19 @@ record NftMatch(List<NftExpression> steps) {
     /** Packets that arrive on a link with this name or kind. */
     static NftMatch link(LinkProperty property, String value) {
         return ANY.then(inputLink(property), compareLink(Comparison.EQ, value));
+    }
+
+    /**
+     * Compares the name of a link as iptables does.
+     *
+     * @param key {@code NFT_META_IIFNAME} or {@code NFT_META_OIFNAME}
+     * @param name a final {@code +} stands for any ending
+     */
+    NftMatch named(int key, String name) {
+        String bytes = name.endsWith("+") ? name.substring(0, name.length() - 1) : name + "\0";
+        return then(
+                loadMeta(key),
+                compare(Comparison.EQ, HexFormat.of().formatHex(bytes.getBytes(StandardCharsets.UTF_8))));
     }
 
     /** Loads the source address of an IP header that starts {@code offset} bytes after the first one. */

@@ -351,6 +351,32 @@ final class NftReader {
         return rules;
     }
 
+    /** Whether the table has a chain of this name. */
+    boolean hasChain(String name) throws KernelException {
+        request(NftUapi.NFT_MSG_GETCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, name);
+        return get(message -> true).isPresent();
+    }
+
+    /** Whether a chain has exactly these rules. */
+    boolean hasRules(String chain, List<NftRule> wanted) throws KernelException {
+        return rules(chain).getOrDefault(chain, List.of()).stream()
+                .map(NftReader::canonical)
+                .toList()
+                .equals(wanted.stream().map(NftRule::canonical).toList());
+    }
+
+    /** The handles of the rules in the chain of {@code ending} that end with its expressions. */
+    List<byte[]> handles(NftRule ending) throws KernelException {
+        String wanted = ending.canonical();
+        request(NftUapi.NFT_MSG_GETRULE, Uapi.NLM_F_DUMP).text(NftUapi.NFTA_RULE_CHAIN, ending.chain());
+        return dump(NftUapi.NFT_MSG_NEWRULE, message -> {
+            AttributeReader rule = message.attributes(NftUapi.NFGENMSG_BYTES);
+            boolean matches = rule.find(NftUapi.NFTA_RULE_EXPRESSIONS)
+                    && canonical(rule.bytes()).endsWith(wanted);
+            return matches && rule.find(NftUapi.NFTA_RULE_HANDLE) ? rule.bytes() : null;
+        });
+    }
+
     /** The rule in the form of {@link NftRule#canonical}. */
     private static String canonical(byte[] rule) {
         try {

@@ -126,6 +126,9 @@ public final class NftUapi {
     public static final int NFTA_NAT_REG_ADDR_MIN = 3;
     public static final int NFTA_NAT_REG_ADDR_MAX = 4;
     public static final int NFTA_NAT_FLAGS = 7;
+    public static final int NFTA_FIB_DREG = 1;
+    public static final int NFTA_FIB_RESULT = 2;
+    public static final int NFTA_FIB_FLAGS = 3;
     public static final int NFTA_TARGET_NAME = 1;
     public static final int NFTA_MATCH_NAME = 1;
     public static final int NFTA_MATCH_REV = 2;
@@ -151,6 +154,8 @@ public final class NftUapi {
     public static final int NFT_CT_STATE = 0;
     public static final int NFT_CT_STATUS = 2;
     public static final int NFT_NAT_SNAT = 0;
+    public static final int NFT_FIB_RESULT_ADDRTYPE = 3;
+    public static final int NFTA_FIB_F_SADDR = 1;
     public static final int NFT_REG_VERDICT = 0;
     public static final int NFT_REG_1 = 1;
     public static final int NFT_REG_4 = 4;
@@ -170,6 +175,7 @@ public final class NftUapi {
     public static final int NFT_META_IIFKIND = 26;
 
     // netfilter/nf_conntrack_common.h, netfilter/nf_nat.h
+    public static final int IPS_SEEN_REPLY = 1 << 1;
     public static final int IPS_DST_NAT = 1 << 5;
     public static final int NF_NAT_RANGE_MAP_IPS = 1;
 

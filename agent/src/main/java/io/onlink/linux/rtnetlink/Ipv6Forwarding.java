@@ -12,7 +12,8 @@ import java.util.Optional;
 /** Turns IPv6 forwarding on without losing the host's default route (ip-sysctl.rst, {@code accept_ra}). */
 public final class Ipv6Forwarding {
     private static final String CONF = ProcFiles.IPV6 + "conf/";
-    private static final String ALL = CONF + "all/forwarding";
+    /** The switch for all links, with a name as for {@link ProcFiles#read}. */
+    public static final String ALL = CONF + "all/forwarding";
 
     private Ipv6Forwarding() {}
 

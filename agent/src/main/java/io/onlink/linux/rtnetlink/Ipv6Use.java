@@ -1,5 +1,6 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.inet.Ip;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
@@ -30,7 +31,7 @@ final class Ipv6Use {
         this.connection = connection;
     }
 
-    private record Address(int index, String text, boolean linkLocal, int protocol) {}
+    private record Address(int index, Ip ip, String text, boolean linkLocal, int protocol) {}
 
     private record Ipv6Route(Set<Integer> links, boolean hasNexthopObject, int protocol, String text) {
         /**
@@ -43,7 +44,7 @@ final class Ipv6Use {
     }
 
     /** Describes one IPv6 address or route of the link that another program added. Empty if there is none. */
-    Optional<String> of(int link) throws KernelException {
+    Optional<String> of(int link, Set<Ip> ours) throws KernelException {
         connection
                 .request()
                 .start(Uapi.RTM_GETADDR, Uapi.NLM_F_DUMP)
@@ -53,7 +54,7 @@ final class Ipv6Use {
         // Before Linux 5.18 the kernel does not mark its link-local addresses, so they all count as the kernel's.
         boolean hasIfaProto = addresses.stream().anyMatch(address -> address.protocol != 0);
         Optional<String> address = addresses.stream()
-                .filter(one -> one.index == link && one.protocol != Route.PROTOCOL)
+                .filter(one -> one.index == link && one.protocol != Route.PROTOCOL && !ours.contains(one.ip))
                 .filter(one -> !one.linkLocal || (hasIfaProto && one.protocol != Uapi.IFAPROT_KERNEL_LL))
                 .findFirst()
                 .map(one -> "address " + one.text);
@@ -93,7 +94,8 @@ final class Ipv6Use {
             protocol = attributes.type() == Uapi.IFA_PROTO ? attributes.u8() : protocol;
         }
         boolean linkLocal = message.u8(3) == Uapi.RT_SCOPE_LINK;
-        return new Address(message.u32(4), text(address, message.u8(1)), linkLocal, protocol);
+        String text = text(address, message.u8(1));
+        return new Address(message.u32(4), Ip.of(address), text, linkLocal, protocol);
     }
 
     private static @Nullable Ipv6Route ipv6Route(MessageReader message) throws NetlinkException {

@@ -114,6 +114,10 @@ record KernelDump(
                                 .filter(link -> !link.forwards())
                                 .map(LinkMessage::name)
                                 .collect(Collectors.toSet()),
+                        links.stream()
+                                .filter(link -> !link.carrier())
+                                .map(LinkMessage::name)
+                                .collect(Collectors.toSet()),
                         udpPorts),
                 altered,
                 groups,

@@ -14,6 +14,7 @@ import io.onlink.route.Change;
 import io.onlink.route.Failure;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HashSet;
@@ -193,7 +194,7 @@ final class LinkChanges {
      * <p>That can be a route through the link, directly or through a nexthop object; a route whose source is an address of
      * the link; a nexthop object; a link on top of it, such as a VLAN; a port of a bridge; or an IPv6 address or route.
      */
-    Optional<String> foreignUse(String link) throws KernelException {
+    Optional<String> foreignUse(String link, Set<Ip> ours) throws KernelException {
         OptionalInt index = index(link);
         if (index.isEmpty()) {
             return Optional.empty();
@@ -207,7 +208,7 @@ final class LinkChanges {
         Optional<String> use = route.map(found -> "route " + text(found));
         use = use.isPresent() ? use : foreignNexthop(oif);
         use = use.isPresent() ? use : stackedLink(oif);
-        return use.isPresent() ? use : new Ipv6Use(connection).of(oif);
+        return use.isPresent() ? use : new Ipv6Use(connection).of(oif, ours);
     }
 
     private Optional<String> stackedLink(int index) throws KernelException {
@@ -270,6 +271,9 @@ final class LinkChanges {
             request.bytes(Uapi.IFLA_ADDRESS, mac);
         }
         NetlinkError error = execute();
+        if (error == null && kind.equals("bridge")) {
+            refuseRouters(name);
+        }
         if (error == null || (error.errno() == Errno.EEXIST && index(name).isPresent())) {
             return null;
         }
@@ -279,6 +283,15 @@ final class LinkChanges {
             return new NetlinkError(error.errno(), text);
         }
         return error;
+    }
+
+    /** Before the bridge is up, so that no workload can become this host's IPv6 router. */
+    private static void refuseRouters(String bridge) {
+        try {
+            ProcFiles.write(ProcFiles.acceptRa(bridge), 0);
+        } catch (IOException e) {
+            // The kernel has no IPv6, or the check of the workloads' network reports it.
+        }
     }
 
     private @Nullable NetlinkError write(Change.WriteDevice write) throws KernelException {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind IFLA_INFO_KIND, such as ipip or bridge; empty for hardware
  * @param mtu IFLA_MTU in bytes
  * @param up IFF_UP
+ * @param carrier IFF_LOWER_UP
  * @param local local address of a tunnel link, otherwise 0.0.0.0
  * @param remote remote address of a tunnel link, otherwise 0.0.0.0
  * @param forwards its IPv4 sysctl {@code forwarding}; true for a link without IPv4
@@ -31,11 +32,14 @@ public record LinkMessage(
         String kind,
         int mtu,
         boolean up,
+        boolean carrier,
         Ipv4 local,
         Ipv4 remote,
         boolean forwards,
         Link.Tunnel tunnel) {
     private static final int IFLA_INET_CONF = 1;
+    /** {@code include/uapi/linux/if.h}. */
+    private static final int IFF_LOWER_UP = 1 << 16;
 
     /** {@code include/uapi/linux/ip.h}. */
     private static final int IPV4_DEVCONF_FORWARDING = 1;
@@ -68,18 +72,20 @@ public record LinkMessage(
             }
         }
         boolean up = (message.u32(8) & Uapi.IFF_UP) != 0;
+        boolean carrier = (message.u32(8) & IFF_LOWER_UP) != 0;
         boolean forwards = conf == null || setting(conf, IPV4_DEVCONF_FORWARDING) != 0;
         Device data = kind.data;
         if (data == null) {
             return new LinkMessage(
-                    message.u32(4), name, kind.name, mtu, up, Ipv4.ANY, Ipv4.ANY, forwards, Link.Tunnel.NONE);
+                    message.u32(4), name, kind.name, mtu, up, carrier, Ipv4.ANY, Ipv4.ANY, forwards, Link.Tunnel.NONE);
         }
         boolean ours = marked && name.startsWith(Device.PREFIX);
         Link.Tunnel tunnel = new Link.Tunnel(
                 data.header(),
                 ours ? Optional.of(data) : Optional.empty(),
                 conf != null && setting(conf, IPV4_DEVCONF_RP_FILTER) == RP_FILTER_LOOSE);
-        return new LinkMessage(message.u32(4), name, kind.name, mtu, up, data.local(), data.remote(), forwards, tunnel);
+        return new LinkMessage(
+                message.u32(4), name, kind.name, mtu, up, carrier, data.local(), data.remote(), forwards, tunnel);
     }
 
     /** The contents of IFLA_LINKINFO; data only for a tunnel. */

@@ -15,6 +15,8 @@ import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Links;
 import io.onlink.route.Route;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -156,8 +158,8 @@ public final class LinuxKernel implements Kernel, Links {
     }
 
     @Override
-    public Optional<String> foreignUse(String link) throws KernelException {
-        return links.foreignUse(link);
+    public Optional<String> foreignUse(String link, Set<Ip> ours) throws KernelException {
+        return links.foreignUse(link, ours);
     }
 
     /** The name of the link that packets to a destination use. Empty if the host has no route to it. */
@@ -179,6 +181,14 @@ public final class LinuxKernel implements Kernel, Links {
     /** Whether the kernel could decapsulate IPIP in UDP when this connection was opened. */
     public boolean hasUdpPorts() {
         return udpPorts != null;
+    }
+
+    /** Whether a new connection would have them, because the module fou is loaded. Any thread. */
+    public static boolean hasUdpPortsNow() {
+        // The question alone would make the kernel run modprobe.
+        try (UdpPorts ports = Files.exists(Path.of("/sys/module/fou")) ? UdpPorts.open() : null) {
+            return ports != null;
+        }
     }
 
     /** Counters of requests and errors. Can be read from any thread. */

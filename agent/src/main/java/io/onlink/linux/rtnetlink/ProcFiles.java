@@ -23,7 +23,11 @@ import java.util.stream.Stream;
 
 /** Reads and writes files in /proc (proc(5)). They show the calling thread's network namespace. */
 public final class ProcFiles {
-    private static final Path IPV4 = Path.of("/proc/sys/net/ipv4");
+    /** In a container /proc/sys is read-only, but the host's /proc/sys/net can be mounted below /host. */
+    private static final Path IPV4 = Optional.of(Path.of("/host/proc/sys/net/ipv4"))
+            .filter(ipv4 -> Files.isWritable(ipv4.resolve("ip_forward")))
+            .orElse(Path.of("/proc/sys/net/ipv4"));
+
     private static final Path FORWARD = IPV4.resolve("ip_forward");
     private static final Path DEV = Path.of("/proc/thread-self/net/dev");
     private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
@@ -62,6 +66,16 @@ public final class ProcFiles {
     /** Writes a sysctl below {@code net.ipv4}. {@code name} is its path, as for {@link #read}. */
     public static void write(String name, int value) throws IOException {
         Files.writeString(IPV4.resolve(name), value + "\n", StandardOpenOption.WRITE);
+    }
+
+    /** The name of a link's {@code accept_ra}, as for {@link #read}. */
+    public static String acceptRa(String link) {
+        return IPV6 + "conf/" + link + "/accept_ra";
+    }
+
+    /** Whether this process may switch forwarding. */
+    public static boolean isWritable() {
+        return Files.isWritable(FORWARD);
     }
 
     /** The name for sysctl(8). A dot in a link's name becomes a slash: {@code net.ipv4.conf.eth0/7.rp_filter}. */

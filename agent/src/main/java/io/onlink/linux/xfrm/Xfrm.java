@@ -49,7 +49,8 @@ public final class Xfrm implements EspKernel, AutoCloseable {
                             ? e
                             : new KernelException(
                                     "this kernel has no ESP with AES-GCM (" + e.errno()
-                                            + "); run 'modprobe -a xfrm_user esp4 gcm seqiv', or set encrypt to off",
+                                            + "); run 'modprobe -a xfrm_user esp4 gcm seqiv', or set encrypt to off."
+                                            + " If a file in /etc/modprobe.d blocks esp4 because of a security hole, update the kernel before you remove it",
                                     e.errno()));
         }
     }
@@ -74,14 +75,14 @@ public final class Xfrm implements EspKernel, AutoCloseable {
             return false;
         }
         try (Xfrm xfrm = open();
-                SegmentLimit limit = SegmentLimit.open()) {
+                Segmentation segmentation = Segmentation.open()) {
             for (EspPolicy policy : xfrm.policies()) {
                 xfrm.delete(policy);
             }
             for (EspState state : xfrm.states().keySet()) {
                 xfrm.delete(state);
             }
-            limit.set(List.of(tunnel), false);
+            segmentation.offload(List.of(tunnel), true);
         }
         return true;
     }

@@ -7,6 +7,7 @@ import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
 import io.onlink.route.GuardRule;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Plan;
 import io.onlink.route.Via;
 import io.onlink.route.Way;
@@ -39,7 +40,7 @@ record Direct(Ipv4 source, boolean encrypts) implements Carrier {
     }
 
     @Override
-    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         if (!isOffered(peer)) {
             return Optional.empty();
         }

@@ -10,6 +10,7 @@ import io.onlink.route.Device;
 import io.onlink.route.GuardRule;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Plan;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.Trial;
@@ -42,15 +43,14 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback) im
     }
 
     @Override
-    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         if (!peer.features().contains(Feature.UDP)) {
             return Optional.empty();
         }
-        Device device =
-                new Device(Device.name('u', peer.name()), "ipip", nodeIp, peer.nodeIp(), 0, Outer.FOU.port(), header);
+        Device device = new Device(links.name('u', peer), "ipip", nodeIp, peer.nodeIp(), 0, Outer.FOU.port(), header);
         boolean wanted = fallback
                 ? facts.blocked(peer.name(), Family.IPV4)
-                        || routedLinks.contains(device.name())
+                        || links.isRouted(device.name())
                         || (facts.trial(peer.name(), Family.IPV4, FORMAT.id()).passes()
                                 && facts.trial(peer.name(), Family.IPV4, SharedIpip.FORMAT.id()) != Trial.STABLE)
                 : always || peer.features().contains(Feature.UDP_ALWAYS);

@@ -9,6 +9,7 @@ import io.onlink.route.Carrier;
 import io.onlink.route.Device;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Way;
 import java.util.Optional;
 import java.util.Set;
@@ -31,9 +32,9 @@ record PeerGre(Ipv4 nodeIp, long key, OuterHeader header) implements Carrier {
     }
 
     @Override
-    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
-        Device device = new Device(
-                Device.name(key == 0 ? 'g' : 'k', peer.name()), "gre", nodeIp, peer.nodeIp(), key, 0, header);
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
+        Device device =
+                new Device(links.name(key == 0 ? 'g' : 'k', peer), "gre", nodeIp, peer.nodeIp(), key, 0, header);
         return peer.features().contains(Feature.GRE) ? Optional.of(Way.through(this, device)) : Optional.empty();
     }
 }

@@ -6,10 +6,10 @@ import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
 import io.onlink.route.Device;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.Way;
 import java.util.Optional;
-import java.util.Set;
 
 /** IPIP through a link for each peer. The packets are those of the shared tunnel, so every agent receives them. */
 record PeerIpip(Ipv4 nodeIp, OuterHeader header) implements Carrier {
@@ -19,9 +19,9 @@ record PeerIpip(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     }
 
     @Override
-    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
-        return Optional.of(Way.through(
-                this, new Device(Device.name('i', peer.name()), "ipip", nodeIp, peer.nodeIp(), 0, 0, header)));
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
+        return Optional.of(
+                Way.through(this, new Device(links.name('i', peer), "ipip", nodeIp, peer.nodeIp(), 0, 0, header)));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.onlink.route.Carrier;
 import io.onlink.route.Device;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Way;
 import java.util.Optional;
 import java.util.Set;
@@ -28,8 +29,8 @@ record PeerSit(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     }
 
     @Override
-    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
-        Device device = new Device(Device.name('s', peer.name()), "sit", nodeIp, peer.nodeIp(), 0, 0, header);
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
+        Device device = new Device(links.name('s', peer), "sit", nodeIp, peer.nodeIp(), 0, 0, header);
         return peer.features().contains(Feature.SIT) ? Optional.of(Way.through(this, device)) : Optional.empty();
     }
 }

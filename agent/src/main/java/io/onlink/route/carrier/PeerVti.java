@@ -9,6 +9,7 @@ import io.onlink.route.Carrier;
 import io.onlink.route.Device;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Way;
 import java.util.Optional;
 import java.util.Set;
@@ -28,9 +29,9 @@ record PeerVti(Ipv4 nodeIp) implements Carrier {
     }
 
     @Override
-    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         Device device = new Device(
-                Device.name('v', peer.name()),
+                links.name('v', peer),
                 "vti",
                 nodeIp,
                 peer.nodeIp(),

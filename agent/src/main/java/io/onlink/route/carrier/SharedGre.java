@@ -9,6 +9,7 @@ import io.onlink.route.Device;
 import io.onlink.route.GuardRule;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Plan;
 import io.onlink.route.Via;
 import io.onlink.route.Way;
@@ -27,7 +28,7 @@ record SharedGre(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     }
 
     @Override
-    public Optional<Way> to(Peer peer, PathFacts facts, Set<String> routedLinks) {
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         return Optional.of(Way.of(this, peer.nodeIp(), new Via(DEVICE.name(), Via.Form.ENCAP, nodeIp, header)));
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.StartupException;
 import io.onlink.host.restore.OriginalState;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
@@ -98,7 +99,7 @@ class HostSetupTest {
         } else {
             assertThatThrownBy(check)
                     .hasMessage("subnet: 10.42.1.0/24 overlaps the underlay network " + network
-                            + " on eth0; choose a subnet outside it");
+                            + " on eth0; choose a subnet outside it, and offer that network with the setting lan");
         }
     }
 
@@ -138,7 +139,7 @@ class HostSetupTest {
             }
 
             @Override
-            public Optional<String> foreignUse(String name) {
+            public Optional<String> foreignUse(String name, Set<Ip> ours) {
                 return route.isEmpty() ? Optional.empty() : Optional.of(route);
             }
         };

@@ -67,6 +67,11 @@ class CleanupTest {
                 }
 
                 @Override
+                boolean hasForeignNat() {
+                    return false;
+                }
+
+                @Override
                 boolean removeEncryption() {
                     return false;
                 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.onlink.Commands;
 import io.onlink.inet.Prefix;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +17,7 @@ class ContainerRuntimeTest {
 
     static Network network(String... subnets) {
         List<Prefix> overlay = List.of(Prefix.parse("10.42.0.0/16"), Prefix.parse("fd42::/16"));
-        return new Network("mybr0", Arrays.stream(subnets).map(Prefix::parse).toList(), overlay, 1446, true);
+        return new Network("mybr0", Arrays.stream(subnets).map(Prefix::parse).toList(), overlay, 1446, true, false);
     }
 
     @Test
@@ -35,27 +36,38 @@ class ContainerRuntimeTest {
         assertThat(IPV6.environment()).startsWith("MESH_SUBNET=\nMESH_GATEWAY=\nMESH_OVERLAY=\n");
     }
 
+    /** What the script asks of a Docker that has this version, and a network with this label. */
+    private static String calls(Network network, String version, String label) throws Exception {
+        String fakes = "docker() { case $2 in --format) echo " + version + ";; inspect) [ -n '" + label
+                + "' ] && echo '" + label + "';; *) echo docker $* >&3;; esac; }\n"
+                + "iptables() { [ $1 != -C ] && echo iptables $* >&3; }; ip6tables() { [ $1 != -C ] && echo ip6tables $* >&3; }\nexec 3>&1 >/dev/null\n";
+        return Commands.output(fakes + ContainerRuntime.DOCKER.text(network), "sh");
+    }
+
     @Test
-    void dockerAcceptsPeersAndDoesNotMasquerade() {
-        assertThat(ContainerRuntime.DOCKER.text(IPV4)).endsWith("""
-                docker network create \\
-                  --subnet 10.42.1.0/24 --gateway 10.42.1.1 \\
-                  -o com.docker.network.bridge.name=mybr0 \\
-                  -o com.docker.network.driver.mtu=1446 \\
-                  -o com.docker.network.bridge.enable_ip_masquerade=false \\
-                  -o com.docker.network.bridge.gateway_mode_ipv4=nat-unprotected \\
-                  onlink
-                """);
-        assertThat(ContainerRuntime.DOCKER.text(IPV6))
+    void dockerAcceptsPeersAndDoesNotMasquerade() throws Exception {
+        assertThat(calls(IPV4, "28.0.1", ""))
+                .isEqualTo(
+                        "docker network create --subnet 10.42.1.0/24 --gateway 10.42.1.1"
+                                + " -o com.docker.network.bridge.name=mybr0 -o com.docker.network.driver.mtu=1446 -o com.docker.network.bridge.enable_ip_masquerade=false"
+                                + " -o com.docker.network.bridge.gateway_mode_ipv4=nat-unprotected --label onlink=10.42.1.0/24 mybr0 1446 open onlink\n");
+        assertThat(calls(IPV6, "29.1.0", ""))
                 .contains("--ipv4=false --ipv6", "gateway_mode_ipv6=")
                 .doesNotContain("gateway_mode_ipv4");
     }
 
     @Test
-    void olderDockerGetsFirewallRulesInstead() {
-        assertThat(ContainerRuntime.DOCKER_27.text(BOTH))
-                .doesNotContain("gateway_mode")
-                .endsWith("""
+    void dockerNetworkIsReplacedOnlyIfItDiffers() throws Exception {
+        assertThat(calls(IPV4, "28.0.1", "10.42.1.0/24 mybr0 1446 open")).isEmpty();
+        assertThat(calls(IPV4, "28.0.1", "10.42.1.0/24 mybr0 1446"))
+                .startsWith("docker network rm onlink\ndocker network create ");
+    }
+
+    @Test
+    void olderDockerGetsFirewallRulesInstead() throws Exception {
+        assertThat(calls(new Network("mybr0", IPV4.subnets(), IPV4.overlay(), 1446, true, true), "20.10.24+dfsg1", ""))
+                .doesNotContain("gateway_mode", "iptables");
+        assertThat(calls(BOTH, "27.5.1", "")).doesNotContain("gateway_mode").endsWith("""
                 iptables -I DOCKER-USER -s 10.42.0.0/16 -o mybr0 -j ACCEPT
                 ip6tables -I FORWARD -s fd42::/16 -o mybr0 -j ACCEPT
                 """);
@@ -80,8 +92,8 @@ class ContainerRuntimeTest {
 
     @Test
     void unsuitableSettingsAreNamed() {
-        Network withoutBridge = new Network("", IPV4.subnets(), IPV4.overlay(), 1446, true);
-        Network withoutNat = new Network("mybr0", IPV4.subnets(), IPV4.overlay(), 1446, false);
+        Network withoutBridge = new Network("", IPV4.subnets(), IPV4.overlay(), 1446, true, false);
+        Network withoutNat = new Network("mybr0", IPV4.subnets(), IPV4.overlay(), 1446, false, false);
         assertThat(ContainerRuntime.CNI.objection(withoutBridge).orElseThrow()).contains("bridge: mybr0");
         assertThat(ContainerRuntime.PODMAN.objection(withoutNat).orElseThrow()).contains("masquerade: true");
         assertThat(ContainerRuntime.DOCKER_27.objection(IPV6).orElseThrow()).contains("Docker 28");

@@ -7,8 +7,13 @@ import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.host.restore.Cleanup;
+import io.onlink.host.restore.OriginalState;
 import io.onlink.host.workload.NetworkSetup.Stage;
+import io.onlink.inet.Ipv4;
 import io.onlink.linux.Namespace;
+import io.onlink.linux.rtnetlink.Ipv6Forwarding;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.route.TunnelSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("netns")
 class NetworkSetupTest {
@@ -45,9 +52,81 @@ class NetworkSetupTest {
                 "--state-dir=" + directory));
         Config config =
                 new ConfigReader().read(all, Map.of("ONLINK_CONFIG", "/dev/null", "ONLINK_CNI", cni.toString()));
-        try (NetworkSetup setup = new NetworkSetup(config)) {
-            return setup.apply(Network.of(config, config.subnets(), mtu), stage);
+        TunnelSettings links =
+                new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true);
+        try (NetworkSetup setup = new NetworkSetup(config, links, OriginalState.in(directory.resolve("notes")));
+                LinuxKernel kernel = LinuxKernel.open("tunl0")) {
+            return setup.apply(
+                    Network.of(config, config.subnets(), mtu), kernel.dump().links(), stage);
         }
+    }
+
+    @Test
+    void chainedPluginStays() throws Exception {
+        Namespace.inside(() -> {
+            apply(Stage.READY, 1446);
+            String chained = Files.readString(conflist)
+                    .replace("true}}\n", "true}},\n\t{\"type\": \"istio-cni\", \"log\": null}\n");
+            Files.writeString(conflist, chained);
+            assertThat(apply(Stage.READY, 1446).problems()).isEmpty();
+            assertThat(conflist).hasContent(chained);
+            apply(Stage.READY, 1346);
+            assertThat(conflist).content().contains("\"mtu\":1346", "{\"type\":\"istio-cni\",\"log\":null}]");
+        });
+    }
+
+    @Test
+    void copyOfOurFileCountsWhileItIsCurrent() throws Exception {
+        Namespace.inside(() -> {
+            apply(Stage.READY, 1446);
+            Path copy = Files.copy(conflist, cni.resolve("02-istio-cni.conflist"));
+            assertThat(apply(Stage.READY, 1446).problems()).isEmpty();
+            Files.writeString(copy, Files.readString(copy).replace("10.42.1.", "10.42.9."));
+            assertThat(apply(Stage.READY, 1446).problems())
+                    .singleElement()
+                    .asString()
+                    .contains("other addresses than this node's");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.42.1.1/24, 0", "192.0.2.7/24, 1"})
+    void onlyAnUplinkBridgeHearsRouters(String address, String acceptRa) throws Exception {
+        Namespace.inside(() -> {
+            run("ip link add mybr0 type bridge");
+            run("ip address add " + address + " dev mybr0");
+            apply(Stage.READY, 1446);
+            assertThat(run("sysctl -n net.ipv6.conf.mybr0.accept_ra")).isEqualTo(acceptRa);
+        });
+    }
+
+    @Test
+    void laterUplinkHearsItsRouter() throws Exception {
+        Namespace.inside(() -> {
+            run("ip link add eth7 link far type macvlan");
+            apply(Stage.READY, 1446);
+            assertThat(run("sysctl -n net.ipv6.conf.eth7.accept_ra")).isEqualTo("1");
+            OriginalState.in(directory.resolve("notes")).noteSysctl(Ipv6Forwarding.ALL, 0);
+            apply(Stage.READY, 1446);
+            assertThat(run("sysctl -n net.ipv6.conf.eth7.accept_ra net.ipv6.conf.far.accept_ra"))
+                    .isEqualTo("2\n1");
+        });
+    }
+
+    @Test
+    void loopbackIsRoutedForPodmanOnly() throws Exception {
+        Namespace.inside(() -> {
+            run("ip link add mybr0 type bridge");
+            apply(Stage.READY, 1446, "--masquerade=true");
+            assertThat(run("sysctl -n net.ipv4.conf.mybr0.route_localnet"))
+                    .isEqualTo(Files.exists(ContainerRuntime.PODMAN_FILE) ? "1" : "0");
+            run("nft add table inet netavark");
+            apply(Stage.READY, 1346, "--masquerade=true");
+            assertThat(run("sysctl -n net.ipv4.conf.mybr0.route_localnet")).isEqualTo("1");
+            assertThat(run("nft list chain inet onlink-nat from_bridge"))
+                    .contains("iifname \"mybr0\" ip daddr 127.0.0.0/8 drop");
+            assertThat(directory.resolve("podman.json")).content().contains("\"mtu\": \"1346\"");
+        });
     }
 
     @Test
@@ -105,7 +184,7 @@ class NetworkSetupTest {
             assertThat(Cleanup.workloads(new AgentLocation(directory, directory, "tunl0")))
                     .isZero();
             assertThat(cni).isEmptyDirectory();
-            assertThat(directory.toFile().list()).containsExactly("net.d");
+            assertThat(directory.toFile().list()).containsExactlyInAnyOrder("net.d", "podman.json");
             assertThat(run("nft list tables")).isEmpty();
         });
     }

@@ -158,7 +158,8 @@ class RoundTripTest {
         MessageReader message = Fixture.read(Arrays.copyOf(buffer.array(), writer.length()));
         assertThat(message.next()).isTrue();
         assertThat(LinkMessage.decode(message))
-                .isEqualTo(new LinkMessage(0, name, "ipip", 0, false, Ipv4.ANY, Ipv4.ANY, true, Link.Tunnel.NONE));
+                .isEqualTo(
+                        new LinkMessage(0, name, "ipip", 0, false, false, Ipv4.ANY, Ipv4.ANY, true, Link.Tunnel.NONE));
     }
 
     @Test

@@ -22,6 +22,16 @@ class NatTableTest {
     private static final List<Prefix> SUBNETS = List.of(Prefix.parse("10.42.1.0/25"), Prefix.parse("fd42:1::/64"));
     private static final List<Prefix> OVERLAY = List.of(Prefix.parse("10.42.0.0/15"), Prefix.parse("fd42::/16"));
 
+    private static NatScope scope(List<Prefix> subnets, List<Prefix> overlay) {
+        return new NatScope(
+                subnets,
+                overlay,
+                List.of(Prefix.parse("192.168.75.0/24")),
+                List.of(Prefix.parse("192.168.0.0/16")),
+                List.of("tunl1", "ol-+"),
+                "mybr0");
+    }
+
     /** Another program translates all packets to 192.0.2.99 or 2001:db8::99, and has a service at 10.96.0.1. */
     private static final String OTHER_RULES = """
             table inet other {
@@ -40,6 +50,14 @@ class NatTableTest {
         "10.42.1.200, 10.44.0.1,      192.0.2.99",
         "fd42:1::2,   fd42:2::2,      fd42:1::2",
         "fd42:1::2,   2001:db8:1::1,  2001:db8::1",
+        // From this host's own address: into the mesh, and to a part of the overlay that the default route leads to.
+        "192.0.2.7,   10.42.5.2,      10.42.1.0",
+        "2001:db8::7, fd42:5::2,      fd42:1::1",
+        "192.0.2.7,   10.43.2.2,      192.0.2.99",
+        // LANs: through a gateway, without one, and this node's own.
+        "10.42.1.2,   192.168.5.2,    10.42.1.2",
+        "10.42.1.2,   192.168.6.2,    192.0.2.1",
+        "10.42.2.2,   192.168.75.20,  192.0.2.1",
     })
     void destinationDecidesTheSource(String from, String to, String expected) throws Exception {
         Namespace.inside(() -> {
@@ -49,9 +67,12 @@ class NatTableTest {
                     address add %s dev lo nodad
                     route add 0.0.0.0/0 dev far
                     route add ::/0 dev far
+                    route add 10.42.5.0/24 dev tunl1
+                    route add 192.168.5.0/24 dev tunl1
+                    route add fd42:5::/64 dev tunl1
                     """.formatted(from));
             feed("nft -f -", OTHER_RULES.formatted(from.contains(":") ? "ip6" : "ip", expected));
-            try (NatTable table = new NatTable(SUBNETS, OVERLAY);
+            try (NatTable table = new NatTable(scope(SUBNETS, OVERLAY));
                     DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName(from))) {
                 table.ensure();
                 socket.send(new DatagramPacket(new byte[1], 1, InetAddress.getByName(to), 9));
@@ -72,7 +93,7 @@ class NatTableTest {
             })
     void changesOfOtherProgramsAreRepaired(String change) throws Exception {
         Namespace.inside(() -> {
-            try (NatTable table = new NatTable(SUBNETS, OVERLAY)) {
+            try (NatTable table = new NatTable(scope(SUBNETS, OVERLAY))) {
                 table.ensure();
                 String intact = run("nft list table inet onlink-nat");
                 run("nft add table inet other");
@@ -87,9 +108,10 @@ class NatTableTest {
     @Test
     void restartRewritesOnlyATableThatDiffers() throws Exception {
         Namespace.inside(() -> {
-            try (NatTable first = new NatTable(SUBNETS, OVERLAY);
-                    NatTable same = new NatTable(SUBNETS, OVERLAY);
-                    NatTable other = new NatTable(SUBNETS, List.of(Prefix.parse("10.42.0.0/16"), OVERLAY.get(1)))) {
+            try (NatTable first = new NatTable(scope(SUBNETS, OVERLAY));
+                    NatTable same = new NatTable(scope(SUBNETS, OVERLAY));
+                    NatTable other =
+                            new NatTable(scope(SUBNETS, List.of(Prefix.parse("10.42.0.0/16"), OVERLAY.get(1))))) {
                 assertThat(first.ensure()).isTrue();
                 assertThat(same.ensure()).isFalse();
                 assertThat(other.ensure()).isTrue();
@@ -103,7 +125,7 @@ class NatTableTest {
                 .mapToObj(i -> Prefix.parse("fd42:" + i + "::/63"))
                 .toList();
         Namespace.inside(() -> {
-            try (NatTable table = new NatTable(many, many)) {
+            try (NatTable table = new NatTable(scope(many, many))) {
                 table.probe();
                 assertThat(run("nft list tables")).isEmpty();
                 table.ensure();

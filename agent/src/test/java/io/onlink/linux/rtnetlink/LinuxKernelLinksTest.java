@@ -4,6 +4,7 @@ import static io.onlink.linux.Namespace.inside;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
@@ -17,11 +18,26 @@ import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
 import io.onlink.route.TunnelSettings;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("netns")
 class LinuxKernelLinksTest {
+    /** Before Linux 5.18, the agent's address looks like this one. */
+    @Test
+    void unmarkedAddressOfOursIsNoForeignUse() throws Exception {
+        Namespace.inside(() -> {
+            Namespace.run("ip link add mybr0 type bridge");
+            Namespace.run("ip address add fd42:1::1/64 dev mybr0");
+            try (LinuxKernel kernel = LinuxKernel.open("tunl1")) {
+                assertThat(kernel.foreignUse("mybr0", Set.of())).isPresent();
+                assertThat(kernel.foreignUse("mybr0", Set.of(Ip.parse("fd42:1::1"))))
+                        .isEmpty();
+            }
+        });
+    }
+
     private static Route plain(String dst, String gateway) {
         return Route.plain(Prefix.parse(dst), Ipv4.parse(gateway));
     }
@@ -137,14 +153,14 @@ class LinuxKernelLinksTest {
                             .as(rest)
                             .extracting(Failure::errno)
                             .containsExactly("EBUSY");
-                    assertThat(kernel.foreignUse("tunl1"))
+                    assertThat(kernel.foreignUse("tunl1", Set.of()))
                             .as(rest)
                             .hasValueSatisfying(text -> assertThat(text).startsWith("route 10.98.0.0/24 "));
                     run("ip route del 10.98.0.0/24");
                 }
                 run("ip route add 10.98.0.0/24 via 172.17.0.9 dev far src 10.42.1.0");
                 run("ip address add 10.42.1.0/32 dev far");
-                assertThat(kernel.foreignUse("tunl1")).isEmpty();
+                assertThat(kernel.foreignUse("tunl1", Set.of())).isEmpty();
                 assertThat(kernel.apply(away)).isEmpty();
                 assertThat(run("ip route show 10.98.0.0/24")).contains("src 10.42.1.0");
             }
@@ -160,9 +176,9 @@ class LinuxKernelLinksTest {
             run("ip link set mybr0 up");
             run("ip route add default via 172.17.0.9 dev far src 10.42.1.1");
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
-                assertThat(kernel.foreignUse("mybr0"))
+                assertThat(kernel.foreignUse("mybr0", Set.of()))
                         .contains("route 0.0.0.0/0 src 10.42.1.1 (protocol 3, table 254)");
-                assertThat(kernel.foreignUse("tunl1")).isEmpty();
+                assertThat(kernel.foreignUse("tunl1", Set.of())).isEmpty();
             }
         });
     }
@@ -183,11 +199,11 @@ class LinuxKernelLinksTest {
                 return socket;
             })) {
                 LinkChanges links = new LinkChanges(connection);
-                assertThat(links.foreignUse("tunl1")).isEmpty();
-                assertThat(links.foreignUse("far")).contains("route 0.0.0.0/0 (protocol 3, table 254)");
+                assertThat(links.foreignUse("tunl1", Set.of())).isEmpty();
+                assertThat(links.foreignUse("far", Set.of())).contains("route 0.0.0.0/0 (protocol 3, table 254)");
                 run("ip route del default");
                 run("ip -6 address del 2001:db8::1/64 dev far");
-                assertThat(links.foreignUse("far")).contains("route 0:0:0:0:0:0:0:0/0 (protocol 3)");
+                assertThat(links.foreignUse("far", Set.of())).contains("route 0:0:0:0:0:0:0:0/0 (protocol 3)");
             }
         });
     }
@@ -228,9 +244,9 @@ class LinuxKernelLinksTest {
             run("ip route add 10.96.0.0/24 proto static nexthop via 172.17.0.8 nexthop via 172.17.0.9");
             run("ip route add 10.42.2.0/24 via 172.16.0.2 dev tunl1 onlink proto 114");
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
-                assertThat(kernel.foreignUse("tunl1")).isEmpty();
+                assertThat(kernel.foreignUse("tunl1", Set.of())).isEmpty();
                 run("ip nexthop add id 7 via 172.16.0.9 dev tunl1 onlink proto static");
-                assertThat(kernel.foreignUse("tunl1")).contains("nexthop object 7 (protocol 4)");
+                assertThat(kernel.foreignUse("tunl1", Set.of())).contains("nexthop object 7 (protocol 4)");
                 for (String way : List.of(
                         "via 172.16.0.9 dev tunl1 onlink",
                         "via 172.16.0.9 dev tunl1 onlink table 99",
@@ -239,16 +255,16 @@ class LinuxKernelLinksTest {
                     for (int compat = 0; compat < 2; compat++) {
                         run("sysctl -qw net.ipv4.nexthop_compat_mode=" + compat);
                         run("ip route add 10.99.0.0/24 proto static " + way);
-                        assertThat(kernel.foreignUse("tunl1"))
+                        assertThat(kernel.foreignUse("tunl1", Set.of()))
                                 .as(way)
                                 .hasValueSatisfying(
                                         text -> assertThat(text).startsWith("route 10.99.0.0/24 (protocol 4, table "));
                         run("ip route del 10.99.0.0/24 proto static" + (way.endsWith("table 99") ? " table 99" : ""));
-                        assertThat(kernel.foreignUse("tunl1"))
+                        assertThat(kernel.foreignUse("tunl1", Set.of()))
                                 .hasValueSatisfying(text -> assertThat(text).startsWith("nexthop object 7 "));
                     }
                 }
-                assertThat(kernel.foreignUse("none0")).isEmpty();
+                assertThat(kernel.foreignUse("none0", Set.of())).isEmpty();
             }
         });
     }
@@ -260,7 +276,7 @@ class LinuxKernelLinksTest {
             run("ip link set mybr0 up");
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 assertThat(run("ip -6 address show dev mybr0")).contains("fe80::");
-                assertThat(kernel.foreignUse("mybr0")).isEmpty();
+                assertThat(kernel.foreignUse("mybr0", Set.of())).isEmpty();
                 for (String[] use : new String[][] {
                     {"address", "2001:db8::1/64 dev mybr0", "address 2001:db8:0:0:0:0:0:1/64"},
                     {"address", "fe80::1/64 dev mybr0", "address fe80:0:0:0:0:0:0:1/64"},
@@ -275,10 +291,10 @@ class LinuxKernelLinksTest {
                     {"link", "vx0 type vxlan id 5 dev mybr0 dstport 4789 group 239.1.1.1", "link vx0"}
                 }) {
                     run("ip -6 " + use[0] + " add " + use[1]);
-                    assertThat(kernel.foreignUse("mybr0")).contains(use[2]);
-                    assertThat(kernel.foreignUse("tunl1")).isEmpty();
+                    assertThat(kernel.foreignUse("mybr0", Set.of())).contains(use[2]);
+                    assertThat(kernel.foreignUse("tunl1", Set.of())).isEmpty();
                     run("ip -6 " + use[0] + " del " + use[1].replaceAll(" (link|master|type) .*", ""));
-                    assertThat(kernel.foreignUse("mybr0")).isEmpty();
+                    assertThat(kernel.foreignUse("mybr0", Set.of())).isEmpty();
                 }
             }
         });

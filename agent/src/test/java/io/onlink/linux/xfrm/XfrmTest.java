@@ -137,13 +137,21 @@ class XfrmTest {
     }
 
     @Test
-    void segmentLimitIsSetAndRemoved() throws Exception {
+    void segmentationOffloadIsSwitchedOffAndOn() throws Exception {
         inside(() -> {
-            try (SegmentLimit limit = SegmentLimit.open()) {
-                limit.set(List.of("missing0", TUNNEL), true);
-                assertThat(run("ip -d link show " + TUNNEL)).contains("gso_max_segs 1 ");
-                limit.set(List.of(TUNNEL), false);
+            run("ip link set " + TUNNEL + " gso_max_segs 1");
+            try (Segmentation segmentation = Segmentation.open()) {
+                segmentation.offload(List.of("missing0", TUNNEL), false);
+                assertThat(run("ethtool -k " + TUNNEL))
+                        .contains(
+                                "tcp-segmentation-offload: off",
+                                "tx-udp-segmentation: off",
+                                "tx-gso-list: off",
+                                "generic-segmentation-offload: on");
                 assertThat(run("ip -d link show " + TUNNEL)).contains("gso_max_segs 65535");
+                segmentation.offload(List.of(TUNNEL), true);
+                assertThat(run("ethtool -k " + TUNNEL))
+                        .contains("tcp-segmentation-offload: on", "tx-udp-segmentation: on");
             }
         });
     }

@@ -1,0 +1,37 @@
+package io.onlink.cli;
+
+import io.onlink.config.Config;
+import io.onlink.config.StartupException;
+import java.io.PrintStream;
+
+/** A program that owns this host's firewall, and keeps its rules over a reboot. */
+interface HostFirewall {
+    String name();
+
+    /** Whether it has exactly these rules of ours. */
+    boolean isOpen(Openings needed) throws StartupException;
+
+    /** Replaces our rules by these, and notes how to take them back. */
+    void open(Openings needed) throws StartupException;
+
+    /**
+     * Opens the firewall for these settings, if the flag or the person at the terminal says so.
+     *
+     * @param underlay the link with the node IP; may be empty
+     * @return whether anything has changed
+     */
+    static boolean offer(Config config, String underlay, boolean flag, Questions questions, PrintStream out)
+            throws StartupException {
+        HostFirewall firewall =
+                Ufw.active().or(() -> Firewalld.active(underlay)).orElse(null);
+        Openings needed = Openings.of(config);
+        if (firewall == null
+                || firewall.isOpen(needed)
+                || !(flag || questions.confirm("Let " + firewall.name() + " accept " + needed + "?"))) {
+            return false;
+        }
+        firewall.open(needed);
+        out.println(firewall.name() + " accepts " + needed);
+        return true;
+    }
+}

@@ -1,0 +1,129 @@
+package io.onlink.cli;
+
+import io.onlink.config.AgentLocation;
+import io.onlink.config.Config;
+import io.onlink.config.ConfigReader;
+import io.onlink.config.Setting;
+import io.onlink.config.StartupException;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
+
+/** What {@code onlink init} and {@code onlink join} have in common: the checks before the settings are written, and the start. */
+final class NewHost {
+    private final Invocation call;
+    private final PrintStream out;
+    private final HostSettings settings;
+    private final Preflight preflight;
+    private final Questions questions;
+    private final boolean service;
+
+    NewHost(Invocation call, HostSettings settings, Preflight preflight, Questions questions) {
+        this.call = call;
+        this.out = call.out();
+        this.settings = settings;
+        this.preflight = preflight;
+        this.questions = questions;
+        this.service = Service.reads(settings.file());
+    }
+
+    /** Adds the defaults that are better than those of a file without them. */
+    void addDefaults() {
+        settings.add(Setting.SUBNET, "auto");
+        settings.add(Setting.FORWARD_RULES, "true");
+        if (settings.has(Setting.OVERLAY_CIDR)) {
+            settings.add(Setting.OVERLAY_UNREACHABLE, "true");
+            settings.add(Setting.MASQUERADE, "true");
+        }
+    }
+
+    /** Refuses settings that cannot work or would harm something. Then offers to open the firewall, and names what is in the way. */
+    void check(Config config) throws StartupException {
+        if (runs(new AgentLocation(config.runDir(), config.stateDir(), config.tunnel()))) {
+            throw StartupException.unavailable(
+                    "an agent with other settings is running on this host; stop it first: onlink leave");
+        }
+        Optional<String> unfit = service ? Service.objection(config) : Optional.empty();
+        if (unfit.isPresent()) {
+            throw StartupException.config(unfit.get());
+        }
+        List<Problem> problems = preflight.check(config, service);
+        if (offerFirewall(config, problems.stream().anyMatch(Doctor::isFirewall))) {
+            problems = preflight.check(config, service);
+        }
+        problems.stream()
+                // The start takes care of these.
+                .filter(problem ->
+                        !service || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
+                .forEach(problem -> out.println((problem.isNote() ? "note: " : "warning: ") + problem));
+        if (service) {
+            Service.hideLinks(config);
+        }
+    }
+
+    /** Without the flag, it asks only if the firewall is in the way. */
+    boolean offerFirewall(Config config, boolean inTheWay) throws StartupException {
+        boolean flag = call.has(CommandTable.OPEN_FIREWALL);
+        return (flag || inTheWay) && HostFirewall.offer(config, DoctorChecks.underlay(config), flag, questions, out);
+    }
+
+    private static boolean runs(AgentLocation agent) {
+        try {
+            new ControlClient(agent.socket()).request("GET", "/livez");
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Starts the systemd service and waits for it, or prints the command that starts the agent.
+     *
+     * @param needsPeer whether a packet has to pass through the tunnel
+     * @throws StartupException if the agent is not connected in time, with the cause
+     */
+    void start(Config config, boolean needsPeer) throws StartupException {
+        AgentLocation agent = new AgentLocation(config.runDir(), config.stateDir(), config.tunnel());
+        boolean runs = runs(agent);
+        if (!runs && !service) {
+            out.println("Start the agent, which runs until Ctrl-C or 'onlink leave':");
+            out.println("    onlink agent"
+                    + (settings.file().equals(ConfigReader.DEFAULT_FILE)
+                            ? ""
+                            : " --config " + Problem.word(settings.file().toString())));
+            return;
+        }
+        if (!runs) {
+            Service.install(out);
+            Service.allowCni(config);
+            Service.start();
+            out.println("started the service " + Service.NAME);
+        }
+        new AgentWait(
+                        agent,
+                        out,
+                        AgentWait.PATIENCE,
+                        () -> !service || !Service.state("SubState").matches("running|start.*|stop.*"))
+                .await(needsPeer);
+        if (service
+                && config.bridge().isPresent()
+                && config.masquerade()
+                && config.cni().isEmpty()) {
+            connectRuntime(agent);
+        }
+    }
+
+    /** The mesh works without it, so a failure is only a warning. */
+    private void connectRuntime(AgentLocation agent) {
+        Runtimes.find().filter(runtime -> !Runtimes.isConnected(runtime)).ifPresent(runtime -> {
+            try {
+                out.println(new AgentCommands(call, agent).connect(runtime));
+            } catch (StartupException e) {
+                out.println("warning: " + e.text() + "; to try again: onlink network " + runtime.label() + " --apply");
+            }
+        });
+    }
+}

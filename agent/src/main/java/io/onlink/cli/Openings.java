@@ -1,0 +1,69 @@
+package io.onlink.cli;
+
+import io.onlink.config.CarrierSettings;
+import io.onlink.config.Config;
+import io.onlink.host.workload.NetworkRules;
+import io.onlink.inet.Family;
+import io.onlink.route.Device;
+import io.onlink.route.Outer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a host's firewall has to accept for the mesh.
+ *
+ * @param ports such as {@code 5114/tcp}
+ * @param protocols IP protocol numbers
+ * @param tunnels the links on which packets of peers arrive; a final {@code +} stands for any ending
+ * @param forwarded the links whose packets are forwarded: these and the bridge
+ * @param probes whether path probes arrive on the tunnels
+ */
+record Openings(
+        List<String> ports,
+        List<Integer> protocols,
+        List<String> tunnels,
+        List<String> forwarded,
+        boolean probes,
+        List<Family> families) {
+    static Openings of(Config config) {
+        CarrierSettings carriers = config.carriers();
+        List<String> ports = new ArrayList<>(List.of(config.gossipPort() + "/tcp", config.gossipPort() + "/udp"));
+        if (carriers.udp() != CarrierSettings.Udp.NEVER
+                && carriers.links() == CarrierSettings.Links.SHARED
+                && config.probe()
+                && config.has(Family.IPV4)) {
+            ports.add(Outer.FOU.port() + "/udp");
+        }
+        Map<Outer, Boolean> needed = Map.of(
+                Outer.IPIP,
+                config.has(Family.IPV4),
+                Outer.SIT,
+                carriers.mode() == CarrierSettings.Mode.SIT,
+                Outer.GRE,
+                config.has(Family.IPV6) || carriers.mode() == CarrierSettings.Mode.GRE,
+                Outer.ESP,
+                config.encrypt() != Config.Encrypt.OFF);
+        List<Integer> protocols = needed.entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .map(one -> one.getKey().protocol())
+                .sorted()
+                .toList();
+        return new Openings(
+                ports,
+                protocols,
+                List.of(config.tunnel(), Device.PREFIX + "+"),
+                NetworkRules.ownLinks(config),
+                config.probe(),
+                Stream.of(Family.values()).filter(config::has).toList());
+    }
+
+    @Override
+    public String toString() {
+        return String.join(", ", ports) + ", IP protocol "
+                + protocols.stream().map(String::valueOf).collect(Collectors.joining(" and "))
+                + ", and forwarding for the mesh";
+    }
+}

@@ -1,0 +1,49 @@
+package io.onlink.cli;
+
+import io.onlink.config.Setting;
+import io.onlink.config.StartupException;
+import io.onlink.host.preflight.HostSetup;
+import io.onlink.inet.Ipv4;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.route.Dump;
+import io.onlink.route.KernelException;
+import io.onlink.route.Link;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The IPv4 addresses at which other hosts might reach this one.
+ *
+ * @param all those of links that are up, without bridges for containers
+ * @param outward the source of packets that take the default route
+ */
+record OwnAddresses(List<Ipv4> all, Optional<Ipv4> outward) {
+    static OwnAddresses read() throws StartupException {
+        try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
+            Dump dump = kernel.dump();
+            Optional<Ipv4> outward = HostSetup.sourceFor(HostSetup.ELSEWHERE, dump, kernel);
+            return new OwnAddresses(
+                    dump.links().stream()
+                            .filter(link -> link.up()
+                                    && !link.name().matches("docker0|br-[0-9a-f]{12}|podman[0-9]+|cni.*|virbr[0-9]+"))
+                            .flatMap(link -> link.fixedAddresses().stream())
+                            .filter(address -> address.maker() != Link.Maker.US)
+                            .map(Link.Address::local)
+                            .filter(Ipv4::isUnicast)
+                            .toList(),
+                    outward);
+        } catch (KernelException e) {
+            throw StartupException.of(e.errno(), e.text());
+        }
+    }
+
+    /** The address of a host that has exactly one. */
+    Ipv4 only() throws StartupException {
+        if (all.size() != 1) {
+            throw StartupException.config(
+                    "node-ip: this host has no default route; give the address at which other hosts reach it with --node-ip"
+                            + (all.isEmpty() ? "" : ", one of " + all));
+        }
+        return all.get(0);
+    }
+}

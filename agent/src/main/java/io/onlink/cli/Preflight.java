@@ -1,0 +1,17 @@
+package io.onlink.cli;
+
+import io.onlink.config.Config;
+import io.onlink.config.StartupException;
+import io.onlink.status.Problem;
+import java.util.List;
+
+/** The checks of {@code onlink init} and {@code onlink join} that ask this host's kernel. They change nothing. */
+interface Preflight {
+    /**
+     * What {@code onlink doctor} would find.
+     *
+     * @param starts whether the agent is started next, so that what keeps it from starting is an error too
+     * @throws StartupException if the settings cannot work here, or would harm something
+     */
+    List<Problem> check(Config config, boolean starts) throws StartupException;
+}

@@ -1,0 +1,84 @@
+package io.onlink.cli;
+
+import io.onlink.config.AgentLocation;
+import io.onlink.config.ConfigException;
+import io.onlink.config.ConfigReader;
+import io.onlink.config.Setting;
+import io.onlink.config.StartupException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** {@code onlink reset}: leaves the mesh for good, and takes back all that {@code init}, {@code join} and the agent have done. */
+final class ResetCommand {
+    /** The files in the state directory, which may have others too. Cleanup removes its own notes. */
+    private static final List<String> STATE = List.of(
+            "view", "places", "subnets", "fingerprints", "generation", "seniority", "seniority6", "podman.json");
+
+    private ResetCommand() {}
+
+    static int run(Invocation call) throws ConfigException, StartupException {
+        HostSettings settings = new HostSettings(call);
+        settings.checkPermission();
+        AgentLocation agent = Files.exists(settings.file())
+                ? call.location()
+                : new ConfigReader().locationWithoutFile(call.settings(), call.flags(), call.environment());
+        List<Path> files = Stream.of(
+                        settings.file().resolveSibling("key"),
+                        settings.fileOf(Setting.AUTHORITY),
+                        settings.fileOf(Setting.GRANT),
+                        settings.file())
+                .filter(Files::exists)
+                .filter(file -> isOwn(file, settings))
+                .toList();
+        if (!call.has(CommandTable.YES)
+                && !Questions.atTerminal(call.streams(), false)
+                        .confirm("Leave the mesh, and delete this host's settings and its copy of the mesh key?")) {
+            throw new StartupException(
+                    1, "nothing was changed; to leave the mesh and delete this host's settings and key, add --yes");
+        }
+        leave(agent, call.out());
+        boolean isDefault = settings.file().equals(ConfigReader.DEFAULT_FILE);
+        if (isDefault && Service.isInstalled()) {
+            Programs.run("systemctl", "disable", "--now", Service.NAME).orThrow("stop the service");
+        }
+        // Docker's network goes before its bridge.
+        boolean undone = !isDefault || Undo.runAll(call.out());
+        int status = HostCommands.cleanup(agent);
+        if (status != 0) {
+            return status;
+        }
+        for (String name : STATE) {
+            HostFiles.delete(agent.stateDir().resolve(name));
+        }
+        for (Path file : files) {
+            HostFiles.delete(file);
+            call.out().println("removed: " + file);
+        }
+        return call.written(undone ? 0 : StartupException.UNAVAILABLE);
+    }
+
+    /** Beside another settings file than the default one, only those files are this host's that it names. */
+    private static boolean isOwn(Path file, HostSettings settings) {
+        try {
+            return settings.file().equals(ConfigReader.DEFAULT_FILE)
+                    || file.equals(settings.file())
+                    || HostFiles.read(settings.file()).contains(": " + file + "\n");
+        } catch (StartupException e) {
+            return false;
+        }
+    }
+
+    private static void leave(AgentLocation agent, PrintStream out) {
+        try {
+            out.println(new ControlClient(agent.socket())
+                    .request("POST", "/v1/leave")
+                    .body()
+                    .strip());
+        } catch (IOException e) { // No agent runs. If one only does not answer, the cleanup says so.
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.onlink.cli;
+
+import io.onlink.config.AgentLocation;
+import io.onlink.config.StartupException;
+import io.onlink.host.workload.ContainerRuntime;
+import io.onlink.host.workload.NetworkFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Connects the container runtimes of this host to the mesh. */
+final class Runtimes {
+    private static final Path DOCKER_SOCKET = Path.of("/run/docker.sock");
+    /** Whatever the user's context says: the network is for this host. */
+    private static final String LOCAL_DOCKER =
+            "unset DOCKER_CONTEXT; export DOCKER_HOST=unix://" + DOCKER_SOCKET + "\n";
+
+    private Runtimes() {}
+
+    /** The runtime that this host uses. Docker counts if it runs, and Podman if it is installed. */
+    static Optional<ContainerRuntime> find() {
+        // The package podman-docker makes the socket a link.
+        if (Files.exists(DOCKER_SOCKET) && !Files.isSymbolicLink(DOCKER_SOCKET)) {
+            return Optional.of(ContainerRuntime.DOCKER);
+        }
+        return Optional.of(ContainerRuntime.PODMAN)
+                .filter(any -> Programs.shell("command -v podman").succeeded());
+    }
+
+    /** Whether a network of our name exists, whoever has made it. */
+    static boolean isConnected(ContainerRuntime runtime) {
+        return runtime == ContainerRuntime.PODMAN
+                ? Files.exists(ContainerRuntime.PODMAN_FILE)
+                : Programs.shell(LOCAL_DOCKER + "docker network inspect onlink").succeeded();
+    }
+
+    /** Creates or updates the network, and returns a line that says how to use it. {@code script} is the agent's page for it. */
+    static String connect(ContainerRuntime runtime, String script, AgentLocation agent) throws StartupException {
+        if (runtime == ContainerRuntime.CNI) {
+            throw StartupException.config(
+                    "network: the agent writes the file for cni itself; set 'cni: /etc/cni/net.d' and run 'onlink doctor --fix'");
+        }
+        if (runtime != ContainerRuntime.PODMAN) {
+            String output = Programs.shell(LOCAL_DOCKER + script).orThrow("create Docker's network");
+            Undo.note(
+                    "docker",
+                    LOCAL_DOCKER + "! docker network inspect onlink >/dev/null 2>&1 || docker network rm onlink");
+            return output;
+        }
+        Undo.note("podman", "rm -f " + ContainerRuntime.PODMAN_FILE);
+        // Through the link, the network follows the subnet and the MTU.
+        Path maintained = new NetworkFiles(agent.runDir(), agent.stateDir()).podman();
+        if (Files.exists(maintained)) {
+            HostFiles.link(ContainerRuntime.PODMAN_FILE, maintained);
+        } else {
+            Programs.shell(script).orThrow("create Podman's network");
+        }
+        return "Podman has the network onlink: podman run --network onlink";
+    }
+}

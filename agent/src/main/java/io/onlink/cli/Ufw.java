@@ -1,0 +1,106 @@
+package io.onlink.cli;
+
+import io.onlink.config.StartupException;
+import io.onlink.inet.Family;
+import io.onlink.probe.ProbeThread;
+import io.onlink.status.Problem;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Our rules in ufw. The ports are an application profile, so they never merge with a rule of the user. ufw's commands cannot express
+ * the rest, which is a marked block in after.rules and after6.rules (ufw-framework(8)). Rules of the user come before both.
+ *
+ * @param limitsOutput whether its default for outgoing packets is not to allow them
+ */
+record Ufw(boolean limitsOutput) implements HostFirewall {
+    private static final Path PROFILE = Path.of("/etc/ufw/applications.d/onlink");
+    private static final String BEGIN = "# BEGIN onlink";
+    private static final String END = "# END onlink";
+    private static final String REMOVE_BLOCK = "sed -i --follow-symlinks '/^" + BEGIN + "/,/^" + END + "/d' ";
+
+    static Optional<HostFirewall> active() {
+        String status = Programs.shell("ufw status verbose").output();
+        return status.contains("Status: active")
+                ? Optional.of(new Ufw(!status.contains("allow (outgoing)")))
+                : Optional.empty();
+    }
+
+    @Override
+    public String name() {
+        return "ufw";
+    }
+
+    private static Path rules(Family family) {
+        return Path.of(family == Family.IPV4 ? "/etc/ufw/after.rules" : "/etc/ufw/after6.rules");
+    }
+
+    private static String profile(Openings needed) {
+        return "[Onlink]\ntitle=Onlink\ndescription=Gossip and tunnels between the hosts of a mesh\nports="
+                + String.join("|", needed.ports()) + "\n";
+    }
+
+    /** Empty if the family needs none. Packets between the hosts are always IPv4. */
+    String block(Openings needed, Family family) {
+        String chain = family == Family.IPV4 ? "-A ufw-after-" : "-A ufw6-after-";
+        List<String> rules = new ArrayList<>();
+        for (String way : limitsOutput ? List.of("input", "output") : List.of("input")) {
+            if (family == Family.IPV4) {
+                needed.protocols().forEach(number -> rules.add(way + " -p " + number));
+            }
+            if (needed.probes() && needed.families().contains(family)) {
+                needed.tunnels()
+                        .forEach(link -> rules.add(
+                                way + " -" + way.charAt(0) + " " + link + " -p udp --dport " + ProbeThread.PORT));
+            }
+        }
+        if (needed.families().contains(family)) {
+            for (String link : needed.forwarded()) {
+                rules.add("forward -i " + link);
+                rules.add("forward -o " + link + " -m conntrack --ctstate DNAT");
+            }
+        }
+        return rules.isEmpty()
+                ? ""
+                : rules.stream()
+                        .map(rule -> chain + rule + " -j ACCEPT\n")
+                        .collect(Collectors.joining("", BEGIN + "\n*filter\n", "COMMIT\n" + END + "\n"));
+    }
+
+    @Override
+    public boolean isOpen(Openings needed) throws StartupException {
+        for (Family family : Family.values()) {
+            String text = Files.exists(rules(family)) ? HostFiles.read(rules(family)) : "";
+            String block = block(needed, family);
+            if (block.isEmpty() ? text.contains(BEGIN) : !text.contains(block)) {
+                return false;
+            }
+        }
+        return HostFiles.has(PROFILE, profile(needed))
+                && Programs.shell("ufw status").output().contains("Onlink");
+    }
+
+    @Override
+    public void open(Openings needed) throws StartupException {
+        String files = rules(Family.IPV4) + " " + rules(Family.IPV6);
+        Undo.note(
+                "ufw",
+                "if command -v ufw >/dev/null; then\n  ufw delete allow Onlink\n  ufw delete allow out Onlink\nfi\nrm -f "
+                        + PROFILE + "\n" + REMOVE_BLOCK + files
+                        + " 2>/dev/null\n! command -v ufw >/dev/null || ufw reload");
+        HostFiles.update(PROFILE, profile(needed));
+        StringBuilder script = new StringBuilder("set -e\n" + REMOVE_BLOCK + files + "\n");
+        // sed ends the last line, if the user's editor has not.
+        Stream.of(Family.values())
+                .forEach(family -> script.append("sed -i --follow-symlinks '$a\\' " + rules(family) + "; printf %s "
+                        + Problem.word(block(needed, family)) + " >>" + rules(family) + "\n"));
+        script.append("ufw app update Onlink; ufw allow Onlink; " + (limitsOutput ? "ufw allow out Onlink; " : "")
+                + "ufw reload");
+        Programs.shell(script.toString()).orThrow("open ufw");
+    }
+}

@@ -1,0 +1,46 @@
+package io.onlink.cli;
+
+import io.onlink.config.ConfigReader;
+import io.onlink.config.StartupException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/**
+ * The scripts in {@code /etc/onlink/undo}. Each takes back what a command has changed in the files of another program.
+ * {@code onlink reset} runs them, and so does a purge of the package, when the program is gone already.
+ */
+final class Undo {
+    private static final Path DIRECTORY = ConfigReader.DEFAULT_FILE.resolveSibling("undo");
+
+    private Undo() {}
+
+    /** Call it before the change, so that an interrupted one is taken back too. */
+    static void note(String name, String script) throws StartupException {
+        HostFiles.update(DIRECTORY.resolve(name), script + "\n");
+    }
+
+    /** Runs and deletes all scripts. One that fails is named, and stays. Returns whether all have succeeded. */
+    static boolean runAll(PrintStream out) throws StartupException {
+        boolean all = true;
+        for (String name : Stream.ofNullable(DIRECTORY.toFile().list())
+                .flatMap(Stream::of)
+                .sorted()
+                .toList()) {
+            Programs.Result result =
+                    Programs.run("/bin/sh", DIRECTORY.resolve(name).toString());
+            out.println(
+                    result.succeeded()
+                            ? "removed: what Onlink had added to " + name
+                            : "kept: what Onlink had added to " + name + ": " + result.output());
+            if (result.succeeded()) {
+                HostFiles.delete(DIRECTORY.resolve(name));
+            }
+            all &= result.succeeded();
+        }
+        if (all) {
+            HostFiles.delete(DIRECTORY);
+        }
+        return all;
+    }
+}

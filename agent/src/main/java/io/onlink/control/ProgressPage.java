@@ -1,0 +1,61 @@
+package io.onlink.control;
+
+import io.onlink.config.Seed;
+import io.onlink.inet.Prefix;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.PeerStatus;
+import io.onlink.status.Problem;
+import io.onlink.status.Progress;
+import io.onlink.subsystem.SeedReport;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What {@code onlink init} and {@code onlink join} wait for. */
+final class ProgressPage {
+    private static final int MAX_PINGED = 3;
+
+    private ProgressPage() {}
+
+    static Progress of(NodeStatus status, List<Seed> seeds) {
+        Set<Code> codes = status.problems().stream()
+                .filter(problem -> !problem.isNote())
+                .map(Problem::code)
+                .collect(Collectors.toSet());
+        if (codes.contains(Code.CHOOSING)) {
+            return progress(Progress.Stage.WORKING, "choosing a subnet");
+        }
+        if (!status.ready()) {
+            if (!status.viewComplete()
+                    && !seeds.isEmpty()
+                    && (codes.contains(Code.NO_SEED) || codes.containsAll(Set.of(Code.NO_SUBNET, Code.STARTING)))) {
+                return progress(Progress.Stage.WAITING, "waiting for an answer from " + SeedReport.names(seeds));
+            }
+            return progress(
+                    Set.of(Code.STARTING).containsAll(codes) ? Progress.Stage.WORKING : Progress.Stage.WAITING, "");
+        }
+        String joined = StatusPage.joined(status);
+        if (status.peers().isEmpty()) {
+            return progress(Progress.Stage.ALONE, joined);
+        }
+        if (status.peers().stream().anyMatch(PeerStatus::isReachable)) {
+            return progress(Progress.Stage.CONNECTED, joined);
+        }
+        if (status.notProbing().isEmpty()) {
+            return progress(Progress.Stage.WAITING, "waiting for the first packet through the tunnel");
+        }
+        return new Progress(
+                Progress.Stage.UNTESTED,
+                joined,
+                status.peers().stream()
+                        .flatMap(peer -> peer.peer().subnets().stream())
+                        .map(Prefix::tunnelAddress)
+                        .limit(MAX_PINGED)
+                        .toList());
+    }
+
+    private static Progress progress(Progress.Stage stage, String text) {
+        return new Progress(stage, text, List.of());
+    }
+}

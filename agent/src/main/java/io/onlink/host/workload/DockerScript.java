@@ -1,0 +1,71 @@
+package io.onlink.host.workload;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Prefix;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** The shell script that creates or updates Docker's network. It asks Docker for its version, so it works with all of them. */
+final class DockerScript {
+    private static final String OPTION = "-o com.docker.network.";
+
+    private DockerScript() {}
+
+    static String of(Network network) {
+        String modes = network.pools().stream()
+                .map(pool -> OPTION + "bridge.gateway_mode_"
+                        + pool.family().name().toLowerCase(Locale.ROOT) + "=nat-unprotected")
+                .collect(Collectors.joining(" "));
+        String older = network.has(Family.IPV4)
+                ? "open="
+                : "echo 'onlink: Docker needs version 28 for a network without IPv4' >&2; exit 1";
+        return """
+                set -e
+                version=$(docker version --format '{{.Server.Version}}')
+                # From version 28 on, Docker drops packets from peers without this. Version 27 refuses it.
+                if [ "${version%%%%.*}" -ge 28 ]; then open='%2$s'; else %3$s; fi
+                label="%4$s${open:+ open}"
+                found=$(docker network inspect --format '{{index .Labels "onlink"}}' %1$s 2>/dev/null) || found=none
+                if [ "$found" != "$label" ]; then
+                [ "$found" = none ] || docker network rm %1$s >/dev/null || { echo 'onlink: stop its containers first' >&2; exit 1; }
+                %5$s >/dev/null
+                fi
+                echo "Docker has the network %1$s: docker run --network %1$s"
+                """.formatted(
+                                Network.NAME,
+                                modes,
+                                older,
+                                Prefix.joined(network.pools()) + " " + network.bridge() + " " + network.mtu(),
+                                create(network))
+                + (network.forwardRules() ? "" : forward(network));
+    }
+
+    private static String create(Network network) {
+        List<String> lines = new ArrayList<>();
+        lines.add("docker network create" + (network.has(Family.IPV4) ? "" : " --ipv4=false")
+                + (network.has(Family.IPV6) ? " --ipv6" : ""));
+        network.pools().forEach(pool -> lines.add("--subnet " + pool + " --gateway " + pool.firstHost()));
+        lines.add(OPTION + "bridge.name=" + network.bridge());
+        lines.add(OPTION + "driver.mtu=" + network.mtu());
+        lines.add(OPTION + "bridge.enable_ip_masquerade=false");
+        lines.add("$open --label \"onlink=$label\" " + Network.NAME);
+        return String.join(" \\\n  ", lines);
+    }
+
+    /** Older versions may set the policy DROP, and accept nothing from peers. */
+    private static String forward(Network network) {
+        StringBuilder text = new StringBuilder("[ -z \"$open\" ] || exit 0\n");
+        for (Prefix pool : network.pools()) {
+            // Before version 27, Docker has no chain DOCKER-USER for IPv6.
+            String command = pool.family() == Family.IPV4 ? "iptables -%s DOCKER-USER" : "ip6tables -%s FORWARD";
+            for (Prefix overlay : pool.family().among(network.overlay())) {
+                String rule = command + " -s " + overlay + " -o " + network.bridge() + " -j ACCEPT";
+                text.append(rule.formatted("C") + " 2>/dev/null || " + rule.formatted("I") + "\n");
+            }
+        }
+        return text
+                + "echo 'Docker accepts the mesh until the next boot; to keep that, set forward-rules to true and restart the agent'\n";
+    }
+}

@@ -1,0 +1,129 @@
+package io.onlink.host.workload;
+
+import io.onlink.config.CarrierSettings;
+import io.onlink.config.Config;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.nft.ForwardRules;
+import io.onlink.linux.nft.NatScope;
+import io.onlink.linux.nft.NatTable;
+import io.onlink.route.Device;
+import io.onlink.route.KernelException;
+import io.onlink.route.Link;
+import io.onlink.route.TunnelSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the rules of the settings {@code masquerade} and {@code forward-rules} in the kernel, or removes them. Not thread-safe. */
+public final class NetworkRules implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkRules.class);
+
+    private final Config config;
+    private final TunnelSettings links;
+    private @Nullable NatTable nat;
+    private @Nullable NatScope scope;
+    private @Nullable ForwardRules forward;
+    private boolean natRemoved;
+    private boolean forwardRemoved;
+
+    /** Changes nothing yet. */
+    public NetworkRules(Config config, TunnelSettings links) {
+        this.config = config;
+        this.links = links;
+    }
+
+    /** What {@code masquerade} translates on a host with these links. */
+    public NatScope scope(List<Link> all) {
+        List<String> toPeers = new ArrayList<>(List.of(links.tunnel(), Device.PREFIX + "+"));
+        // Direct routes share their link with the default route. Only the destination tells them apart.
+        if (config.carriers().direct() == CarrierSettings.Direct.AUTO
+                && config.overlayUnreachable()
+                && config.overlay().stream().noneMatch(prefix -> prefix.contains(links.nodeIp()))) {
+            all.stream()
+                    .filter(link ->
+                            link.allAddresses().anyMatch(address -> address.ip().equals(links.nodeIp())))
+                    .forEach(link -> toPeers.add(link.name()));
+        }
+        return new NatScope(
+                links.subnets(), config.overlay(), config.lans(), config.acceptLans(), toPeers, links.bridge());
+    }
+
+    void masquerade(List<Link> all) throws KernelException {
+        if (!config.masquerade()) {
+            if (!natRemoved && NatTable.remove()) {
+                LOG.info("removed the masquerading of an earlier run");
+            }
+            natRemoved = true;
+            return;
+        }
+        NatScope now = scope(all);
+        if (nat == null || !now.equals(scope)) {
+            closeNat();
+            nat = new NatTable(now);
+            scope = now;
+        }
+        if (nat.ensure()) {
+            LOG.info("wrote the rules that masquerade {} outside {}", links.subnets(), config.overlay());
+            restartFlows(nat);
+        }
+    }
+
+    private static void restartFlows(NatTable table) {
+        try {
+            int flows = table.restartUnanswered();
+            if (flows > 0) {
+                LOG.info("the rules now also apply to earlier flows that had got no answer: {}", flows);
+            }
+        } catch (KernelException e) {
+            LOG.warn(
+                    "{}; UDP flows that began earlier are not masqueraded. Run 'modprobe nf_conntrack_netlink'",
+                    e.text());
+        }
+    }
+
+    /** Whether Podman's rules are there. Known only while masquerading is on. */
+    boolean seesPodman() throws KernelException {
+        return nat != null && nat.seesPodman();
+    }
+
+    void forward() throws KernelException {
+        if (!config.forwardRules()) {
+            if (!forwardRemoved && ForwardRules.remove()) {
+                LOG.info("removed the forward rules of an earlier run");
+            }
+            forwardRemoved = true;
+            return;
+        }
+        if (forward == null) {
+            forward = new ForwardRules(ownLinks(config));
+        }
+        if (forward.ensure(links.firstSubnets().stream().map(Prefix::family).toList())) {
+            LOG.info("wrote the chain {} of iptables", ForwardRules.CHAIN);
+        }
+    }
+
+    /** The links whose packets a firewall has to forward. A final {@code +} stands for any ending. */
+    public static List<String> ownLinks(Config config) {
+        return Stream.concat(Stream.of(config.tunnel(), Device.PREFIX + "+"), config.bridge().stream())
+                .toList();
+    }
+
+    private void closeNat() {
+        if (nat != null) {
+            nat.close();
+            nat = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        closeNat();
+        if (forward != null) {
+            forward.close();
+            forward = null;
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.onlink.linux.nft;
+
+import io.onlink.inet.Family;
+import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.netlink.Uapi;
+import io.onlink.route.KernelException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The chain {@value #CHAIN} in the filter table of iptables, and the jump to it. A table of our own would not help: a packet must
+ * pass the base chains of all tables. The rules stay when the agent ends. Not thread-safe.
+ *
+ * <p>The jump is appended, so rules that drop packets on purpose come first. A host without a FORWARD chain gets nothing. The
+ * rules have the form in which iptables-nft writes them; {@code iptables-save} refuses a table that has others.
+ */
+public final class ForwardRules implements AutoCloseable {
+    public static final String CHAIN = "ONLINK-FORWARD";
+
+    private static final String TABLE = "filter";
+    private static final NftRule JUMP = new NftRule("FORWARD", List.of(NftExpression.jump(CHAIN)));
+
+    // struct xt_conntrack_mtinfo3, include/uapi/linux/netfilter/xt_conntrack.h
+    private static final int CONNTRACK_REVISION = 3;
+    private static final int CONNTRACK_BYTES = 168;
+    private static final int CONNTRACK_MATCH_FLAGS = 146;
+    private static final int CONNTRACK_STATE_MASK = 150;
+    private static final short XT_CONNTRACK_STATE = 1;
+    private static final short ESTABLISHED_RELATED_DNAT = 0x86;
+
+    private final NetlinkConnection connection;
+    private final List<NftRule> rules = new ArrayList<>();
+    /** The generation of nf_tables at which the rules were last found in place. */
+    private OptionalInt intactAt = OptionalInt.empty();
+
+    /**
+     * Connects to nf_tables in the calling thread's network namespace. Changes nothing.
+     *
+     * @param links the links of the mesh and its workloads; a final {@code +} stands for any ending
+     */
+    public ForwardRules(List<String> links) throws KernelException {
+        connection = new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
+        links.forEach(link -> add(NftMatch.ANY.named(NftUapi.NFT_META_IIFNAME, link)));
+        links.forEach(
+                link -> add(NftMatch.ANY.named(NftUapi.NFT_META_OIFNAME, link).then(replyOrDnat())));
+    }
+
+    private void add(NftMatch packets) {
+        rules.add(new NftRule(CHAIN, packets.accept().steps()));
+    }
+
+    /** {@code -m conntrack --ctstate RELATED,ESTABLISHED,DNAT}. */
+    private static NftExpression replyOrDnat() {
+        byte[] info = ByteBuffer.allocate(CONNTRACK_BYTES)
+                .order(ByteOrder.nativeOrder())
+                .putShort(CONNTRACK_MATCH_FLAGS, XT_CONNTRACK_STATE)
+                .putShort(CONNTRACK_STATE_MASK, ESTABLISHED_RELATED_DNAT)
+                .array();
+        return new NftExpression(
+                "match",
+                message -> message.text(NftUapi.NFTA_MATCH_NAME, "conntrack")
+                        .be32(NftUapi.NFTA_MATCH_REV, CONNTRACK_REVISION)
+                        .bytes(NftUapi.NFTA_MATCH_INFO, info));
+    }
+
+    /**
+     * Writes what is missing or differs. Costs one request if the firewall has not changed since the last call.
+     *
+     * @param families always the same
+     * @return whether anything was written
+     */
+    public boolean ensure(List<Family> families) throws KernelException {
+        OptionalInt generation = OptionalInt.of(reader(Family.IPV4).generation());
+        if (generation.equals(intactAt)) {
+            return false;
+        }
+        boolean written = false;
+        for (Family family : families) {
+            written |= ensure(family);
+        }
+        intactAt = generation;
+        return written;
+    }
+
+    private boolean ensure(Family family) throws KernelException {
+        NftReader reader = reader(family);
+        if (!reader.hasChain(JUMP.chain())) {
+            return false;
+        }
+        boolean jumps = !reader.handles(JUMP).isEmpty();
+        if (jumps && reader.hasRules(CHAIN, rules)) {
+            return false;
+        }
+        transact("write", family, batch -> {
+            batch.start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE).text(NftUapi.NFTA_CHAIN_NAME, CHAIN);
+            batch.start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, CHAIN);
+            rules.forEach(batch::rule);
+            if (!jumps) {
+                batch.rule(JUMP);
+            }
+        });
+        return true;
+    }
+
+    /** Removes the chain and the jumps to it, and nothing else. Returns whether there was one. */
+    public static boolean remove() throws KernelException {
+        try (ForwardRules forward = new ForwardRules(List.of())) {
+            boolean ipv4 = forward.remove(Family.IPV4);
+            return forward.remove(Family.IPV6) || ipv4;
+        } catch (KernelException e) {
+            // The kernel has no nf_tables, or this process could not have written any rules.
+            if (Set.of("EPROTONOSUPPORT", "EINVAL", "EOPNOTSUPP", "EPERM").contains(e.errno())) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private boolean remove(Family family) throws KernelException {
+        NftReader reader = reader(family);
+        if (!reader.hasChain(CHAIN)) {
+            return false;
+        }
+        List<byte[]> jumps = reader.handles(JUMP);
+        transact("remove", family, batch -> {
+            jumps.forEach(handle -> batch.start(NftUapi.NFT_MSG_DELRULE, 0)
+                    .text(NftUapi.NFTA_RULE_CHAIN, JUMP.chain())
+                    .bytes(NftUapi.NFTA_RULE_HANDLE, handle));
+            batch.start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, CHAIN);
+            batch.start(NftUapi.NFT_MSG_DELCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, CHAIN);
+        });
+        return true;
+    }
+
+    private NftReader reader(Family family) {
+        return new NftReader(connection, NftMatch.protocol(family), TABLE, true);
+    }
+
+    private void transact(String verb, Family family, Consumer<NftBatch> change) throws KernelException {
+        Optional<NftBatch.Refusal> refusal =
+                NftBatch.transact(connection, NftBatch.FIXED_BYTES, NftMatch.protocol(family), TABLE, change);
+        if (refusal.isPresent()) {
+            throw refusal.get().error().toException(verb + " the chain " + CHAIN + " of iptables");
+        }
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+}

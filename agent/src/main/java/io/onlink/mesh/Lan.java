@@ -1,0 +1,27 @@
+package io.onlink.mesh;
+
+import io.onlink.inet.Prefix;
+import java.util.List;
+
+/**
+ * An existing network that nodes offer to the mesh, as this host sees it.
+ *
+ * @param gateways the nodes that offer it, not empty. The first one gets the traffic, and the others stand by
+ */
+public record Lan(Prefix prefix, List<NodeName> gateways, Use use) {
+    /** What this host does with a LAN. */
+    public enum Use {
+        /** It has routes through the gateway. */
+        ROUTED,
+        /** It is on that network itself, or on one with the same addresses. */
+        CONNECTED,
+        /** The LAN is outside {@code accept-lans}. */
+        NOT_ACCEPTED,
+        /** The LAN overlaps the overlay or an older LAN, or the grant of the node does not cover it. */
+        INVALID
+    }
+
+    public Lan {
+        gateways = List.copyOf(gateways);
+    }
+}

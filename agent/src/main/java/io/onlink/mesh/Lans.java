@@ -1,0 +1,105 @@
+package io.onlink.mesh;
+
+import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * Chooses the gateway of each LAN, and the routes to it.
+ *
+ * <p>Of the nodes that offer a LAN, the one with the oldest claim is its gateway, so all hosts choose the same. The routes leave
+ * out node IPs and seeds in the LAN: tunnel packets and gossip need the underlay.
+ */
+final class Lans {
+    private final LocalConstraints here;
+    /** The nodes that offer each LAN, the oldest first. */
+    private final Map<Prefix, List<NodeName>> offers = new LinkedHashMap<>();
+
+    private final List<Lan> lans = new ArrayList<>();
+
+    private Lans(LocalConstraints here) {
+        this.here = here;
+    }
+
+    /**
+     * The view with the LANs of its peers and of this node.
+     *
+     * @param claims all of them, this node's included
+     */
+    static PeerView add(PeerView view, LocalConstraints here, List<Advertisement> claims) {
+        List<Advertisement> offering = claims.stream()
+                .filter(claim -> !claim.attachment().lans().isEmpty())
+                .sorted(Ownership.BY_SENIORITY)
+                .toList();
+        if (offering.isEmpty()) {
+            return view;
+        }
+        Lans all = new Lans(here);
+        offering.stream()
+                .filter(claim -> claim.equals(here.self()) || isPeer(claim, view))
+                .forEach(all::offer);
+        NavigableSet<Ip> underlay = new TreeSet<>(here.reserved());
+        claims.stream()
+                .filter(claim -> here.rules().refuse(claim).isEmpty())
+                .forEach(claim -> underlay.add(claim.nodeIp()));
+        return all.route(view, underlay);
+    }
+
+    private static boolean isPeer(Advertisement claim, PeerView view) {
+        return view.peers().stream()
+                .anyMatch(peer ->
+                        peer.name().equals(claim.name()) && peer.nodeIp().equals(claim.nodeIp()));
+    }
+
+    private void offer(Advertisement claim) {
+        for (Prefix lan : claim.attachment().lans()) {
+            if (here.rules().mayOffer(claim, lan)
+                    && (offers.containsKey(lan) || offers.keySet().stream().noneMatch(lan::overlaps))) {
+                offers.computeIfAbsent(lan, any -> new ArrayList<>()).add(claim.name());
+            } else {
+                lans.add(new Lan(lan, List.of(claim.name()), Lan.Use.INVALID));
+            }
+        }
+    }
+
+    private PeerView route(PeerView view, NavigableSet<Ip> underlay) {
+        Map<NodeName, List<Prefix>> routes = new HashMap<>();
+        offers.forEach((prefix, gateways) -> {
+            Lan lan = new Lan(prefix, gateways, use(prefix));
+            lans.add(lan);
+            if (lan.use() == Lan.Use.ROUTED) {
+                addAround(prefix, underlay, routes.computeIfAbsent(gateways.get(0), any -> new ArrayList<>()));
+            }
+        });
+        List<Peer> peers = view.peers().stream()
+                .map(peer -> routes.containsKey(peer.name()) ? peer.withLanRoutes(routes.get(peer.name())) : peer)
+                .toList();
+        return new PeerView(peers, view.rejections(), lans);
+    }
+
+    private Lan.Use use(Prefix lan) {
+        if (lan.contains(here.self().nodeIp())
+                || here.connected().stream().anyMatch(network -> !network.isSingleAddress() && network.overlaps(lan))) {
+            return Lan.Use.CONNECTED;
+        }
+        return here.rules().lans().stream().anyMatch(accepted -> accepted.contains(lan))
+                ? Lan.Use.ROUTED
+                : Lan.Use.NOT_ACCEPTED;
+    }
+
+    /** Adds the fewest prefixes that cover this one without the holes. */
+    private static void addAround(Prefix prefix, NavigableSet<Ip> holes, List<Prefix> to) {
+        if (holes.subSet(prefix.base(), true, prefix.last(), true).isEmpty()) {
+            to.add(prefix);
+        } else if (!prefix.isSingleAddress()) {
+            addAround(prefix.subnet(prefix.length() + 1, 0), holes, to);
+            addAround(prefix.subnet(prefix.length() + 1, 1), holes, to);
+        }
+    }
+}

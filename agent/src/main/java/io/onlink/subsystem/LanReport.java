@@ -1,0 +1,75 @@
+package io.onlink.subsystem;
+
+import io.onlink.agent.PassReport;
+import io.onlink.config.Config;
+import io.onlink.mesh.Lan;
+import io.onlink.mesh.NodeName;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import io.onlink.route.ReconcileResult;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Tells the operator who is the gateway of each LAN, and why one gets no route. */
+public final class LanReport implements Subsystem {
+    private final Config config;
+    private final ProblemLog problems;
+    private volatile List<Lan> lans = List.of();
+
+    public LanReport(Config config, History history) {
+        this.config = config;
+        this.problems = new ProblemLog(history);
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        ReconcileResult result = report.result();
+        if (result == null) {
+            return;
+        }
+        lans = result.view().lans();
+        Stream<Problem> detached = config.lans().stream()
+                .filter(lan -> !result.dump().isAttachedTo(lan))
+                .map(lan -> Code.LAN
+                        .error("this host does not offer " + lan + " now, because no working link has an address there")
+                        .advise("see 'ip -br address'"));
+        problems.update(Stream.concat(detached, lans.stream().flatMap(lan -> problem(lan).stream()))
+                .toList());
+    }
+
+    private static Optional<Problem> problem(Lan lan) {
+        NodeName gateway = lan.gateways().get(0);
+        String offers = gateway + " offers the LAN " + lan.prefix();
+        return switch (lan.use()) {
+            case ROUTED, CONNECTED -> Optional.empty();
+            case NOT_ACCEPTED ->
+                Optional.of(Code.LAN
+                        .note(offers + ", which this host does not accept")
+                        .advise("to reach it, add it to the setting accept-lans here and restart the agent"));
+            case INVALID ->
+                Optional.of(Code.LAN
+                        .error(offers + ", which overlaps overlay-cidr or another LAN, or is not in its grant")
+                        .about(gateway)
+                        .advise("correct the setting lan on " + gateway + ", or sign a grant that has it"));
+        };
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        for (Lan lan : lans) {
+            if (lan.use() != Lan.Use.INVALID) {
+                String standby = lan.gateways().stream()
+                        .skip(1)
+                        .map(name -> ", standby " + name)
+                        .collect(Collectors.joining());
+                to.fact("lan", lan.prefix() + ": gateway " + lan.gateways().get(0) + standby);
+            }
+        }
+        problems.current().forEach(to::problem);
+    }
+}

@@ -1,0 +1,41 @@
+package io.onlink.subsystem;
+
+import io.onlink.agent.PassReport;
+import io.onlink.inet.Family;
+import io.onlink.mesh.Feature;
+import io.onlink.route.Trial;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import java.util.function.BooleanSupplier;
+
+/** Waits for the module fou, which was missing at the start. The kernel does not load it on demand. */
+public final class UdpModule implements Subsystem {
+    private final BooleanSupplier loaded;
+    private final Runnable restart;
+    private volatile boolean needed;
+
+    /** Calls {@code restart} after a pass at which {@code loaded} is true. */
+    public UdpModule(BooleanSupplier loaded, Runnable restart) {
+        this.loaded = loaded;
+        this.restart = restart;
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        needed = report.status().view().peers().stream()
+                .anyMatch(peer -> peer.features().contains(Feature.UDP)
+                        && report.paths().inUse(peer.name(), Family.IPV4) == Trial.FAILS);
+        if (loaded.getAsBoolean()) {
+            restart.run();
+        }
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        if (needed) {
+            to.problem(Code.NO_UDP
+                    .note("this host cannot try IPIP in UDP, because the module fou is not loaded")
+                    .run("to load it", "modprobe fou"));
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.onlink.subsystem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.agent.PassReport;
+import io.onlink.agent.Reports;
+import io.onlink.agent.Status;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class UdpModuleTest {
+    @Test
+    void lateModuleRestartsTheAgent() {
+        AtomicBoolean loaded = new AtomicBoolean();
+        AtomicInteger restarts = new AtomicInteger();
+        UdpModule module = new UdpModule(loaded::get, restarts::incrementAndGet);
+        PassReport pass =
+                Reports.of("timer", 0, null, Status.STARTING, new PassReport.Members(0, 0, 0, 0), false, List.of());
+        module.afterPass(pass);
+        assertThat(restarts).hasValue(0);
+        loaded.set(true);
+        module.afterPass(pass);
+        assertThat(restarts).hasValue(1);
+    }
+}
