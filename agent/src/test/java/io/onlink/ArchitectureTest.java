@@ -272,7 +272,7 @@ class ArchitectureTest {
     @Test
     void onlyListedClassesSleep() {
         assertThat(users(target -> target.getFullName().matches("java\\..*\\.(sleep|park\\w*)\\(.*")))
-                .containsExactly("AgentStarter", "Doctor", "EncryptionThread", "NamespaceLock");
+                .containsExactly("AgentWait", "Doctor", "EncryptionThread", "NamespaceLock");
     }
 
     /** No decision may depend on the wall clock, because it can jump. These classes only display it. */

@@ -1,5 +1,6 @@
 package io.onlink.host.workload;
 
+import io.onlink.config.JsonText;
 import io.onlink.config.InputText;
 import io.onlink.http.Json;
 import io.onlink.inet.Ip;
@@ -16,9 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Reads the directories that CNI runtimes and plugins use. One that cannot be read counts as empty. */
 public final class CniFiles {
@@ -44,14 +42,14 @@ public final class CniFiles {
         if (text.equals(wanted)) {
             return wanted;
         }
-        Map<?, ?> found = parse(text);
+        Map<?, ?> found = JsonText.object(text);
         List<Map<?, ?>> chained = plugins(found).stream()
                 .filter(plugin -> !OWN_PLUGINS.contains(String.valueOf(plugin.get("type"))))
                 .toList();
         if (chained.isEmpty()) {
             return wanted;
         }
-        Map<Object, Object> merged = new LinkedHashMap<>(parse(wanted));
+        Map<Object, Object> merged = new LinkedHashMap<>(JsonText.object(wanted));
         merged.put(
                 "plugins",
                 Stream.concat(plugins(merged).stream(), chained.stream()).toList());
@@ -60,7 +58,7 @@ public final class CniFiles {
 
     /** The configuration of the plugin bridge in a file's text. */
     private static Optional<Map<?, ?>> bridge(String text) {
-        return plugins(parse(text)).stream()
+        return plugins(JsonText.object(text)).stream()
                 .filter(plugin -> "bridge".equals(plugin.get("type")))
                 .findFirst();
     }
@@ -72,22 +70,6 @@ public final class CniFiles {
                         .<Map<?, ?>>map(plugin -> (Map<?, ?>) plugin)
                         .toList()
                 : List.of();
-    }
-
-    /** YAML 1.2 includes JSON, except that tabs cannot indent. Empty if the text is no object. */
-    private static Map<?, ?> parse(String text) {
-        // The parser recurses.
-        if (text.chars().filter(c -> c == '[' || c == '{').count() > 200) {
-            return Map.of();
-        }
-        try {
-            return new Load(LoadSettings.builder().build()).loadFromString(text.replace('\t', ' '))
-                            instanceof Map<?, ?> map
-                    ? map
-                    : Map.of();
-        } catch (YamlEngineException e) {
-            return Map.of();
-        }
     }
 
     private static String read(Path file) {
