@@ -10,11 +10,11 @@ declare -A NODE_IP6=([a]=2001:db8:165::33 [b]=2001:db8:165::244)
 declare -A KEEPER=()
 
 # at HOST LINE: runs a line of shell on the host.
-at() { nsenter -t "${KEEPER[$1]}" -m -u -n bash -o pipefail -ec "$2" </dev/null; }
+at() { nsenter -t "${KEEPER[$1]}" -m -u -n -r -w bash -o pipefail -ec "$2" </dev/null; }
 
 # start_at HOST COMMAND: the same in the background; sets STARTED.
 start_at() {
-  nsenter -t "${KEEPER[$1]}" -m -u -n bash -c "exec $2" </dev/null &
+  nsenter -t "${KEEPER[$1]}" -m -u -n -r -w bash -c "exec $2" </dev/null &
   STARTED=$!
 }
 
@@ -45,7 +45,12 @@ make_machines() {
     KEEPER[$host]=$STARTED
     within 30 grep -qx sleep "/proc/$STARTED/comm" || die "cannot create the namespaces of $host"
     at "$host" "hostname $host
-      for directory in /run /dev/shm /etc/{onlink,cni,docker,containers/networks} /var/lib/{onlink,cni,docker,containers}; do
+      mount -t tmpfs -o mode=755 none /run
+      for directory in /etc /var/lib; do
+        mkdir -p /run/changes\$directory/{upper,work}
+        mount -t overlay -o lowerdir=\$directory,upperdir=/run/changes\$directory/upper,workdir=/run/changes\$directory/work none \$directory
+      done
+      for directory in /dev/shm /etc/{onlink,cni,docker,containers/networks} /var/lib/{onlink,cni,docker,containers}; do
         mkdir -p \$directory
         mount -t tmpfs -o mode=755 none \$directory
       done

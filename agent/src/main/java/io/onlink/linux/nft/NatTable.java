@@ -146,8 +146,10 @@ public final class NatTable implements AutoCloseable {
         scope.links().forEach(link -> add.accept(BASE, through(link).then(goTo(INTO_MESH))));
         add.accept(INTO_MESH, DNAT.then(goTo(AS_TUNNEL)));
         add.accept(INTO_MESH, ANY.then(loadSourceType(), compareU32(Comparison.EQ, RTN_LOCAL), goTo(AS_TUNNEL)));
-        for (Prefix prefix : scope.mesh()) {
-            prefix.family().among(scope.subnets()).stream()
+        // An address leaves the routes of a LAN when its host joins the mesh. The kernel then ends a masqueraded flow, but not
+// one with a fixed source, and gossip with that host would keep the tunnel's address.
+scope.remoteLans().forEach(lan -> add.accept(AS_TUNNEL, to(ANY, lan).then(masquerade())));
+for (Prefix prefix : scope.overlay()) { prefix.family().among(scope.subnets()).stream()
                     .limit(1)
                     .forEach(own -> add.accept(
                             AS_TUNNEL,
