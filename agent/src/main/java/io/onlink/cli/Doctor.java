@@ -76,7 +76,7 @@ final class Doctor {
                         .toList()));
                 return healthy ? 0 : 1;
             }
-            fixed.forEach(one -> out.println("fixed: " + one));
+            fixed.forEach(one -> out.println("fixed: " + (opened && isFirewall(one) ? one.text() : one)));
             left.forEach(one -> out.println(check(one) + ": " + one));
             if (healthy) {
                 out.println("nothing on this host blocks the mesh");
