@@ -360,7 +360,13 @@ public final class Agent {
     }
 
     private boolean mayDelete(Prefix dst) {
-        return !adopting || claimedSubnets.contains(dst);
+        return !adopting || claimedSubnets.contains(dst) || coversAMember(dst);
+    }
+
+    /** A host may have joined from inside a LAN while this agent was stopped. */
+    private boolean coversAMember(Prefix dst) {
+        return settings.rules().lans().stream().anyMatch(lan -> lan.contains(dst))
+                && members.peers().stream().anyMatch(member -> dst.contains(member.nodeIp()));
     }
 
     /**

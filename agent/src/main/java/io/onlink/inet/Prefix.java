@@ -1,7 +1,9 @@
 package io.onlink.inet;
 
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An IPv4 or IPv6 prefix in CIDR form (RFC 4632): a network address whose host bits are all zero, and a length.
@@ -119,6 +121,18 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
     /** The prefixes for people, separated by commas. */
     public static String joined(List<Prefix> prefixes) {
         return prefixes.stream().map(Prefix::toString).collect(Collectors.joining(", "));
+    }
+
+    /** The fewest prefixes that cover this one except these addresses, in ascending order. */
+    public List<Prefix> without(NavigableSet<Ip> holes) {
+        if (holes.subSet(base(), true, last(), true).isEmpty()) {
+            return List.of(this);
+        }
+        return isSingleAddress()
+                ? List.of()
+                : Stream.of(subnet(length() + 1, 0), subnet(length() + 1, 1))
+                        .flatMap(half -> half.without(holes).stream())
+                        .toList();
     }
 
     @Override

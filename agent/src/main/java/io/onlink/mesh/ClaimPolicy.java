@@ -7,6 +7,7 @@ import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The mesh's rules for claims. They come from the settings, which should be the same on every node: then every node accepts the
@@ -38,9 +39,12 @@ public record ClaimPolicy(
                 && lan.last().isUnicast()
                 && overlay.stream().noneMatch(lan::overlaps)
                 && authority
-                        .map(signer -> signer.verify(claim.grant()).grant())
-                        .map(grant -> grant.subnets().stream().anyMatch(granted -> granted.contains(lan)))
+                        .map(signer -> covers(signer.verify(claim.grant()).grant(), lan))
                         .orElse(true);
+    }
+
+    private static boolean covers(@Nullable Grant grant, Prefix lan) {
+        return grant != null && grant.subnets().stream().anyMatch(granted -> granted.contains(lan));
     }
 
     /** Why a claim is invalid by itself, whatever others claim; empty if it is valid. */

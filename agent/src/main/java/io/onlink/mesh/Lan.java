@@ -15,6 +15,8 @@ public record Lan(Prefix prefix, List<NodeName> gateways, Use use) {
         ROUTED,
         /** It is on that network itself, or on one with the same addresses. */
         CONNECTED,
+        /** A network of this host is a part of the LAN, so it gets no route. */
+        COVERS_LOCAL,
         /** The LAN is outside {@code accept-lans}. */
         NOT_ACCEPTED,
         /** The LAN overlaps the overlay or an older LAN, or the grant of the node does not cover it. */

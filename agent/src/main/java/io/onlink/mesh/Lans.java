@@ -34,7 +34,8 @@ final class Lans {
      */
     static PeerView add(PeerView view, LocalConstraints here, List<Advertisement> claims) {
         List<Advertisement> offering = claims.stream()
-                .filter(claim -> !claim.attachment().lans().isEmpty())
+                .filter(claim -> !claim.attachment().lans().isEmpty()
+                        && here.rules().refuse(claim).isEmpty())
                 .sorted(Ownership.BY_SENIORITY)
                 .toList();
         if (offering.isEmpty()) {
@@ -74,7 +75,8 @@ final class Lans {
             Lan lan = new Lan(prefix, gateways, use(prefix));
             lans.add(lan);
             if (lan.use() == Lan.Use.ROUTED) {
-                addAround(prefix, underlay, routes.computeIfAbsent(gateways.get(0), any -> new ArrayList<>()));
+                routes.computeIfAbsent(gateways.get(0), any -> new ArrayList<>())
+                        .addAll(prefix.without(underlay));
             }
         });
         List<Peer> peers = view.peers().stream()
@@ -84,22 +86,15 @@ final class Lans {
     }
 
     private Lan.Use use(Prefix lan) {
-        if (lan.contains(here.self().nodeIp())
-                || here.connected().stream().anyMatch(network -> !network.isSingleAddress() && network.overlaps(lan))) {
+        List<Prefix> local = here.connected().stream()
+                .filter(network -> !network.isSingleAddress() && network.overlaps(lan))
+                .toList();
+        if (lan.contains(here.self().nodeIp()) || local.stream().anyMatch(network -> network.contains(lan))) {
             return Lan.Use.CONNECTED;
         }
-        return here.rules().lans().stream().anyMatch(accepted -> accepted.contains(lan))
-                ? Lan.Use.ROUTED
-                : Lan.Use.NOT_ACCEPTED;
-    }
-
-    /** Adds the fewest prefixes that cover this one without the holes. */
-    private static void addAround(Prefix prefix, NavigableSet<Ip> holes, List<Prefix> to) {
-        if (holes.subSet(prefix.base(), true, prefix.last(), true).isEmpty()) {
-            to.add(prefix);
-        } else if (!prefix.isSingleAddress()) {
-            addAround(prefix.subnet(prefix.length() + 1, 0), holes, to);
-            addAround(prefix.subnet(prefix.length() + 1, 1), holes, to);
+        if (here.rules().lans().stream().noneMatch(accepted -> accepted.contains(lan))) {
+            return Lan.Use.NOT_ACCEPTED;
         }
+        return local.isEmpty() ? Lan.Use.ROUTED : Lan.Use.COVERS_LOCAL;
     }
 }

@@ -2,6 +2,7 @@ package io.onlink.route;
 
 import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.Lan;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,8 +28,11 @@ public final class KnownSubnets {
     /** All subnets of earlier runs count as lost at first, and a large mesh has more than {@link #MAX_LOST}. */
     private final int maxLost;
 
-    /** Who had each subnet last, if that was in this run. */
+    /** Who had each subnet last, if that was in this run. A LAN has no owner: its gateway may only have lost the link. */
     private final Map<Prefix, NodeName> owners = new HashMap<>();
+
+    /** Node IPs that were inside a LAN. A lost peer in there could not return if its address were unreachable. */
+    private final NavigableSet<Ip> nodesInLans = new TreeSet<>();
 
     private Set<Prefix> routed = Set.of();
 
@@ -50,11 +55,22 @@ public final class KnownSubnets {
         lost.addAll(routed);
         routed = new LinkedHashSet<>();
         for (Peer peer : view.peers()) {
-            for (Prefix subnet : peer.destinations()) {
+            for (Prefix subnet : peer.subnets()) {
                 present.add(peer.name());
-                routed.add(subnet);
                 owners.put(subnet, peer.name());
             }
+            routed.addAll(peer.destinations());
+            if (view.lans().stream()
+                    .anyMatch(lan -> lan.use() == Lan.Use.ROUTED && lan.prefix().contains(peer.nodeIp()))) {
+                nodesInLans.add(peer.nodeIp());
+            }
+        }
+        if (!nodesInLans.isEmpty()) {
+            List<Prefix> parts = lost.stream()
+                    .flatMap(subnet -> subnet.without(nodesInLans).stream())
+                    .toList();
+            lost.clear();
+            lost.addAll(parts);
         }
         Set<Prefix> refused = new HashSet<>();
         view.rejections().forEach(rejection -> refused.addAll(rejection.subnets()));

@@ -47,6 +47,12 @@ public final class LanReport implements Subsystem {
         String offers = gateway + " offers the LAN " + lan.prefix();
         return switch (lan.use()) {
             case ROUTED, CONNECTED -> Optional.empty();
+            case COVERS_LOCAL ->
+                Optional.of(Code.LAN
+                        .error(offers + ", which gets no route here, because it contains a network of this host")
+                        .about(gateway)
+                        .advise("see 'ip -br address', and let " + gateway
+                                + " offer only the parts that this host does not use"));
             case NOT_ACCEPTED ->
                 Optional.of(Code.LAN
                         .note(offers + ", which this host does not accept")

@@ -66,6 +66,7 @@ class LansTest {
     @CsvSource({
         "192.168.75.0/24, 192.168.76.0/24, NOT_ACCEPTED",
         "172.16.165.0/24, 172.16.0.0/12, CONNECTED",
+        "172.16.165.128/25, 172.16.0.0/12, CONNECTED",
         "10.42.9.0/24, 10.0.0.0/8, INVALID",
         "0.0.0.0/0, 0.0.0.0/0, INVALID"
     })
@@ -79,6 +80,28 @@ class LansTest {
     void newerOfferCannotTakeAPartOfALan() {
         assertThat(routes(view("192.168.0.0/16", offers(B, "192.168.75.0/25"), offers(C, "192.168.75.0/24"))))
                 .containsExactly("192.168.75.0/24 via c");
+    }
+
+    @Test
+    void lanAroundALocalNetworkIsNamed() {
+        LocalConstraints a = Claims.atA();
+        ClaimPolicy rules =
+                new ClaimPolicy(a.rules().overlay(), a.rules().minPrefixLength(), Optional.empty(), List.of(LAN));
+        LocalConstraints here =
+                new LocalConstraints(a.self(), rules, Set.of(Prefix.parse("192.168.75.0/28")), a.reserved(), a.local());
+        assertThat(PeerView.of(here, List.of(offers(B, "192.168.75.0/24"))).lans())
+                .extracting(Lan::use)
+                .containsExactly(Lan.Use.COVERS_LOCAL);
+    }
+
+    @Test
+    void claimWithoutAGrantOffersNothing() {
+        assertThat(ClaimPolicies.of(
+                                List.of(Prefix.parse("10.42.0.0/16")),
+                                8,
+                                Optional.of(Grants.of("ours").authority()))
+                        .mayOffer(Claims.one(B), LAN))
+                .isFalse();
     }
 
     @ParameterizedTest

@@ -41,7 +41,8 @@ import java.util.function.Consumer;
  *       default route while a peer is away.
  *   <li>Packets that this host sends or port-forwards into the mesh get the tunnel's address. Other packets keep theirs, so the
  *       peer's guard drops them: a neighbour of this host cannot enter the mesh.
- *   <li>Packets from the mesh to a LAN of this node are masqueraded, so that the LAN needs no route back.
+ *   <li>Packets from the mesh to a LAN of this node are masqueraded, so that the LAN needs no route back. The LAN cannot
+ *       begin a connection into the mesh.
  * </ul>
  */
 public final class NatTable implements AutoCloseable {
@@ -55,6 +56,7 @@ public final class NatTable implements AutoCloseable {
     private static final String TO_OVERLAY = "to_overlay";
     private static final String TO_LAN = "to_lan";
     private static final String TO_REMOTE_LAN = "to_remote_lan";
+    private static final String FROM_LAN = "from_lan";
     private static final String INTO_MESH = "into_mesh";
     private static final String AS_TUNNEL = "as_tunnel";
     /** Before connection tracking, which gives replies to a published port their loopback address back. */
@@ -87,7 +89,7 @@ public final class NatTable implements AutoCloseable {
         reader = new NftReader(connection, NftUapi.NFPROTO_INET, NAME, true);
         content = new NftTable(
                 List.of(new NftLayout.Chain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY), FROM_BRIDGE),
-                List.of(FROM_SUBNET, TO_OVERLAY, TO_LAN, TO_REMOTE_LAN, INTO_MESH, AS_TUNNEL),
+                List.of(FROM_SUBNET, TO_OVERLAY, TO_LAN, TO_REMOTE_LAN, INTO_MESH, FROM_LAN, AS_TUNNEL),
                 Map.of(),
                 rules(scope),
                 List.of());
@@ -146,10 +148,17 @@ public final class NatTable implements AutoCloseable {
         scope.links().forEach(link -> add.accept(BASE, through(link).then(goTo(INTO_MESH))));
         add.accept(INTO_MESH, DNAT.then(goTo(AS_TUNNEL)));
         add.accept(INTO_MESH, ANY.then(loadSourceType(), compareU32(Comparison.EQ, RTN_LOCAL), goTo(AS_TUNNEL)));
-        // An address leaves the routes of a LAN when its host joins the mesh. The kernel then ends a masqueraded flow, but not
-// one with a fixed source, and gossip with that host would keep the tunnel's address.
-scope.remoteLans().forEach(lan -> add.accept(AS_TUNNEL, to(ANY, lan).then(masquerade())));
-for (Prefix prefix : scope.overlay()) { prefix.family().among(scope.subnets()).stream()
+        // Peers admit the addresses of a LAN from its gateway. Only the first packet of a connection passes this chain.
+        scope.lans().forEach(lan -> add.accept(INTO_MESH, from(lan).then(goTo(FROM_LAN))));
+        if (!scope.lans().isEmpty()) {
+            scope.mesh().forEach(prefix -> add.accept(FROM_LAN, to(ANY, prefix).then(NftLayout.DROP)));
+        }
+        // An address leaves the routes of a LAN when its host joins the mesh. The kernel then ends a masqueraded flow,
+        // but not
+        // one with a fixed source, and gossip with that host would keep the tunnel's address.
+        scope.remoteLans().forEach(lan -> add.accept(AS_TUNNEL, to(ANY, lan).then(masquerade())));
+        for (Prefix prefix : scope.overlay()) {
+            prefix.family().among(scope.subnets()).stream()
                     .limit(1)
                     .forEach(own -> add.accept(
                             AS_TUNNEL,
