@@ -29,7 +29,7 @@ final class LinkSysctls {
                 .anyMatch(link -> link.name().equals(network.bridge())
                         && link.networks()
                                 .allMatch(prefix -> prefix.family() == Family.IPV6
-                                        || network.overlay().stream().anyMatch(prefix::overlaps)));
+                                        || network.subnets().stream().anyMatch(prefix::overlaps)));
         return own
                 ? set(ProcFiles.acceptRa(network.bridge()), 0, "a workload can become this host's IPv6 router")
                 : List.of();
@@ -37,7 +37,21 @@ final class LinkSysctls {
 
     /** Podman's published ports need this to answer on 127.0.0.1. It sets it only on a bridge that it has created itself. */
     List<Problem> routeLoopback(String bridge) {
-        return set("conf/" + bridge + "/route_localnet", 1, "Podman's published ports do not answer on 127.0.0.1");
+        return set(routeLocalnet(bridge), 1, "Podman's published ports do not answer on 127.0.0.1");
+    }
+
+    /** Takes that back from each bridge that the present settings do not keep from this host's loopback. */
+    List<Problem> closeLoopback(Network network, List<Link> links) {
+        return links.stream()
+                .map(Link::name)
+                .filter(name -> notes.hasChanged(routeLocalnet(name))
+                        && !(network.masquerade() && name.equals(network.bridge())))
+                .flatMap(name -> set(routeLocalnet(name), 0, "workloads reach this host's 127.0.0.1").stream())
+                .toList();
+    }
+
+    private static String routeLocalnet(String link) {
+        return "conf/" + link + "/route_localnet";
     }
 
     /** With forwarding on, a link hears its router only with {@code accept_ra} 2. */

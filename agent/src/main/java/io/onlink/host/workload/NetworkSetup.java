@@ -58,6 +58,7 @@ public final class NetworkSetup implements AutoCloseable {
     public Result apply(Network network, List<Link> links, Stage stage) {
         List<Problem> problems = new ArrayList<>(sysctls.refuseRouters(network, links));
         problems.addAll(sysctls.keepRouters(links));
+        problems.addAll(sysctls.closeLoopback(network, links));
         boolean masquerading = false;
         try {
             rules.masquerade(links);

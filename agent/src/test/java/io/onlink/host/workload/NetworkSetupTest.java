@@ -90,7 +90,7 @@ class NetworkSetupTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10.42.1.1/24, 0", "192.0.2.7/24, 1"})
+    @CsvSource({"10.42.1.1/24, 0", "192.0.2.7/24, 1", "10.42.200.5/24, 1"})
     void onlyAnUplinkBridgeHearsRouters(String address, String acceptRa) throws Exception {
         Namespace.inside(() -> {
             run("ip link add mybr0 type bridge");
@@ -126,6 +126,8 @@ class NetworkSetupTest {
             assertThat(run("nft list chain inet onlink-nat from_bridge"))
                     .contains("iifname \"mybr0\" ip daddr 127.0.0.0/8 drop");
             assertThat(directory.resolve("podman.json")).content().contains("\"mtu\": \"1346\"");
+            apply(Stage.READY, 1346);
+            assertThat(run("sysctl -n net.ipv4.conf.mybr0.route_localnet")).isEqualTo("0");
         });
     }
 
