@@ -34,7 +34,7 @@ spec:
         # After a boot, pods must wait for the agent: another node may have taken the subnet.
         - name: prepare
           image: localhost/onlink
-          command: [sh, -c, "echo 'r! /etc/cni/net.d/10-onlink.conflist' >/host/etc/tmpfiles.d/onlink.conf"]
+          command: [sh, -c, "echo 'r! /etc/cni/net.d/10-onlink.conflist' >/host/etc/tmpfiles.d/onlink.conf || true"]
           securityContext:
             runAsUser: 0
             allowPrivilegeEscalation: false

@@ -68,7 +68,10 @@ final class AgentWait {
             Optional<Progress> next = ask();
             now = next.isPresent() ? next.get() : firstAnswer(start);
         }
-        out.println(now.text());
+        out.println(
+                now.stage() == Stage.UNANSWERED
+                        ? "the agent runs, but reaches no peer now; see 'onlink status'"
+                        : now.text());
     }
 
     private Progress firstAnswer(long start) throws StartupException {
@@ -97,7 +100,7 @@ final class AgentWait {
     private static boolean isDone(Progress progress, boolean needsPeer) {
         return switch (progress.stage()) {
             case WORKING, WAITING -> false;
-            case ALONE -> !needsPeer;
+            case UNANSWERED, ALONE -> !needsPeer;
             case UNTESTED -> !needsPeer || progress.peers().stream().anyMatch(AgentWait::answers);
             case CONNECTED -> true;
         };

@@ -36,12 +36,31 @@ record Firewalld(String zone) implements HostFirewall {
         return "firewalld";
     }
 
-    static Map<Path, String> files(Openings needed) {
+    /** The names for our zone. firewalld refuses a link that has another zone already, and would then not start. */
+    private static Stream<String> links(Openings needed) {
+        return needed.forwarded().stream()
+                .filter(link -> !hasOtherZone(link))
+                .map(link -> needed.tunnels().contains(link) ? link : bridge(link));
+    }
+
+    private static boolean hasOtherZone(String link) {
+        Programs.Result zone = Programs.run("firewall-cmd", "--permanent", "--get-zone-of-interface=" + link);
+        return zone.succeeded() && !zone.output().equals("onlink");
+    }
+
+    /** Docker adds the bridge to a zone of its own, and fails if another zone has exactly that name. A pattern avoids that. */
+    private static String bridge(String name) {
+        boolean matchesMore = Stream.ofNullable(
+                        Path.of("/sys/class/net").toFile().list())
+                .flatMap(Stream::of)
+                .anyMatch(link -> link.startsWith(name) && !link.equals(name));
+        return matchesMore ? name : name + "+";
+    }
+
+    private static Map<Path, String> files(Openings needed) {
         Stream<String> ports = needed.ports().stream().map(Firewalld::port);
         Stream<String> protocols = needed.protocols().stream().map(number -> "<protocol value=\"" + number + "\"/>");
-        // Docker adds the bridge to a zone of its own, and fails if another zone has exactly that name.
-        Stream<String> links = needed.forwarded().stream()
-                .map(link -> "<interface name=\"" + link + (needed.tunnels().contains(link) ? "" : "+") + "\"/>");
+        Stream<String> links = links(needed).map(link -> "<interface name=\"" + link + "\"/>");
         Stream<String> probes = needed.probes() ? Stream.of(port(ProbeThread.PORT + "/udp")) : Stream.empty();
         return Map.of(
                 HOME.resolve("services/onlink.xml"),
@@ -90,8 +109,11 @@ record Firewalld(String zone) implements HostFirewall {
         for (Map.Entry<Path, String> file : files.entrySet()) {
             HostFiles.update(file.getKey(), file.getValue());
         }
-        Programs.shell("firewall-cmd -q --reload && firewall-cmd -q --permanent --zone=" + Problem.word(zone)
-                        + " --add-service=onlink && " + RELOAD)
-                .orThrow("open firewalld");
+        Programs.Result result = Programs.shell("firewall-cmd -q --reload && firewall-cmd -q --permanent --zone="
+                + Problem.word(zone) + " --add-service=onlink && " + RELOAD);
+        if (!result.succeeded()) {
+            Undo.run("firewalld");
+        }
+        result.orThrow("open firewalld");
     }
 }

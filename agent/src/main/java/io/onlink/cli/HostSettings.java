@@ -119,7 +119,7 @@ final class HostSettings {
      */
     Config existing() throws ConfigException, StartupException {
         String config = Setting.CONFIG.flag() + "=" + file;
-        Config found = new ConfigReader().read(List.of(config), Map.of());
+        Config found = stored();
         Config wanted = new ConfigReader()
                 .read(Stream.concat(given.stream(), Stream.of(config)).toList(), Map.of());
         String differences = differing(found, wanted).stream()
@@ -131,6 +131,11 @@ final class HostSettings {
                     + ". Nothing was changed. Edit that file and restart the agent, or start again after: " + reset());
         }
         return found;
+    }
+
+    /** The settings in the file, whatever the flags say. */
+    Config stored() throws ConfigException {
+        return new ConfigReader().read(List.of(Setting.CONFIG.flag() + "=" + file), Map.of());
     }
 
     private static List<Setting> differing(Config one, Config other) {

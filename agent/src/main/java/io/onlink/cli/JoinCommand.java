@@ -52,6 +52,7 @@ final class JoinCommand {
         if (!settings.exist()) {
             checkSeeds(config);
             checkOverlay(config);
+            checkFiles(invitation, settings);
             host.check(config);
             write(invitation, settings, config);
             unacceptedLans(config)
@@ -130,7 +131,7 @@ final class JoinCommand {
         if (present.stream().noneMatch(invited::contains)) {
             throw occupied(
                     "the invitation has the key " + fingerprint(invited.get(0)) + ", but this host has settings for"
-                            + " another mesh, with the key " + fingerprint(present.get(0)),
+                            + " another mesh, with the key " + fingerprint(present.get(0)) + " in " + keyFile,
                     settings);
         }
         return true;
@@ -150,15 +151,23 @@ final class JoinCommand {
                 why + ". To replace them, leave the old mesh, then join again: " + settings.reset());
     }
 
+    private static void checkFiles(Invitation invitation, HostSettings settings) throws StartupException {
+        for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
+            String text = invitation.files().get(file);
+            Path path = settings.fileOf(file);
+            if (text != null && Files.exists(path) && !HostFiles.read(path).equals(text)) {
+                throw occupied("this host already has " + path, settings);
+            }
+        }
+    }
+
     /** Writes the settings file last, so that an interrupted command can be repeated. */
     private void write(Invitation invitation, HostSettings settings, Config config) throws StartupException {
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
             String text = invitation.files().get(file);
             Path path = settings.fileOf(file);
             if (text != null) {
-                if (Files.exists(path) && !HostFiles.read(path).equals(text)) {
-                    throw occupied("this host already has " + path, settings);
-                }
+
                 HostFiles.writePublic(path, text);
                 out.println("created " + path);
             }

@@ -1,6 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.AgentLocation;
+import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
@@ -10,6 +11,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** {@code onlink reset}: leaves the mesh for good, and takes back all that {@code init}, {@code join} and the agent have done. */
@@ -26,13 +28,15 @@ final class ResetCommand {
         AgentLocation agent = Files.exists(settings.file())
                 ? call.location()
                 : new ConfigReader().locationWithoutFile(call.settings(), call.flags(), call.environment());
-        List<Path> files = Stream.of(
+        Stream<Path> beside = Stream.of(
                         settings.file().resolveSibling("key"),
                         settings.fileOf(Setting.AUTHORITY),
                         settings.fileOf(Setting.GRANT),
                         settings.file())
+                .filter(file -> isOwn(file, settings));
+        List<Path> files = Stream.concat(keyFile(settings).stream(), beside)
+                .distinct()
                 .filter(Files::exists)
-                .filter(file -> isOwn(file, settings))
                 .toList();
         if (!call.has(CommandTable.YES)
                 && !Questions.atTerminal(call.streams(), false)
@@ -47,6 +51,11 @@ final class ResetCommand {
         }
         // Docker's network goes before its bridge.
         boolean undone = !isDefault || Undo.runAll(call.out());
+        if (!isDefault && Undo.exist()) {
+            call.out()
+                    .println(
+                            "kept: what Onlink has added to other programs, because it is for the whole host; see 'onlink reset' without --config");
+        }
         int status = HostCommands.cleanup(agent);
         if (status != 0) {
             return status;
@@ -59,6 +68,19 @@ final class ResetCommand {
             call.out().println("removed: " + file);
         }
         return call.written(undone ? 0 : StartupException.UNAVAILABLE);
+    }
+
+    /** Empty if the settings are missing or invalid. */
+    private static Optional<Path> keyFile(HostSettings settings) throws StartupException {
+        try {
+            return settings.exist()
+                    ? Optional.of(settings.stored())
+                            .filter(config -> !config.insecure())
+                            .map(Config::keyFile)
+                    : Optional.empty();
+        } catch (ConfigException e) {
+            return Optional.empty();
+        }
     }
 
     /** Beside another settings file than the default one, only those files are this host's that it names. */

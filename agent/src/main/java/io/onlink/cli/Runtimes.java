@@ -47,7 +47,15 @@ final class Runtimes {
                     LOCAL_DOCKER + "! docker network inspect onlink >/dev/null 2>&1 || docker network rm onlink");
             return output;
         }
-        Undo.note("podman", "rm -f " + ContainerRuntime.PODMAN_FILE);
+        // Podman needs the file to stop a container, and the link's target goes with the agent's state.
+        Undo.note("podman", """
+                file=%s
+                if [ -d /run/libpod ] && [ -n "$(podman ps -q --filter network=onlink 2>/dev/null)" ]; then
+                  [ ! -L "$file" ] || cp --remove-destination "$(readlink "$file")" "$file"
+                  echo 'containers use the network; stop them, then run: podman network rm onlink' >&2
+                  exit 1
+                fi
+                rm -f "$file\"""".formatted(ContainerRuntime.PODMAN_FILE));
         // Through the link, the network follows the subnet and the MTU.
         Path maintained = new NetworkFiles(agent.runDir(), agent.stateDir()).podman();
         if (Files.exists(maintained)) {

@@ -164,11 +164,15 @@ final class Service {
         }
         String directory = Problem.word(config.cni().orElseThrow().toString());
         Map<Path, String> files = cniFiles(config);
+        String found = Programs.shell("stat -c '%G %a' " + directory).output();
+        List<String> before =
+                List.of((found.matches("(?!" + CNI_GROUP + " )[\\w-]+ [0-7]+") ? found : "root 755").split(" ", -1));
         Undo.note(
                 "cni",
                 "rm -f " + files.keySet().stream().sorted().map(Path::toString).collect(Collectors.joining(" "))
                         + "\nrmdir " + UNIT_DIRECTORY + "/onlink.service.d 2>/dev/null\n[ ! -d " + directory
-                        + " ] || { chgrp root " + directory + "; chmod 00755 " + directory + "; }\ngroupdel "
+                        + " ] || { chgrp " + before.get(0) + " " + directory + "; chmod 00" + before.get(1) + " "
+                        + directory + "; }\ngroupdel "
                         + CNI_GROUP + " 2>/dev/null\nsystemctl daemon-reload");
         for (Map.Entry<Path, String> file : files.entrySet()) {
             HostFiles.update(file.getKey(), file.getValue());

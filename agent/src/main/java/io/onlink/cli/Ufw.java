@@ -63,6 +63,11 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
             for (String link : needed.forwarded()) {
                 rules.add("forward -i " + link);
                 rules.add("forward -o " + link + " -m conntrack --ctstate DNAT");
+                if (!needed.tunnels().contains(link)) {
+                    // Podman's name server listens on the bridge.
+                    Stream.of("udp", "tcp")
+                            .forEach(protocol -> rules.add("input -i " + link + " -p " + protocol + " --dport 53"));
+                }
             }
         }
         return rules.isEmpty()

@@ -20,6 +20,17 @@ final class Undo {
         HostFiles.update(DIRECTORY.resolve(name), script + "\n");
     }
 
+    /** Takes back a change that has failed. */
+    static void run(String name) throws StartupException {
+        if (Programs.run("/bin/sh", DIRECTORY.resolve(name).toString()).succeeded()) {
+            HostFiles.delete(DIRECTORY.resolve(name));
+        }
+    }
+
+    static boolean exist() {
+        return DIRECTORY.toFile().exists();
+    }
+
     /** Runs and deletes all scripts. One that fails is named, and stays. Returns whether all have succeeded. */
     static boolean runAll(PrintStream out) throws StartupException {
         boolean all = true;

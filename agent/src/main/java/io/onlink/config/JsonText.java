@@ -7,7 +7,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Reads the JSON files of other programs. YAML 1.2 includes JSON, except that tabs cannot indent. */
 public final class JsonText {
-private JsonText() {}
+    private JsonText() {}
 
     /** The members of the object; none if the text is no object or has more than 200 objects and arrays. */
     public static Map<?, ?> object(String text) {
@@ -24,5 +24,4 @@ private JsonText() {}
             return Map.of();
         }
     }
-
 }

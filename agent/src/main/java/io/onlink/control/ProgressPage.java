@@ -43,7 +43,7 @@ final class ProgressPage {
             return progress(Progress.Stage.CONNECTED, joined);
         }
         if (status.notProbing().isEmpty()) {
-            return progress(Progress.Stage.WAITING, "waiting for the first packet through the tunnel");
+            return progress(Progress.Stage.UNANSWERED, "waiting for the first packet through the tunnel");
         }
         return new Progress(
                 Progress.Stage.UNTESTED,

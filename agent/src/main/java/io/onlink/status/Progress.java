@@ -19,6 +19,8 @@ public record Progress(Stage stage, String text, List<Ip> peers) {
         WORKING,
         /** It waits for another host, or for a person. */
         WAITING,
+        /** It is ready, but no peer has answered through the tunnel. */
+        UNANSWERED,
         /** It is ready, and has no peer. */
         ALONE,
         /** It is ready and has peers, but does not probe them. */

@@ -52,6 +52,12 @@ class AgentWaitTest {
     }
 
     @Test
+    void firstHostDoesNotWaitForABlockedPeer() throws Exception {
+        await(false, Duration.ofMinutes(1), "UNANSWERED\tfirst packet");
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("reaches no peer now");
+    }
+
+    @Test
     void firstHostNeedsNoPeer() throws Exception {
         await(false, Duration.ofMinutes(1), "ALONE\talone");
         assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("alone\n");

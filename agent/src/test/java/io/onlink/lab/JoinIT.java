@@ -41,7 +41,7 @@ class JoinIT extends OnHosts {
         assertThat(shell(command(1, "init") + " --overlay-cidr 172.16.0.0/12 --subnet 172.16.1.0/24"))
                 .isEqualTo(
                         "78: onlink: overlay-cidr: 172.16.0.0/12 contains 172.31.7.0/24, which this host already uses;"
-                                + " choose another prefix\n");
+                                + " choose another prefix. To offer a network of this host to the mesh, give --lan\n");
         assertThat(shell(command(1, "init") + " --overlay-cidr 10.42.0.0/16 --subnet 10.42.1.0/24"))
                 .startsWith("0: ")
                 .contains("ssh root@172.31.7.1 onlink invite");

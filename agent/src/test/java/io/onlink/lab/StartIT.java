@@ -140,7 +140,7 @@ class StartIT extends OnHosts {
                         "69: node-ip: 172.31.7.9 is not an address of this host now; it has 127.0.0.1 on lo, 172.31.7.1 on"
                                 + " eth0\n");
         assertThat(ended("", "--subnet", "10.42.1.0/24"))
-                .isEqualTo("78: node-ip: cannot be detected without a seed; set --node-ip\n");
+                .isEqualTo("78: node-ip: cannot be detected without a seed or a default route; set --node-ip\n");
         assertThat(ended("", "--subnet", "10.42.1.0/24", "--seed", "9.9.9.9"))
                 .isEqualTo(
                         "69: node-ip: cannot be detected: the route to the seed 9.9.9.9:5114 has no source address; set"
@@ -156,7 +156,7 @@ class StartIT extends OnHosts {
         assertThat(ended("", "--node-ip", "172.31.7.1", "--subnet", "172.31.7.128/25"))
                 .isEqualTo(
                         "78: subnet: 172.31.7.128/25 overlaps the underlay network 172.31.7.0/24 on eth0; choose a subnet"
-                                + " outside it\n");
+                                + " outside it, and offer that network with the setting lan\n");
     }
 
     /** Valid settings, without the packet guard. */

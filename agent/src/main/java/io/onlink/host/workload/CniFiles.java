@@ -1,7 +1,7 @@
 package io.onlink.host.workload;
 
-import io.onlink.config.JsonText;
 import io.onlink.config.InputText;
+import io.onlink.config.JsonText;
 import io.onlink.http.Json;
 import io.onlink.inet.Ip;
 import io.onlink.status.Code;

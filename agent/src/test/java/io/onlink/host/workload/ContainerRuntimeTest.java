@@ -36,10 +36,10 @@ class ContainerRuntimeTest {
         assertThat(IPV6.environment()).startsWith("MESH_SUBNET=\nMESH_GATEWAY=\nMESH_OVERLAY=\n");
     }
 
-    /** What the script asks of a Docker that has this version, and a network with this label. */
-    private static String calls(Network network, String version, String label) throws Exception {
-        String fakes = "docker() { case $2 in --format) echo " + version + ";; inspect) [ -n '" + label
-                + "' ] && echo '" + label + "';; *) echo docker $* >&3;; esac; }\n"
+    /** What the script asks of a Docker that has this version, and a network with these properties. */
+    private static String calls(Network network, String version, String found) throws Exception {
+        String fakes = "docker() { case $2 in --format) echo " + version + ";; inspect) [ -n '" + found
+                + "' ] && echo '" + found + "';; *) echo docker $* >&3;; esac; }\n"
                 + "iptables() { [ $1 != -C ] && echo iptables $* >&3; }; ip6tables() { [ $1 != -C ] && echo ip6tables $* >&3; }\nexec 3>&1 >/dev/null\n";
         return Commands.output(fakes + ContainerRuntime.DOCKER.text(network), "sh");
     }
@@ -47,10 +47,9 @@ class ContainerRuntimeTest {
     @Test
     void dockerAcceptsPeersAndDoesNotMasquerade() throws Exception {
         assertThat(calls(IPV4, "28.0.1", ""))
-                .isEqualTo(
-                        "docker network create --subnet 10.42.1.0/24 --gateway 10.42.1.1"
-                                + " -o com.docker.network.bridge.name=mybr0 -o com.docker.network.driver.mtu=1446 -o com.docker.network.bridge.enable_ip_masquerade=false"
-                                + " -o com.docker.network.bridge.gateway_mode_ipv4=nat-unprotected --label onlink=10.42.1.0/24 mybr0 1446 open onlink\n");
+                .isEqualTo("docker network create --subnet 10.42.1.0/24 --gateway 10.42.1.1"
+                        + " -o com.docker.network.bridge.name=mybr0 -o com.docker.network.driver.mtu=1446 -o com.docker.network.bridge.enable_ip_masquerade=false"
+                        + " -o com.docker.network.bridge.gateway_mode_ipv4=nat-unprotected onlink\n");
         assertThat(calls(IPV6, "29.1.0", ""))
                 .contains("--ipv4=false --ipv6", "gateway_mode_ipv6=")
                 .doesNotContain("gateway_mode_ipv4");
@@ -58,16 +57,20 @@ class ContainerRuntimeTest {
 
     @Test
     void dockerNetworkIsReplacedOnlyIfItDiffers() throws Exception {
-        assertThat(calls(IPV4, "28.0.1", "10.42.1.0/24 mybr0 1446 open")).isEmpty();
-        assertThat(calls(IPV4, "28.0.1", "10.42.1.0/24 mybr0 1446"))
+        assertThat(calls(IPV4, "28.0.1", "10.42.1.0/24 mybr0 1446 nat-unprotected"))
+                .isEmpty();
+        assertThat(calls(IPV4, "26.1.5", "10.42.1.0/24 mybr0 1446 nat-unprotected"))
+                .doesNotContain("docker");
+        assertThat(calls(IPV4, "26.1.5", "10.42.1.0/24 mybr0 1446 ")).doesNotContain("docker");
+        assertThat(calls(IPV4, "28.0.1", "10.42.1.0/24 mybr0 1446 "))
                 .startsWith("docker network rm onlink\ndocker network create ");
     }
 
     @Test
     void olderDockerGetsFirewallRulesInstead() throws Exception {
         assertThat(calls(new Network("mybr0", IPV4.subnets(), IPV4.overlay(), 1446, true, true), "20.10.24+dfsg1", ""))
-                .doesNotContain("gateway_mode", "iptables");
-        assertThat(calls(BOTH, "27.5.1", "")).doesNotContain("gateway_mode").endsWith("""
+                .doesNotContain("gateway_mode", "iptables -I");
+        assertThat(calls(BOTH, "27.5.1", "")).doesNotContain("gateway_mode").startsWith("""
                 iptables -I DOCKER-USER -s 10.42.0.0/16 -o mybr0 -j ACCEPT
                 ip6tables -I FORWARD -s fd42::/16 -o mybr0 -j ACCEPT
                 """);

@@ -83,29 +83,34 @@ class NatTableTest {
     }
 
     @Test
-void flowToANewHostInALanGetsItsOwnSourceBack() throws Exception {
-Namespace.inside(() -> {
-feed("ip -batch -", """
+    void flowToANewHostInALanGetsItsOwnSourceBack() throws Exception {
+        Namespace.inside(() -> {
+            feed("ip -batch -", """
                     address add 192.0.2.1/24 dev far
                     route add 0.0.0.0/0 dev far
                     route add 192.168.5.0/24 dev tunl1
                     """);
-feed("nft -f -", "table inet other { chain seen { type filter hook postrouting priority 200; ip saddr 10.42.1.0 udp dport 9 counter; }; }\n");
-try (NatTable table = new NatTable(scope(SUBNETS, OVERLAY));
-DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("192.0.2.1"))) {
-table.ensure();
-DatagramPacket packet = new DatagramPacket(new byte[1], 1, InetAddress.getByName("192.168.5.2"), 9);
-socket.send(packet);
-run("ip route delete 192.168.5.0/24");
-// The kernel drops the packet at which it ends the translation.
-assertThatThrownBy(() -> socket.send(packet)).hasMessageContaining("not permitted");
-socket.send(packet);
-}
-assertThat(run("nft list chain inet other seen")).contains("packets 1 ");
-});
-}
+            feed(
+                    "nft -f -",
+                    "table inet other { chain seen { type filter hook postrouting priority 200; ip saddr 10.42.1.0 udp dport 9 counter; }; }\n");
+            try (NatTable table = new NatTable(scope(SUBNETS, OVERLAY));
+                    DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("192.0.2.1"))) {
+                table.ensure();
+                DatagramPacket packet = new DatagramPacket(new byte[1], 1, InetAddress.getByName("192.168.5.2"), 9);
+                socket.send(packet);
+                run("ip route delete 192.168.5.0/24");
+                // The kernel drops the packet at which it ends the translation.
+                assertThatThrownBy(() -> socket.send(packet)).hasMessageContaining("not permitted");
+                socket.send(packet);
+            }
+            assertThat(run("nft list chain inet other seen")).contains("packets 1 ");
+        });
+    }
 
-@ParameterizedTest @ValueSource( strings = { "flush ruleset",
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "flush ruleset",
                 "insert rule inet onlink-nat postrouting accept",
                 "flush chain inet onlink-nat to_overlay",
                 "add chain inet onlink-nat more",
