@@ -63,7 +63,7 @@ record Openings(
     @Override
     public String toString() {
         return String.join(", ", ports) + ", IP protocol "
-                + protocols.stream().map(String::valueOf).collect(Collectors.joining(" and "))
+                + protocols.stream().map(String::valueOf).collect(Collectors.joining(", "))
                 + ", and forwarding for the mesh";
     }
 }
