@@ -53,9 +53,10 @@ class JoinIT extends OnHosts {
         net.awaitRoutes(1, OVERLAY + net.routesTo(2));
         await().atMost(Netns.SOON)
                 .untilAsserted(() -> assertThat(net.onlink(2, "status")).contains("peer      h1  172.31.7.1"));
-        assertThat(shell(join))
-                .startsWith("0: this host already has settings")
-                .endsWith("\nconnected to 1 other host\n");
+        // With the same flags it waits for a packet, which needs real tunnels: see lab/scenarios/quickstart.
+        assertThat(shell(join + " --mtu 1400"))
+                .startsWith("78: onlink: this host already has settings")
+                .contains("mtu: ", ", not 1400");
         assertThat(net.ip(2, "-br -4 addr show dev mybr0")).contains("10.42.2.1/24");
     }
 
