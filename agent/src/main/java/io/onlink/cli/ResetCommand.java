@@ -67,7 +67,20 @@ final class ResetCommand {
             HostFiles.delete(file);
             call.out().println("removed: " + file);
         }
+        if (isDefault) {
+            deleteIfEmpty(Path.of(Setting.STATE_DIR.defaultText()));
+            deleteIfEmpty(settings.file().resolveSibling(""));
+        }
         return call.written(undone ? 0 : StartupException.UNAVAILABLE);
+    }
+
+    /** systemd makes the state directory a link. */
+    private static void deleteIfEmpty(Path directory) {
+        try {
+            Files.delete(directory.toRealPath());
+            Files.deleteIfExists(directory);
+        } catch (IOException e) { // It is gone already, has files of the user, or is a mount point.
+        }
     }
 
     /** Empty if the settings are missing or invalid. */
