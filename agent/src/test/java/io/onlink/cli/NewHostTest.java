@@ -368,7 +368,8 @@ class NewHostTest {
         Files.writeString(file("a/key"), "# made by a test\n" + KEY + "\n");
         String answer = mesh + Setting.KEY_FILE.key() + "=" + file("a/key") + "\n";
         out.reset();
-        try (OneAnswer agent = new OneAnswer(file("a"), "HTTP/1.1 200 OK\r\n\r\n" + answer)) {
+        String ok = "HTTP/1.1 200 OK\r\n\r\n";
+        try (OneAnswer agent = new OneAnswer(file("a"), ok + answer, ok)) {
             int status = run("", "invite", "a", flags);
             assertThat(agent.request()).startsWith("GET /v1/mesh ");
             assertThat(status == 0).isEqualTo(out.size() > 0);
