@@ -190,7 +190,8 @@ new_agent_is_ready() { ! service_has "$1" MainPID "$2" && ready "$1"; }
 nothing_left() {
   local left
   left=$({
-    find "$LAB_RUN/$1/changes" -printf '/%P\n' | sed -n /onlink/p
+    # A character device is the overlay's mark for a deleted file.
+    find "$LAB_RUN/$1/changes" ! -type c -printf '/%P\n' | sed -n /onlink/p
     at "$1" 'ip -o address show dev tunl0; ip -o link show type bridge; ip -o link show group 114; ip route show proto 114
       ip -6 route show proto 114; ip xfrm policy; ip xfrm state; nft list tables; sysctl net.ipv4.ip_forward | sed "/= 0/d"'
   } 2>&1)
