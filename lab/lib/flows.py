@@ -83,7 +83,7 @@ def is_echoed(client: socket.socket, target: tuple[str, int], data: bytes, attem
     for _ in range(attempts):
         try:
             if client.type == socket.SOCK_STREAM:
-                client.settimeout(attempts)
+                client.settimeout(4 * attempts)
                 client.connect(target)
                 client.sendall(data)
                 return receive_all(client) == data
