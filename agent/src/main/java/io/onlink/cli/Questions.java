@@ -8,7 +8,7 @@ import java.util.Objects;
 
 /** Asks the person at the terminal. Scripts are not asked. */
 interface Questions {
-    /** The answer; empty if nobody can be asked. */
+    /** The answer; empty without a terminal. */
     String ask(String question);
 
     /** The default is no. */

@@ -27,7 +27,7 @@ final class Runtimes {
                 .filter(any -> Programs.shell("command -v podman").succeeded());
     }
 
-    /** Whether a network of our name exists, whoever has made it. */
+    /** Whether a network of our name exists. The user may have created it. */
     static boolean isConnected(ContainerRuntime runtime) {
         return runtime == ContainerRuntime.PODMAN
                 ? Files.exists(ContainerRuntime.PODMAN_FILE)

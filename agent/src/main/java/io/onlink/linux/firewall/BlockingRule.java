@@ -73,7 +73,7 @@ public record BlockingRule(
         FIREWALLD,
         UFW,
         DOCKER,
-        /** Docker 29 with its own table, which it writes anew at each start. */
+        /** Docker 29 with its own table, which it rewrites at each start. */
         DOCKER_NFTABLES,
         IPTABLES,
         NFTABLES

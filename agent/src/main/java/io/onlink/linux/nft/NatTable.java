@@ -203,7 +203,7 @@ public final class NatTable implements AutoCloseable {
 
     /**
      * Makes the table apply to flows that began before it. The kernel keeps its first decision as long as packets come, also if
-     * nobody can answer them.
+     * they get no reply.
      *
      * @return the number of flows without an answer that the kernel has forgotten
      */
