@@ -35,6 +35,7 @@ final class Doctor {
 
     /**
      * Prints what blocks the mesh, one line each, and what was checked. Returns the exit status: 0 if nothing does.
+     *
      * @param fix whether to apply the safe repairs first
      * @param firewall offers to open the firewall
      */

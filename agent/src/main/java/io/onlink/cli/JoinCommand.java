@@ -167,7 +167,6 @@ final class JoinCommand {
             String text = invitation.files().get(file);
             Path path = settings.fileOf(file);
             if (text != null) {
-
                 HostFiles.writePublic(path, text);
                 out.println("created " + path);
             }

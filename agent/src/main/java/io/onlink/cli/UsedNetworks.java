@@ -128,7 +128,8 @@ record UsedNetworks(List<Prefix> networks, List<Prefix> partners) {
         }
     }
 
-    /** Adds the routes of all tables. {@code fib_trie} (net/ipv4/fib_trie.c) has a line {@code |-- 10.42.1.0}, and below it
+    /**
+     * Adds the routes of all tables. {@code fib_trie} (net/ipv4/fib_trie.c) has a line {@code |-- 10.42.1.0}, and below it
      * a line {@code /24 link UNICAST} for each route to that address.
      */
     private static void addRoutes(Path file, Consumer<Prefix> add) {

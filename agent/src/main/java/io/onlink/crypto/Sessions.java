@@ -226,9 +226,8 @@ public final class Sessions {
         if (duplicate || packet.sequence() <= 0 || packet.from() == self.boot) {
             return refuse(RejectReason.REPLAY, packet);
         }
-        // A packet far ahead must not move the window, or one forged packet would lock its alleged sender out. Treat
-        // the
-        // sender as one without a session: it has to prove in a handshake that it is there.
+        // A packet far ahead must not move the window, or one forged packet would lock its alleged sender out.
+        // Treat the sender as one without a session: it has to prove in a handshake that it is there.
         Session session = existing != null && existing.window.isWithinStep(packet.sequence()) ? existing : null;
         SealedPacket.Type type = packet.type();
         RejectReason reason = checkHandshake(session, packet);

@@ -333,7 +333,6 @@ public final class HostSetup {
 
     /** Uses the source address of the route to the first seed that resolves, or else of those to peers of the previous run. */
     private Ipv4 detectNodeIp() throws StartupException, KernelException {
-
         Optional<SeedLookup.Found> found =
                 new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(config.seeds());
         if (found.isEmpty()) {
@@ -393,7 +392,8 @@ public final class HostSetup {
         return source;
     }
 
-    /** Chooses the most frequent source address, and the first host with it. A single peer may have an address from a local
+    /**
+     * Chooses the most frequent source address, and the first host with it. A single peer may have an address from a local
      * network of this host, such as docker0. A host that is its own source is this host.
      *
      * @param sources source address of the route to each host

@@ -12,6 +12,7 @@ import java.util.Optional;
 
 /**
  * The files that the agent writes for other programs: {@code subnet.env}, Podman's network and the CNI configuration.
+ *
  * <p>The symbolic link {@code conflist} in the state directory points to the CNI configuration, so that it is found after
  * the setting has changed.
  */

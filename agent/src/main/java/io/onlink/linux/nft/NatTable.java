@@ -154,8 +154,7 @@ public final class NatTable implements AutoCloseable {
             scope.mesh().forEach(prefix -> add.accept(FROM_LAN, to(ANY, prefix).then(NftLayout.DROP)));
         }
         // An address leaves the routes of a LAN when its host joins the mesh. The kernel then ends a masqueraded flow,
-        // but not
-        // one with a fixed source, and gossip with that host would keep the tunnel's address.
+        // but not one with a fixed source, and gossip with that host would keep the tunnel's address.
         scope.remoteLans().forEach(lan -> add.accept(AS_TUNNEL, to(ANY, lan).then(masquerade())));
         for (Prefix prefix : scope.overlay()) {
             prefix.family().among(scope.subnets()).stream()
