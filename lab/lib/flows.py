@@ -83,7 +83,7 @@ def is_echoed(client: socket.socket, target: tuple[str, int], data: bytes, attem
     for _ in range(attempts):
         try:
             if client.type == socket.SOCK_STREAM:
-                client.settimeout(4 * attempts)
+                client.settimeout(attempts)
                 client.connect(target)
                 client.sendall(data)
                 return receive_all(client) == data
@@ -99,19 +99,18 @@ def is_echoed(client: socket.socket, target: tuple[str, int], data: bytes, attem
     return False
 
 
-def attempt(row: list[str]) -> str:
-    text, namespace, source, mtu, target, port, seen = row
-    full = int(mtu) - (48 if ":" in target else 28)
-    failed = []
-    for name, size in ("TCP", TCP_BYTES), ("UDP", 100), ("full-size UDP", full):
-        token = os.urandom(TOKEN_BYTES)
-        with new_socket(namespace, target, socket.SOCK_STREAM if name == "TCP" else socket.SOCK_DGRAM) as client:
-            client.bind((source, 0))
-            echoed = is_echoed(client, (target, int(port)), token.ljust(size, b"x"), 2 if seen == "none" else 8)
-        found = arrived.get(token, "none")
-        if echoed == (seen == "none") or seen not in ("any", found):
-            failed.append(f"{name} {'answered' if echoed else 'unanswered'}, seen as {found}")
-    return f"wrong {text}: {'; '.join(failed)}" if failed else f"ok {text}"
+def attempt(row: list[str], name: str) -> str:
+    """What is wrong with one kind of flow; empty if nothing is."""
+    _, namespace, source, mtu, target, port, seen = row
+    size = {"TCP": TCP_BYTES, "UDP": 100}.get(name, int(mtu) - (48 if ":" in target else 28))
+    token = os.urandom(TOKEN_BYTES)
+    with new_socket(namespace, target, socket.SOCK_STREAM if name == "TCP" else socket.SOCK_DGRAM) as client:
+        client.bind((source, 0))
+        echoed = is_echoed(client, (target, int(port)), token.ljust(size, b"x"), 2 if seen == "none" else 8)
+    found = arrived.get(token, "none")
+    if echoed == (seen == "none") or seen not in ("any", found):
+        return f"{name} {'answered' if echoed else 'unanswered'}, seen as {found}"
+    return ""
 
 
 def table(file: str) -> None:
@@ -119,8 +118,12 @@ def table(file: str) -> None:
     for line in lines:
         if line[0] == "serve":
             serve(*line[1:])
+    rows = [line[1:] for line in lines if line[0] == "try"]
     with ThreadPoolExecutor(8) as threads:
-        print(*threads.map(attempt, [line[1:] for line in lines if line[0] == "try"]), sep="\n")
+        # TCP comes first, so that it has no use of a path MTU that a datagram has found.
+        results = [list(threads.map(attempt, rows, [name] * len(rows))) for name in ("TCP", "UDP", "full-size UDP")]
+    for row, *faults in zip(rows, *results, strict=True):
+        print(f"wrong {row[0]}: {'; '.join(filter(None, faults))}" if any(faults) else f"ok {row[0]}")
 
 
 def until(namespace: str, source: str, target: str, port: str) -> None:

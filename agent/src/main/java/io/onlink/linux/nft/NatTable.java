@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The table {@code inet onlink-nat}, which translates source addresses at the edge of the mesh. Needs Linux 5.2. The table stays
@@ -70,6 +71,8 @@ public final class NatTable implements AutoCloseable {
     private static final NftMatch DNAT =
             ANY.then(loadStatus(), maskU32(NftUapi.IPS_DST_NAT), compareU32(Comparison.NEQ, 0));
 
+    private static final NftMatch LOCAL = ANY.then(loadSourceType(), compareU32(Comparison.EQ, RTN_LOCAL));
+
     /** With br_netfilter, packets between two ports of the bridge pass this table too. */
     private static final List<Prefix> NOT_ROUTED = List.of(
             Prefix.parse("224.0.0.0/4"),
@@ -88,7 +91,12 @@ public final class NatTable implements AutoCloseable {
         connection = new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
         reader = new NftReader(connection, NftUapi.NFPROTO_INET, NAME, true);
         content = new NftTable(
-                List.of(new NftLayout.Chain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY), FROM_BRIDGE),
+                Stream.concat(
+                                Stream.of(
+                                        new NftLayout.Chain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY),
+                                        FROM_BRIDGE),
+                                MssClamp.CHAINS.stream())
+                        .toList(),
                 List.of(FROM_SUBNET, TO_OVERLAY, TO_LAN, TO_REMOTE_LAN, INTO_MESH, FROM_LAN, AS_TUNNEL),
                 Map.of(),
                 rules(scope),
@@ -101,6 +109,7 @@ public final class NatTable implements AutoCloseable {
         addToLans(scope, add);
         addFromSubnets(scope, add);
         addIntoMesh(scope, add);
+        scope.links().forEach(link -> rules.addAll(MssClamp.rules(DNAT.named(NftUapi.NFT_META_IIFNAME, link), LOCAL)));
         if (!scope.bridge().isEmpty()) {
             // With route_localnet on the bridge, workloads could otherwise reach the services on this host's loopback.
             NftMatch fromBridge = ANY.named(NftUapi.NFT_META_IIFNAME, scope.bridge());
@@ -147,7 +156,7 @@ public final class NatTable implements AutoCloseable {
     private static void addIntoMesh(NatScope scope, BiConsumer<String, NftMatch> add) {
         scope.links().forEach(link -> add.accept(BASE, through(link).then(goTo(INTO_MESH))));
         add.accept(INTO_MESH, DNAT.then(goTo(AS_TUNNEL)));
-        add.accept(INTO_MESH, ANY.then(loadSourceType(), compareU32(Comparison.EQ, RTN_LOCAL), goTo(AS_TUNNEL)));
+        add.accept(INTO_MESH, LOCAL.then(goTo(AS_TUNNEL)));
         // Peers admit the addresses of a LAN from its gateway. Only the first packet of a connection passes this chain.
         scope.lans().forEach(lan -> add.accept(INTO_MESH, from(lan).then(goTo(FROM_LAN))));
         if (!scope.lans().isEmpty()) {

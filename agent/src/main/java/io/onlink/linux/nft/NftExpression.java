@@ -53,7 +53,12 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
 
     /** Loads the destination port into the first register. */
     static NftExpression loadPort() {
-        return payload(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, Short.BYTES, Short.BYTES);
+        return loadTransport(Short.BYTES, Short.BYTES);
+    }
+
+    /** Loads bytes of the TCP or UDP header into the first register. */
+    static NftExpression loadTransport(int offset, int length) {
+        return payload(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, offset, length);
     }
 
     private static NftExpression payload(int base, int offset, int length) {

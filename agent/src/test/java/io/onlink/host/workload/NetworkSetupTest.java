@@ -132,6 +132,17 @@ class NetworkSetupTest {
     }
 
     @Test
+    void forwardedPortsGetAnMssThatFits() throws Exception {
+        Namespace.inside(() -> {
+            apply(Stage.READY, 1446, "--masquerade=true");
+            assertThat(run("nft list chain inet onlink-nat clamp_forward"))
+                    .containsPattern("dnat iifname \"tunl0\" .* maxseg size set rt mtu");
+            assertThat(run("nft list chain inet onlink-nat clamp_input"))
+                    .contains("fib saddr type local tcp option maxseg size set 1220");
+        });
+    }
+
+    @Test
     void conflistFollowsReadinessAndConflicts() throws Exception {
         Namespace.inside(() -> {
             assertThat(apply(Stage.WAITING, 1446).conflist()).isFalse();
