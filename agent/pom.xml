@@ -250,6 +250,19 @@
         <directory>src/main/filtered</directory>
         <filtering>true</filtering>
       </resource>
+      <resource>
+        <!-- For onlink monitoring. -->
+        <directory>../grafana</directory>
+        <targetPath>grafana</targetPath>
+        <includes>
+          <include>compose.yaml</include>
+          <include>prometheus.yml</include>
+          <include>alerts/*.rules.yml</include>
+          <include>dashboards/*</include>
+          <include>provisioning/**</include>
+          <include>runbooks/*</include>
+        </includes>
+      </resource>
     </resources>
 
     <plugins>

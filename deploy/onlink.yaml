@@ -56,7 +56,7 @@ seed: seed.example.net
 # Whether to run without a key file. Any host that reaches the gossip port can then change this host's routes.
 #insecure: false
 
-# The address on which health and metrics are served over HTTP, or off.
+# The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.
 #http: 127.0.0.1:5115
 
 # Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, none has. auto is 128.

@@ -1,13 +1,12 @@
 # Alerts for Onlink. One job per mesh, with a name that begins with onlink, scraped every 15 s to 1 min.
-# Replace https://onlink.example by the address of your copy of the runbooks.
-# Test: promtool test rules onlink.test.yml
 # All rules are in one group, so that alerts use values recorded at the same moment.
 groups:
   - name: onlink
     rules:
       # Agents scraped in the last 5 minutes that see at least one other. One missed scrape makes no difference.
+      # Hosts that are no longer targets do not count, or constant replacements would look like missing members.
       - record: job:onlink_agents:count5m
-        expr: count by (job) (max_over_time(onlink_members{state="alive"}[5m]) > 0)
+        expr: count by (job) (max_over_time(onlink_members{state="alive"}[5m]) > 0 and on (job, instance) up)
       # How many of these an agent does not see.
       - record: instance:onlink_members_missing:max5m
         expr: |-

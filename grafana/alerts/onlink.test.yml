@@ -306,6 +306,8 @@ tests:
   - name: OnlinkMembersInconsistent fires, and nothing else
     interval: 30s
     input_series:
+      - { series: 'up{job="onlink", instance="b"}', values: '1x200' }
+      - { series: 'up{job="onlink", instance="c"}', values: '1x200' }
       - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
       - { series: 'onlink_members{job="onlink", instance="a", state="alive"}', values: '2x60' }
       - { series: 'onlink_members{job="onlink", instance="b", state="alive"}', values: '2x60' }
@@ -334,6 +336,25 @@ tests:
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkMembersInconsistent", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkMembersInconsistent", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkMembersInconsistent", alertstate="firing"}', exp_samples: [] }
+  - name: OnlinkMembersInconsistent is silent while hosts are replaced all the time
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'onlink_members{job="onlink", instance="a", state="alive"}', values: '2x20' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x20' }
+      - { series: 'onlink_members{job="onlink", instance="b", state="alive"}', values: '2x20' }
+      - { series: 'up{job="onlink", instance="c"}', values: '1x3 stale' }
+      - { series: 'onlink_members{job="onlink", instance="c", state="alive"}', values: '2x3 stale' }
+      - { series: 'up{job="onlink", instance="d"}', values: '_x4 1x3 stale' }
+      - { series: 'onlink_members{job="onlink", instance="d", state="alive"}', values: '_x4 2x3 stale' }
+      - { series: 'up{job="onlink", instance="e"}', values: '_x8 1x3 stale' }
+      - { series: 'onlink_members{job="onlink", instance="e", state="alive"}', values: '_x8 2x3 stale' }
+      - { series: 'up{job="onlink", instance="f"}', values: '_x12 1x3 stale' }
+      - { series: 'onlink_members{job="onlink", instance="f", state="alive"}', values: '_x12 2x3 stale' }
+      - { series: 'up{job="onlink", instance="g"}', values: '_x16 1x4' }
+      - { series: 'onlink_members{job="onlink", instance="g", state="alive"}', values: '_x16 2x4' }
+    promql_expr_test:
+      - { eval_time: 19m, expr: 'ALERTS', exp_samples: [] }
   - name: OnlinkViewsDiverged fires, and nothing else
     interval: 30s
     input_series:

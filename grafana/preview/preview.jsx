@@ -15,6 +15,7 @@ const ROW = 38;
 async function query(target) {
   const expr = target.expr
     .replaceAll('$__rate_interval', asked.get('rate'))
+    .replaceAll('$__range', `${to - from}s`)
     .replaceAll('$job', '.+')
     .replaceAll('$instance', asked.get('instance'));
   const time = target.instant ? `query?time=${to}` : `query_range?start=${from}&end=${to}&step=${step}`;

@@ -155,7 +155,7 @@ fetch_prometheus() {
 
 # unchanged_since FILE [PATH...]: whether no source of the agent, and no file under a PATH, is newer than FILE. Runs in REPO.
 unchanged_since() {
-  [[ -z $(find pom.xml proto agent "${@:2}" -name target -prune -o -path agent/src/test -prune -o -type f -newer "$1" -print -quit) ]]
+  [[ -z $(find pom.xml proto agent grafana "${@:2}" -name target -prune -o -path grafana/preview -prune -o -path agent/src/test -prune -o -type f -newer "$1" -print -quit) ]]
 }
 
 # Builds the agent unless the last build is newer than every source file.

@@ -31,6 +31,16 @@ make_hosts() {
   done
 }
 
+# Connects the tunnels of all hosts by a second bridge, so that packets pass as through IPIP. Its ports are t1, t2 and so on.
+plug_tunnels() {
+  local host
+  on u ip link add br1 up type bridge
+  for ((host = 1; host <= HOSTS; host++)); do
+    on "$host" ip link set tunl0-far netns "${PREFIX}u" name "t$host"
+    on u ip link set "t$host" master br1 up
+  done
+}
+
 # Ends the script if an agent has logged a stack trace; RUN then stays.
 remove_hosts() {
   local host
@@ -45,12 +55,12 @@ remove_hosts() {
   no_stack_traces "$RUN"/*/log || exit 1
 }
 
-# start_agent HOST: hosts 1 to SEEDS are the seeds; default: all hosts.
+# start_agent HOST [OPTION...]: hosts 1 to SEEDS are the seeds; default: all hosts.
 start_agent() {
   local host=$1
   nsenter --net="/run/netns/$PREFIX$host" -- "$ONLINK" agent --node-name "h$host" --node-ip "172.31.7.$host" \
     --subnet "10.42.$host.0/24" --seed "$(seq -s, -f "172.31.7.%g:5114" "${SEEDS:-$HOSTS}")" --key-file "$RUN/key" \
-    --http 127.0.0.1:5115 --run-dir "$RUN/$host/run" --state-dir "$RUN/$host/state" \
+    --http 127.0.0.1:5115 --run-dir "$RUN/$host/run" --state-dir "$RUN/$host/state" "${@:2}" \
     >>"$RUN/$host/log" 2>&1 </dev/null &
   AGENTS[host]=$!
 }

@@ -28,6 +28,8 @@
         <include>grafana/README.md</include>
         <include>grafana/alerts/*.rules.yml</include>
         <include>grafana/dashboards/*</include>
+        <include>grafana/preview/README.md</include>
+        <include>grafana/preview/*.png</include>
         <include>grafana/provisioning/**</include>
         <include>grafana/runbooks/*</include>
         <include>proto/src/**/*.proto</include>

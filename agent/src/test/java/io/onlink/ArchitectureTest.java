@@ -211,11 +211,11 @@ class ArchitectureTest {
                 .check(MAIN);
     }
 
-    /** The log's thread is below that package. It is a plain thread, so its faults end the agent too. */
+    /** The log's thread is below that package. It is a plain thread, so its faults end the agent too. The stages of MeshApi end in Router. */
     @Test
     void onlyTheThreadPackageStartsThreadsAndTasks() {
         assertThat(users(ArchitectureTest::startsTask))
-                .containsExactly("EventLoops", "FatalErrors", "LineQueue", "Worker");
+                .containsExactly("EventLoops", "FatalErrors", "LineQueue", "MeshApi", "Worker");
     }
 
     private static boolean startsTask(AccessTarget target) {
@@ -253,6 +253,7 @@ class ArchitectureTest {
                         "ProbeThread.step",
                         "EspReconciler.advanceOrDrop",
                         "Router.respond",
+                        "Requests.answer",
                         "Connection.contain",
                         // This keeps the last values of some metrics, and logs it.
                         "AgentMetrics.read");
@@ -275,14 +276,14 @@ class ArchitectureTest {
                 .containsExactly("AgentWait", "Doctor", "EncryptionThread", "NamespaceLock");
     }
 
-    /** No decision may depend on the wall clock, because it can jump. These classes only display it. */
+    /** No decision may depend on the wall clock, because it can jump. These classes only display it, and Roster lists dead hosts by it for monitoring. */
     @Test
     void onlyListedClassesReadTheWallClock() {
         String reads =
                 "java\\.(lang\\.System\\.currentTimeMillis|time\\.\\w+\\.now|time\\.(Clock|InstantSource)\\.(instant|millis)"
                         + "|util\\.(Date|\\w*Calendar)\\.(<init>|getInstance))\\(.*";
         assertThat(users(target -> target.getFullName().matches(reads)))
-                .containsExactly("History", "KeyReloader", "PassMetrics");
+                .containsExactly("History", "KeyReloader", "PassMetrics", "Roster");
     }
 
     /** The source files that call such a method or constructor, in alphabetical order. */

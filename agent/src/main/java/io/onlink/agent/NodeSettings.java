@@ -32,6 +32,7 @@ import java.util.Set;
  * @param cachedPeersMaxAge how long peers of the previous run stay without news; zero to ignore them
  * @param version shown to other nodes
  * @param features advertised to other nodes, besides those of the carriers
+ * @param httpPort at which it serves metrics on its node IP; 0 if it does not
  */
 public record NodeSettings(
         NodeName name,
@@ -51,7 +52,8 @@ public record NodeSettings(
         Duration cachedPeersMaxAge,
         boolean nexthops,
         String version,
-        Set<Feature> features) {
+        Set<Feature> features,
+        int httpPort) {
     /**
      * What this node tells about its links. IPv4 needs no MTU: its probes find a smaller one at the peer. Those of IPv6 do not,
      * because routers may fragment their outer packets.
@@ -61,6 +63,6 @@ public record NodeSettings(
                 .flatMap(any -> dump.link(links.tunnel()))
                 .map(Link::mtu)
                 .orElse(0);
-        return new Attachment(lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535));
+        return new Attachment(lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535), httpPort);
     }
 }

@@ -10,6 +10,7 @@ import io.onlink.route.Change;
 import io.onlink.route.Failure;
 import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,12 +71,14 @@ public record PassReport(
      * News from gossip.
      *
      * @param alive the advertisements of all other members that gossip considers alive
+     * @param known those of the members whose claims count, heard or not; one for each name
      * @param eventAt when the first of it arrived, by {@link System#nanoTime}; empty if there is none
      * @param departed members that left or were removed
      * @param rejections claims whose rejection was logged in this pass: at most one a minute for each member and reason
      */
     public record News(
             List<Advertisement> alive,
+            Collection<Advertisement> known,
             OptionalLong eventAt,
             Map<NodeName, Departure> departed,
             List<Rejection> rejections) {}

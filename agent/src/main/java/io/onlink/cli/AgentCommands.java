@@ -8,11 +8,14 @@ import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.inet.Ip;
+import io.onlink.mesh.NodeName;
+import io.onlink.status.Problem;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The commands that ask the running agent over its control socket. */
 final class AgentCommands {
@@ -23,6 +26,9 @@ final class AgentCommands {
 
     /** The agent is of an earlier release, which lacks the page. */
     private static final int NOT_FOUND = 404;
+
+    /** Another host's agent does not answer (RFC 9110 section 15.6.5). */
+    private static final int GATEWAY_TIMEOUT = 504;
 
     private static final String LEAVE = "/v1/leave";
     private static final String COLOUR = "\u001b\\[[0-9;]*m";
@@ -36,7 +42,7 @@ final class AgentCommands {
     }
 
     /** Finds the agent. A mistake in the YAML file, made after the agent's start, is only a warning here. */
-    private static AgentCommands of(Invocation call) throws ConfigException {
+    static AgentCommands of(Invocation call) throws ConfigException {
         try {
             return new AgentCommands(call, call.location());
         } catch (ConfigException e) {
@@ -52,8 +58,26 @@ final class AgentCommands {
         boolean check = call.has(CommandTable.CHECK);
         boolean json = call.wantsJson();
         AgentCommands agent = of(call);
+        String name = call.value(CommandTable.HOST, "");
+        if (!call.values(CommandTable.HOST).isEmpty()) {
+            try {
+                return agent.statusOf(new NodeName(name), json, check);
+            } catch (IllegalArgumentException e) {
+                throw StartupException.config("status: " + e.getMessage());
+            }
+        }
         agent.print(json ? agent.ask("GET", "/v1/status.json") : agent.statusText());
         return call.written(check && agent.getEither("/v1/check", "/readyz").status() != OK ? 1 : 0);
+    }
+
+    private int statusOf(NodeName host, boolean json, boolean check) throws StartupException {
+        print(ask("GET", "/v1/status" + (json ? ".json/" : call.streams().terminal() ? ".tty/" : "/") + host));
+        return call.written(check && ask("GET", "/v1/check/" + host).status() != OK ? 1 : 0);
+    }
+
+    /** The body of a page. */
+    String get(String page) throws StartupException {
+        return accepted(ask("GET", page)).body();
     }
 
     private Reply statusText() throws StartupException {
@@ -88,11 +112,7 @@ final class AgentCommands {
 
     /** Creates or updates the network of a runtime, and returns what to tell the user. */
     String connect(ContainerRuntime runtime) throws StartupException {
-        Reply script = ask("GET", "/v1/network/" + runtime.label());
-        if (script.status() != OK) {
-            throw new StartupException(1, refusal(script));
-        }
-        return Runtimes.connect(runtime, script.body(), agent);
+        return Runtimes.connect(runtime, get("/v1/network/" + runtime.label()), agent);
     }
 
     /** Prints the page that has the command's name, or one below it. */
@@ -124,12 +144,32 @@ final class AgentCommands {
         return 0; // the agent has done it, whether this was printed or not
     }
 
-    private void print(Reply reply) throws StartupException {
+    private static Reply accepted(Reply reply) throws StartupException {
         if (reply.status() != OK) {
-            throw new StartupException(reply.status() == ACCEPTED ? StartupException.UNAVAILABLE : 1, refusal(reply));
+            boolean missing = reply.status() == ACCEPTED || reply.status() == GATEWAY_TIMEOUT;
+            throw new StartupException(missing ? StartupException.UNAVAILABLE : 1, refusal(reply));
         }
-        call.out().print(reply.body() + (reply.body().isEmpty() || reply.body().endsWith("\n") ? "" : "\n"));
+        return reply;
+    }
+
+    private void print(Reply reply) throws StartupException {
+        call.out()
+                .print(accepted(reply).body()
+                        + (reply.body().isEmpty() || reply.body().endsWith("\n") ? "" : "\n"));
         call.out().flush();
+    }
+
+    /** The problems of the running agent; none if it cannot be asked. */
+    List<Problem> problems() {
+        try {
+            return ask("GET", "/v1/problems")
+                    .body()
+                    .lines()
+                    .flatMap(line -> Problem.decode(line).stream())
+                    .toList();
+        } catch (StartupException e) {
+            return List.of();
+        }
     }
 
     /** Why the agent did not answer with {@link #OK}. */

@@ -4,6 +4,7 @@ import static io.onlink.cli.Option.optional;
 import static io.onlink.cli.Option.required;
 
 import io.onlink.config.Config;
+import io.onlink.config.Listen;
 import io.onlink.config.Setting;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -22,6 +23,13 @@ final class CommandTable {
     static final Option FIX = optional("--fix", "", "Make the safe repairs. Some of them write files in /etc.");
     static final Option OPEN_FIREWALL =
             optional("--open-firewall", "", "Let ufw or firewalld accept what the settings need, without a question.");
+    static final Option METRICS = optional(
+            "--metrics",
+            "",
+            "Serve metrics at the node IP, for one Prometheus: --http " + Listen.METRICS + ". Invitations carry it.");
+    static final Option EVERY = optional("--all", "", "Ask all hosts, and show who reaches whom.");
+    static final Option HOST = optional("", "NAME", "The name or node IP of another host, whose agent is asked.");
+    static final Option OUTPUT = required("", "DIR", "The directory to write; it is created if necessary.");
     static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
     static final Option YES = optional("--yes", "", "Do not ask.");
     static final Option ADDRESS = required("", "ADDRESS", "An IPv4 or IPv6 address.");
@@ -52,6 +60,7 @@ final class CommandTable {
     private static final List<Option> INIT = with(
             settings(Setting.NODE_NAME, Setting.LAN, Setting.ACCEPT_LANS, Setting.CONFIG),
             OPEN_FIREWALL,
+            METRICS,
             Option.of(Setting.MASQUERADE, "Default: true."),
             Option.of(Setting.OVERLAY_CIDR, "Default: a private /16 that this host does not use."),
             Option.of(Setting.NODE_IP, "Default: the address from which this host reaches other networks."),
@@ -61,6 +70,7 @@ final class CommandTable {
     private static final List<Option> JOIN = with(
             settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.LAN, Setting.CONFIG),
             OPEN_FIREWALL,
+            METRICS,
             Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),
             Option.of(Setting.SUBNET, "Default: auto."),
             Option.of(Setting.BRIDGE, "Default: the same as on the host that invites."));
@@ -108,11 +118,16 @@ final class CommandTable {
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink join                # then paste the invitation
                         $ ssh root@FIRST-HOST onlink invite | onlink join --subnet 10.42.7.0/24"""),
-                new Command("status", SEE, with(PAGE, CHECK), AgentCommands::status, """
+                new Command("status", SEE, with(PAGE, HOST, CHECK), AgentCommands::status, """
                         Show whether the mesh works: problems, peers and routes.
                         The output has colour on a terminal, unless NO_COLOR is set.
                         $ onlink status
-                        $ onlink status --check --json"""),
+                        $ onlink status --check --json
+                $ onlink status b"""),
+                new Command("members", SEE, PAGE, call -> AgentCommands.show(call, ""), """
+                Show all hosts of the mesh, each with its worst problem.
+                Also names settings and keys that differ, and says whether encrypt: require is safe.
+                $ onlink members"""),
                 new Command("doctor", SEE, with(ALL, FIX, OPEN_FIREWALL, JSON, FORMAT), HostCommands::doctor, """
                         Find what on this host blocks the mesh. Needs no running agent.
                         --fix enables forwarding and loads the tunnel's module if that is needed. It also writes \
@@ -120,15 +135,25 @@ final class CommandTable {
                         NetworkManager leave the mesh's links alone. With the setting cni, it lets the service write that directory.
                         $ onlink doctor
                         $ onlink doctor --fix"""),
-                new Command("paths", SEE, PAGE, call -> AgentCommands.show(call, ""), """
+                new Command(
+                        "paths",
+                        SEE,
+                        with(PAGE, EVERY),
+                        call -> AgentCommands.show(call, call.has(EVERY) ? "/all" : ""),
+                        """
                         Show round trip, loss and MTU of the path to each peer.
-                        $ onlink paths"""),
+                        $ onlink paths
+                $ onlink paths --all"""),
                 new Command("explain", SEE, with(PAGE, ADDRESS), AgentCommands::explain, """
                         Show how packets get to an address, or why there is no route.
                         $ onlink explain 10.42.2.7"""),
                 new Command("history", SEE, PAGE, call -> AgentCommands.show(call, ""), """
                         Show recent changes and their causes.
                         $ onlink history --json"""),
+                new Command("monitoring", SEE, with(PLACE, OUTPUT, YES), MonitoringCommand::run, """
+                Write the files for Prometheus and Grafana, ready to start.
+                Prometheus gets the list of hosts from this host's agent. All hosts need http: node-ip:5115.
+                $ onlink monitoring /srv/monitoring"""),
                 new Command("network", "Connect containers", with(PLACE, RUNTIME, APPLY), AgentCommands::network, """
                         Connect Docker, Podman or CNI to the mesh.
                         Without --apply, prints the commands or the file that do it.
@@ -160,7 +185,7 @@ final class CommandTable {
                         $ onlink agent --subnet 10.42.2.0/24 --seed 172.16.0.1"""),
                 new Command("config", BY_HAND, ALL, HostCommands::config, """
                         Check the settings, and print each with its source.
-                        Reads flags, environment and files as 'onlink agent' does. Does not ask a running agent.
+                        Reads flags, environment and files as 'onlink agent' does. Warns if encrypt: require would cut off known peers.
                         $ onlink config --config new.yaml"""),
                 new Command("keygen", BY_HAND, List.of(), HostCommands::keygen, """
                         Print a new mesh key.

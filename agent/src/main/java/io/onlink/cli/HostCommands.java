@@ -11,11 +11,16 @@ import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.mesh.Feature;
 import io.onlink.route.KernelException;
+import io.onlink.state.PeerCacheFile;
+import io.onlink.status.Code;
+import io.onlink.status.Problem;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** The short commands that need no running agent. */
@@ -36,7 +41,27 @@ final class HostCommands {
         config.effective().forEach(call.out()::println);
         List<String> problems = ConfigFileCheck.problems(config);
         problems.forEach(problem -> call.streams().err().println("onlink: " + problem));
+        List<String> cutOff = config.encrypt() == Config.Encrypt.REQUIRE ? unencryptedPeers(call, config) : List.of();
+        if (!cutOff.isEmpty()) {
+            call.streams()
+                    .err()
+                    .println("onlink: warning: encrypt: require cuts off " + Problem.some(cutOff)
+                            + "; 'onlink members' says when it is safe");
+        }
         return call.written(problems.isEmpty() ? 0 : StartupException.CONFIG);
+    }
+
+    /** The stored peers that do not encrypt, and those with which a running agent fails to. */
+    private static List<String> unencryptedPeers(Invocation call, Config config) {
+        Stream<String> off = PeerCacheFile.readIfAllowed(config.stateDir()).stream()
+                .filter(peer -> !peer.features().contains(Feature.ENCRYPT))
+                .map(peer -> peer.name().text());
+        Stream<String> failing = new AgentCommands(
+                        call, new AgentLocation(config.runDir(), config.stateDir(), config.tunnel()))
+                .problems().stream()
+                        .filter(problem -> problem.code() == Code.NOT_ENCRYPTED)
+                        .map(Problem::subject);
+        return Stream.concat(off, failing).sorted().distinct().toList();
     }
 
     static int doctor(Invocation call) throws ConfigException, StartupException {

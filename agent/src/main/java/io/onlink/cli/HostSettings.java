@@ -5,6 +5,7 @@ import io.onlink.config.Config.Effective;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.InputText;
+import io.onlink.config.Listen;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.http.Json;
@@ -28,7 +29,7 @@ final class HostSettings {
     private final List<String> given;
 
     /** Takes the flags that the user gave. They take precedence over {@link #add} and are written to the file, too. */
-    HostSettings(Invocation call) {
+    HostSettings(Invocation call) throws StartupException {
         String config = Setting.CONFIG.flag() + "=";
         String path = call.environment().getOrDefault(Setting.CONFIG.variable(), ConfigReader.DEFAULT_FILE.toString());
         for (String flag : call.flags()) {
@@ -37,6 +38,13 @@ final class HostSettings {
             } else {
                 flags.add(flag);
             }
+        }
+        if (call.has(CommandTable.METRICS)) {
+            if (has(Setting.HTTP)) {
+                throw StartupException.config(
+                        "--metrics is the same as --http " + Listen.METRICS + "; give only one of them");
+            }
+            add(Setting.HTTP, Listen.METRICS.toString());
         }
         file = Path.of(path).toAbsolutePath();
         given = List.copyOf(flags);

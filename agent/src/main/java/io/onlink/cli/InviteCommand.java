@@ -11,7 +11,6 @@ import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.status.Code;
-import io.onlink.status.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,18 +81,12 @@ final class InviteCommand {
 
     /** The new host could only say that this one does not answer. */
     private static void warnOfFirewall(Invocation call) throws ConfigException {
-        try {
-            new AgentCommands(call, call.location())
-                    .ask("GET", "/v1/problems")
-                    .body()
-                    .lines()
-                    .flatMap(line -> Problem.decode(line).stream())
-                    .filter(problem -> problem.code() == Code.FIREWALL_GOSSIP)
-                    .limit(1)
-                    .forEach(problem ->
-                            call.streams().err().println("onlink: warning: on the host that invites, " + problem));
-        } catch (StartupException e) { // The invitation is valid without this.
-        }
+        new AgentCommands(call, call.location())
+                .problems().stream()
+                        .filter(problem -> problem.code() == Code.FIREWALL_GOSSIP)
+                        .limit(1)
+                        .forEach(problem ->
+                                call.streams().err().println("onlink: warning: on the host that invites, " + problem));
     }
 
     /** A grant for the new host. Without a subnet of its own it may have any in the overlay. */

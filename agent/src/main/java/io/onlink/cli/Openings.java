@@ -37,6 +37,7 @@ record Openings(
                 && config.has(Family.IPV4)) {
             ports.add(Outer.FOU.port() + "/udp");
         }
+        config.sharedHttp().ifPresent(listen -> ports.add(listen.port() + "/tcp"));
         Map<Outer, Boolean> needed = Map.of(
                 Outer.IPIP,
                 config.has(Family.IPV4),

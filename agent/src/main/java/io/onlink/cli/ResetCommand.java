@@ -18,7 +18,15 @@ import java.util.stream.Stream;
 final class ResetCommand {
     /** The files in the state directory, which may have others too. Cleanup removes its own notes. */
     private static final List<String> STATE = List.of(
-            "view", "places", "subnets", "fingerprints", "generation", "seniority", "seniority6", "podman.json");
+            "view",
+            "places",
+            "subnets",
+            "fingerprints",
+            "dead",
+            "generation",
+            "seniority",
+            "seniority6",
+            "podman.json");
 
     private ResetCommand() {}
 

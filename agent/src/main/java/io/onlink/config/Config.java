@@ -114,6 +114,19 @@ public record Config(
                 .isEmpty();
     }
 
+    /** The port at which other hosts reach health and metrics at this node IP; 0 if there is none. */
+    public int httpPortAt(Ipv4 ownNodeIp) {
+        return http.filter(listen -> listen.on(ownNodeIp).equals(ownNodeIp)
+                        || listen.on(ownNodeIp).equals(Ipv4.ANY))
+                .map(Listen::port)
+                .orElse(0);
+    }
+
+    /** The setting {@code http} if it has the form that fits all hosts, {@code node-ip:PORT}. */
+    public Optional<Listen> sharedHttp() {
+        return http.filter(listen -> listen.address().isEmpty());
+    }
+
     /** The values of a setting as text, separated by commas. */
     public String text(Setting setting) {
         return effective.stream()

@@ -213,12 +213,11 @@ final class CrossChecks {
                 || config.http().get().port() != config.gossipPort()) {
             return;
         }
-        Ipv4 http = config.http().get().address();
-        boolean same = config.bind()
-                .or(config::nodeIp)
-                .map(gossip -> gossip.equals(http) || gossip.equals(Ipv4.ANY))
-                .orElse(false);
-        if (same || http.equals(Ipv4.ANY)) {
+        // Both are empty for a node IP that the agent detects.
+        Optional<Ipv4> http = config.http().get().address().or(config::nodeIp);
+        Optional<Ipv4> gossip = config.bind().or(config::nodeIp);
+        Optional<Ipv4> any = Optional.of(Ipv4.ANY);
+        if (http.equals(gossip) || http.equals(any) || gossip.equals(any)) {
             values.problem(
                     Setting.HTTP, "port " + config.gossipPort() + " is also the gossip port; change one of them");
         }

@@ -90,9 +90,8 @@ public enum Setting {
             "Leave it at false. Use true only for a trial on a network where you trust every host."),
     HTTP(
             Form.one("ADDRESS:PORT", "TCP port", "127.0.0.1:5115"),
-            "The address on which health and metrics are served over HTTP, or off.",
-            "Leave it, unless a scraper runs on another host. Then choose an address on a trusted network, as anyone"
-                    + " who reaches it can read."),
+            "The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.",
+            "node-ip:5115 on all hosts, if one Prometheus monitors the mesh. Anyone who reaches that address can read the pages."),
     METRICS_PEER_SERIES(
             Form.one("COUNT", "peers", "auto"),
             "Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, none has. auto is 128.",

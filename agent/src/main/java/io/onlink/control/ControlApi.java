@@ -28,11 +28,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP pages of the agent: all of them on the control socket, health and metrics also on a TCP port if one is set.
+ * The HTTP pages of the agent: all of them on the control socket, health, metrics and targets also on a TCP port if one is set.
  *
  * <p>Routes do not depend on these pages, so the agent runs on without them. It tries again until the port is free, and
  * creates the control socket again if its file was deleted.
@@ -76,7 +77,7 @@ public final class ControlApi implements AutoCloseable {
         this.subsystems = subsystems;
         this.watchdog = watchdog;
         this.problems = new ProblemLog(history);
-        this.server = new HttpServer(List.of(
+        List<Endpoint> own = List.of(
                 new Endpoint("GET", "/livez", true, this::live),
                 new Endpoint("GET", "/readyz", true, this::ready),
                 Endpoint.negotiated(
@@ -109,14 +110,18 @@ public final class ControlApi implements AutoCloseable {
                 Endpoint.below("/v1/network/", this::network),
                 new Endpoint("POST", "/v1/rekey", false, this::rekey),
                 Endpoint.later("POST", "/v1/leave", agent::requestLeave),
-                Endpoint.later("POST", "/v1/renumber", () -> agent.requestRenumber(status(false)))));
+                Endpoint.later("POST", "/v1/renumber", () -> agent.requestRenumber(status(false))));
+        this.server = new HttpServer(Stream.concat(
+                        own.stream(), MeshApi.endpoints(() -> subsystems.find(MeshApi.class)).stream())
+                .toList());
     }
 
     private Endpoint page(String path, Function<NodeStatus, Response> render) {
         return new Endpoint("GET", path, false, () -> render.apply(status(true)));
     }
 
-    private NodeStatus status(boolean thorough) {
+    /** {@code thorough} means that it is worth reading the kernel for details. Any thread. */
+    public NodeStatus status(boolean thorough) {
         NodeStatus.Builder status = new NodeStatus.Builder(agent.self(), thorough);
         List<Problem> hangs = watchdog.problems();
         status.readyIf(hangs.isEmpty());
@@ -195,7 +200,7 @@ public final class ControlApi implements AutoCloseable {
         try {
             if (config.http().isPresent() && !listening) {
                 server.bindTcp(
-                        config.http().get().address().toString(),
+                        config.http().get().on(agent.self().nodeIp()).toString(),
                         config.http().get().port());
                 listening = true;
             }

@@ -74,6 +74,7 @@ public final class MeshPage {
                 }
             }
         }
+        config.sharedHttp().ifPresent(listen -> add(lines, Setting.HTTP, listen));
         // Only false is sent: join sets true by itself, and version 0.2.0 does not know these settings.
         Stream.of(Setting.OVERLAY_UNREACHABLE, Setting.FORWARD_RULES)
                 .filter(setting -> config.isSet(setting) && config.text(setting).equals("false"))

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The plain texts of {@code onlink status} and {@code onlink paths}. Scripts read them: no line may change its label or go. */
@@ -57,6 +58,23 @@ public final class StatusPage {
     static String aligned(Stream<Line> lines) {
         return lines.map(line -> pad(line.label(), 9) + " " + line.text() + "\n")
                 .collect(Collectors.joining());
+    }
+
+    /** Columns of equal width, two blanks apart. */
+    static String table(List<List<String>> rows) {
+        int[] widths = IntStream.range(0, rows.get(0).size() - 1)
+                .map(column -> 2
+                        + rows.stream()
+                                .mapToInt(row -> row.get(column).length())
+                                .max()
+                                .orElse(0))
+                .toArray();
+        StringBuilder text = new StringBuilder();
+        for (List<String> row : rows) {
+            IntStream.range(0, widths.length).forEach(column -> text.append(pad(row.get(column), widths[column])));
+            text.append(row.get(widths.length)).append('\n');
+        }
+        return text.toString();
     }
 
     static String pad(String text, int width) {

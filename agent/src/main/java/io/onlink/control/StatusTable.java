@@ -48,6 +48,11 @@ final class StatusTable {
         return text + "\n" + StatusPage.aligned(facts);
     }
 
+    /** For another host, which lets no escape sequence pass. */
+    static String withoutColour(NodeStatus status) {
+        return text(status).replaceAll("\u001b\\[[0-9;]*m", "");
+    }
+
     private static void peers(List<PeerStatus> peers, StringBuilder text) {
         boolean all = peers.size() <= MAX_ROWS;
         List<PeerStatus> shown = peers.stream()
@@ -55,25 +60,17 @@ final class StatusTable {
                 .limit(MAX_ROWS)
                 .toList();
         List<List<String>> rows =
-                new ArrayList<>(List.of(List.of("PEER", "ADDRESS", "SUBNETS", "CARRIER", "ROUND TRIP")));
+                new ArrayList<>(List.of(List.of("PEER", "ADDRESS", "SUBNETS", "CARRIER", "ROUND TRIP", "STATE")));
         shown.forEach(one -> rows.add(List.of(
                 one.peer().name().text(),
                 one.peer().nodeIp().toString(),
                 Prefix.joined(one.peer().subnets()),
                 one.carrier(),
-                StatusPage.roundTrip(one))));
-        for (int row = 0; !shown.isEmpty() && row < rows.size(); row++) {
-            StringBuilder cells = new StringBuilder();
-            for (int i = 0; i < rows.get(row).size(); i++) {
-                int column = i;
-                int width = rows.stream()
-                        .mapToInt(one -> one.get(column).length())
-                        .max()
-                        .orElse(0);
-                cells.append(StatusPage.pad(rows.get(row).get(i), width + 2));
-            }
-            text.append(row == 0 ? colour(BOLD, cells + "STATE") : cells + state(shown.get(row - 1)))
-                    .append('\n');
+                StatusPage.roundTrip(one),
+                state(one))));
+        if (!shown.isEmpty()) {
+            String[] headAndRows = StatusPage.table(rows).split("\n", 2);
+            text.append(colour(BOLD, headAndRows[0])).append('\n').append(headAndRows[1]);
         }
         if (!all) {
             Map<String, Long> rest = new TreeMap<>();

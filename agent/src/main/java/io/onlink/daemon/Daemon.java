@@ -10,6 +10,8 @@ import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import io.onlink.control.ControlApi;
 import io.onlink.control.LoopWatchdog;
+import io.onlink.control.MeshApi;
+import io.onlink.control.MeshWide;
 import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
@@ -37,11 +39,13 @@ import io.onlink.route.Failure;
 import io.onlink.route.KernelException;
 import io.onlink.route.Reconciler;
 import io.onlink.route.UnreachableRoutes;
+import io.onlink.state.ListFile;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.state.RejoinFile;
 import io.onlink.status.NodeStatus;
 import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.LoopStatus;
+import io.onlink.subsystem.Roster;
 import io.onlink.subsystem.SeedReport;
 import io.onlink.subsystem.Subsystem;
 import io.onlink.subsystem.Subsystems;
@@ -149,16 +153,15 @@ public final class Daemon implements ControlApi.Agent {
             Startup loaded = Startup.load(given, platform, shared);
             nodeIp = loaded.links().nodeIp();
             metrics.add(passMetrics);
-            resources
-                    .add(new ControlApi(given, this, subsystems, watchdog, metrics, history))
-                    .open();
+            ControlApi api = resources.add(new ControlApi(given, this, subsystems, watchdog, metrics, history));
+            api.open();
             loaded.unreachable().install(loaded.kernel());
             Startup startup = chooseSubnet(loaded).orElse(null);
             if (startup == null) {
                 return leaveWithoutSubnet(loaded);
             }
             Prepared host = prepareHost(startup, shared);
-            Joined mesh = join(startup, host);
+            Joined mesh = join(startup, host, api);
             boolean leave = mesh.agent.run();
             return !leave ? stop(mesh) : renumbering ? giveUpSubnet(startup) : leave(startup, host, mesh);
         } catch (StartupException e) {
@@ -251,7 +254,7 @@ public final class Daemon implements ControlApi.Agent {
     }
 
     /** Connects gossip and kernel notifications to the loop, and starts them and the subsystems. */
-    private Joined join(Startup startup, Prepared host) throws KernelException, MembershipException {
+    private Joined join(Startup startup, Prepared host, ControlApi api) throws KernelException, MembershipException {
         ConvergenceTimer convergence = new ConvergenceTimer(metrics::converged);
         EventRouter router = new EventRouter(events, convergence, attribution, startup.keyProofs());
         PeerCacheFile peerCache = resources.add(new PeerCacheFile(given.stateDir()));
@@ -260,6 +263,14 @@ public final class Daemon implements ControlApi.Agent {
         GossipDriver driver = resources.add(host.node.gossip(sockets, rejoinFile, router));
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
         subsystems.add(new SeedReport(given.seeds(), nodeIp, System::nanoTime, history));
+        Roster roster =
+                subsystems.add(new Roster(host.node.self(), ListFile.dead(given.stateDir()), InstantSource.system()));
+        subsystems.add(new MeshApi(
+                api::status,
+                roster::members,
+                () -> MeshWide.of(
+                        given, startup.keys().keyring(), startup.grants().authority()),
+                driver::send));
         HistoryRecorder recorder = new HistoryRecorder(history, attribution);
         Consumer<PassReport> nodeIpWatch = watchNodeIp(startup);
 

@@ -83,7 +83,7 @@ public final class Node {
                         .collect(Collectors.toSet()));
     }
 
-    /** Adds LANs and MTU to the first advertisement, so that a restart does not withdraw them for a moment. */
+    /** Completes the first advertisement, so that a restart does not withdraw its LANs for a moment. */
     void observe(Dump dump) {
         self = self.attached(settings.attachment(dump));
     }

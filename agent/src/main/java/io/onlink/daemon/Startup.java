@@ -17,6 +17,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.grant.Grant;
@@ -173,7 +174,9 @@ public record Startup(
                 config.viewMaxAge(),
                 config.nexthops() == Config.Nexthops.AUTO,
                 version,
-                encryption.features());
+                Stream.concat(encryption.features().stream(), Stream.of(Feature.REPORTS))
+                        .collect(Collectors.toSet()),
+                config.httpPortAt(links.nodeIp()));
         return new Node(
                 settings,
                 through,

@@ -43,7 +43,8 @@ public final class AdvertisementCodec {
         Family.IPV4.among(advertisement.subnets()).forEach(subnet -> message.addSubnets(prefix(subnet)));
         Family.IPV6.among(advertisement.subnets()).forEach(subnet -> message.addIpv6Subnets(prefix(subnet)));
         advertisement.attachment().lans().forEach(lan -> message.addLans(prefix(lan)));
-        message.setMtu(advertisement.attachment().mtu());
+        message.setMtu(advertisement.attachment().mtu())
+                .setHttpPort(advertisement.attachment().httpPort());
         Reservations reservations = advertisement.reservations();
         reservations.wanted().ifPresent(subnet -> message.setWanted(prefix(subnet)));
         reservations
@@ -128,7 +129,8 @@ public final class AdvertisementCodec {
                         message.getLansList().stream()
                                 .map(AdvertisementCodec::prefix)
                                 .toList(),
-                        message.getMtu()));
+                        message.getMtu(),
+                        message.getHttpPort()));
     }
 
     private static List<Prefix> subnets(Family family, List<io.onlink.proto.v1.Prefix> prefixes) {

@@ -11,7 +11,11 @@ public enum FrameType {
     HEARD(7),
 
     /** A message of the key exchange. Only for agents that advertise {@code KEY_EXCHANGE}. */
-    KEYS(8);
+    KEYS(8),
+    /** A request for a page, see {@link Requests}. Only for agents that advertise {@code REPORTS}. */
+    REQUEST(9),
+    /** The answer to it. */
+    REPLY(10);
 
     private static final FrameType[] ALL = values();
 

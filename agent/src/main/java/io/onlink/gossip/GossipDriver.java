@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -289,6 +290,12 @@ public final class GossipDriver implements Membership {
         unansweredPings.merge(peer.boot(), 1, Integer::sum);
         io.execute(() ->
                 io.send(new Contact(peer.nodeIp(), peer.gossipPort(), peer.boot()), new Message.Ping(0, List.of())));
+    }
+
+    @Override
+    public void send(long boot, FrameType type, byte[] payload) {
+        io.execute(() ->
+                Optional.ofNullable(swim.member(boot)).ifPresent(member -> io.send(member.contact(), type, payload)));
     }
 
     @Override

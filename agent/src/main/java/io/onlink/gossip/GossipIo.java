@@ -55,6 +55,9 @@ public interface GossipIo {
     /** Sends a message and returns its length in bytes. Packets can be lost. */
     int send(Contact to, Message message);
 
+    /** Sends a message of another type than {@link FrameType#MEMBERSHIP}. It can be lost. */
+    default void send(Contact to, FrameType type, byte[] payload) {}
+
     /**
      * Tries to connect to the peer's gossip port. Cancelling the result ends the attempt.
      *

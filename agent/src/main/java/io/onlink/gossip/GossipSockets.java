@@ -83,7 +83,12 @@ public final class GossipSockets implements GossipIo {
     /** Sends a message to this run of a peer, in their sealed session. It can be lost. Any thread. */
     public void send(Advertisement peer, FrameType type, byte[] payload) {
         Contact to = new Contact(peer.nodeIp(), peer.gossipPort(), peer.boot());
-        execute(() -> transport.send(to, Frame.oneWay(type, payload), lost -> {}));
+        execute(() -> send(to, type, payload));
+    }
+
+    @Override
+    public void send(Contact to, FrameType type, byte[] payload) {
+        transport.send(to, Frame.oneWay(type, payload), lost -> {});
     }
 
     /** A datagram that the gossip port ignores. Tests of ESP keys go to that port, because firewalls leave it open. */
@@ -140,7 +145,7 @@ public final class GossipSockets implements GossipIo {
     @Override
     public int send(Contact to, Message message) {
         byte[] payload = GossipCodec.encode(message);
-        transport.send(to, Frame.oneWay(FrameType.MEMBERSHIP, payload), lost -> {});
+        send(to, FrameType.MEMBERSHIP, payload);
         return payload.length;
     }
 

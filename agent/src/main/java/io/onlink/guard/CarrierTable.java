@@ -38,13 +38,27 @@ public record CarrierTable(Set<GuardRule> rules, GuardTable addresses) {
             return subnets;
         }
         for (AllowedSource pair : addresses.pairs()) {
-            boolean exempt = pair.inner().family() == Family.IPV4
-                    && exemptions.stream().allMatch(rule -> rule.nodeIps().contains(pair.outer()));
+            boolean exempt = isExempt(pair, exemptions);
             // A route of the previous run may lead to a subnet that this node has now.
             if (!exempt && addresses.own().stream().noneMatch(pair.inner()::overlaps)) {
                 subnets.add(pair.inner());
             }
         }
         return GuardTable.minimal(subnets, Prefix::contains);
+    }
+
+    /** The peers' subnets that may be reached without a tunnel. None overlaps another. */
+    public SortedSet<Prefix> direct() {
+        List<GuardRule.WithoutTunnel> exemptions = rulesOf(GuardRule.WithoutTunnel.class);
+        SortedSet<Prefix> subnets = new TreeSet<>();
+        addresses.pairs().stream()
+                .filter(pair -> !exemptions.isEmpty() && isExempt(pair, exemptions))
+                .forEach(pair -> subnets.add(pair.inner()));
+        return GuardTable.minimal(subnets, Prefix::contains);
+    }
+
+    private static boolean isExempt(AllowedSource pair, List<GuardRule.WithoutTunnel> exemptions) {
+        return pair.inner().family() == Family.IPV4
+                && exemptions.stream().allMatch(rule -> rule.nodeIps().contains(pair.outer()));
     }
 }

@@ -13,6 +13,9 @@ import java.util.Map;
 public record GuardCounts(Map<DropReason, Long> dropped, Map<Ipv4, Traffic> peers) {
     public static final GuardCounts NONE = new GuardCounts(Map.of(), Map.of());
 
+    /** The key among the peers for all packets of direct routes, which have no node IP. */
+    public static final Ipv4 DIRECT = Ipv4.ANY;
+
     public GuardCounts {
         dropped = Map.copyOf(dropped);
         peers = Map.copyOf(peers);

@@ -23,7 +23,7 @@ import java.util.Set;
  * @param established whether this run has seen the whole mesh and found its name unused
  * @param reservations for nodes that choose their subnet
  * @param features what the node supports besides plain IPIP
- * @param attachment its LANs and its MTU
+ * @param attachment its LANs, MTU and HTTP port
  */
 public record Advertisement(
         NodeName name,
@@ -69,7 +69,7 @@ public record Advertisement(
         features = Set.copyOf(features);
     }
 
-    /** Without LANs and MTU. */
+    /** Without an attachment. */
     public Advertisement(
             NodeName name,
             long boot,
@@ -99,7 +99,7 @@ public record Advertisement(
                 Attachment.NONE);
     }
 
-    /** The same claim with other LANs or another MTU. */
+    /** The same claim with another attachment. */
     public Advertisement attached(Attachment now) {
         return new Advertisement(
                 name,

@@ -4,16 +4,17 @@ import io.onlink.inet.Prefix;
 import java.util.List;
 
 /**
- * The part of an advertisement that follows a node's links, and so changes while it runs.
+ * What a node says about its links and ports. It can change while the node runs.
  *
  * @param lans the existing networks that it offers and has a link to, ascending, at most {@value #MAX_LANS}
  * @param mtu of its tunnel, up to 65,535 bytes; 0 if it does not tell
+ * @param httpPort at which it serves metrics on its node IP; 0 if it does not, or does not tell
  */
-public record Attachment(List<Prefix> lans, int mtu) {
+public record Attachment(List<Prefix> lans, int mtu, int httpPort) {
     /** Most LANs of one node. */
     public static final int MAX_LANS = 8;
 
-    public static final Attachment NONE = new Attachment(List.of(), 0);
+    public static final Attachment NONE = new Attachment(List.of(), 0, 0);
 
     public Attachment {
         if (lans.size() > MAX_LANS) {
@@ -21,6 +22,9 @@ public record Attachment(List<Prefix> lans, int mtu) {
         }
         if (mtu < 0 || mtu > 65_535) {
             throw new IllegalArgumentException("the MTU is not 0 to 65535");
+        }
+        if (httpPort < 0 || httpPort > 65_535) {
+            throw new IllegalArgumentException("the HTTP port is not 0 to 65535");
         }
         lans = lans.stream().sorted().distinct().toList();
     }

@@ -22,7 +22,9 @@ public enum Feature {
     /** It encrypts with peers that do so too. */
     ENCRYPT(7),
     /** It sends and accepts encrypted packets only. */
-    ENCRYPT_REQUIRED(8);
+    ENCRYPT_REQUIRED(8),
+    /** It answers requests for its status, and says where it serves metrics. */
+    REPORTS(9);
 
     private final int mask;
 

@@ -1,6 +1,7 @@
 package io.onlink.state;
 
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.DeadHost;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +36,15 @@ public final class ListFile<T> extends AsyncFile<T> {
                 "fingerprints",
                 line -> line,
                 "a key that is deleted while the agent is stopped expels no host");
+    }
+
+    /** Reads the file {@code dead}: the hosts that have died lately. */
+    public static ListFile<DeadHost> dead(Path directory) {
+        return new ListFile<>(
+                directory,
+                "dead",
+                DeadHost::parse,
+                "after a restart, Prometheus no longer finds the hosts that have died");
     }
 
     /** The list that was read or kept last. Empty if there was no usable file. */

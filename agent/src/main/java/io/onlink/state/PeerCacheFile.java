@@ -5,6 +5,7 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.PeerView;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,11 @@ public final class PeerCacheFile extends AsyncFile<Advertisement> {
     /** The peers of the last run. Empty if there is no file, or if it cannot be used, which is logged. */
     public static List<Advertisement> read(Path directory) {
         return read(file(directory), MAX_BYTES, PeerCacheFile::decode, "routes are added when a seed answers");
+    }
+
+    /** The same for a command, whose user may not be allowed to read the file. */
+    public static List<Advertisement> readIfAllowed(Path directory) {
+        return Files.isReadable(file(directory)) ? read(directory) : List.of();
     }
 
     /** The file's content for these peers; only the first {@value #MAX_PEERS} are written. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param command a complete shell command for this host that fixes it; empty if a person has to decide
  */
 public record Problem(Code code, boolean isNote, String subject, String text, String advice, String command) {
+    private static final int MAX_NAMED = 5;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     public Problem {
@@ -36,6 +38,12 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
     /** The text as one word of a shell command. */
     public static String word(String text) {
         return text.matches("[\\w./+=:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    /** The first five names, and the number of the others: "a, b, c, d, e and 7 more". */
+    public static String some(List<?> names) {
+        String more = names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "";
+        return names.stream().limit(MAX_NAMED).map(Object::toString).collect(Collectors.joining(", ", "", more));
     }
 
     public Problem about(Object peer) {

@@ -1,6 +1,7 @@
 package io.onlink.subsystem;
 
 import io.onlink.agent.PassReport;
+import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
 import io.onlink.gossip.GossipSockets;
@@ -229,8 +230,14 @@ public final class PacketGuard implements Subsystem {
         GuardReconciler.State state = reconciler.state();
         to.set(Metric.GUARD_ACTIVE, state.installed() ? 1 : 0, guard.backend());
         to.set(Metric.GUARD_REPAIRS, (double) state.repairs());
-        GuardCounts counts = guard.counts(to.perPeer());
+        GuardCounts counts = guard.counts(to.perPeer() || config.carriers().direct() == CarrierSettings.Direct.AUTO);
         counts.dropped().forEach((reason, packets) -> to.set(Metric.GUARD_DROPPED, (double) packets, reason.label()));
+        Optional.ofNullable(counts.peers().get(GuardCounts.DIRECT)).ifPresent(traffic -> {
+            to.set(Metric.CARRIER_BYTES, (double) traffic.receiveBytes(), "direct", "receive");
+            to.set(Metric.CARRIER_PACKETS, (double) traffic.receivePackets(), "direct", "receive");
+            to.set(Metric.CARRIER_BYTES, (double) traffic.transmitBytes(), "direct", "transmit");
+            to.set(Metric.CARRIER_PACKETS, (double) traffic.transmitPackets(), "direct", "transmit");
+        });
         for (Peer peer : to.peers()) {
             // A peer without counters gets no series: a 0 would be wrong.
             GuardCounts.Traffic traffic = counts.peers().get(peer.nodeIp());

@@ -42,6 +42,7 @@ public final class LoopSettings {
                 cachedPeersMaxAge,
                 true,
                 self.version(),
-                self.features());
+                self.features(),
+                0);
     }
 }

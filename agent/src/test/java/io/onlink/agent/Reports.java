@@ -12,6 +12,21 @@ import java.util.OptionalLong;
 public final class Reports {
     private Reports() {}
 
+    /** A pass with news from gossip, and without a result. */
+    public static PassReport of(Status status, PassReport.News news) {
+        return new PassReport(
+                "event",
+                0,
+                null,
+                status,
+                new PassReport.Members(0, 0, 0, 0),
+                false,
+                List.of(),
+                Optional.empty(),
+                news,
+                PathFacts.NONE);
+    }
+
     /** A pass without news from gossip. */
     public static PassReport of(
             String trigger,
@@ -30,7 +45,7 @@ public final class Reports {
                 overrun,
                 repairs,
                 Optional.empty(),
-                new PassReport.News(List.of(), OptionalLong.empty(), Map.of(), List.of()),
+                new PassReport.News(List.of(), List.of(), OptionalLong.empty(), Map.of(), List.of()),
                 PathFacts.NONE);
     }
 }

@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,7 +62,7 @@ class NewHostTest {
                 # The file with the mesh's keys, one per line as 'onlink keygen' prints them
                 key-file: DIR/key
 
-                # The address on which health and metrics are served over HTTP, or off
+                # The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off
                 http: off
 
                 # A bridge to create for workloads, with the first address of the first subnet of each IP version
@@ -82,6 +84,64 @@ class NewHostTest {
         assertThat(printed(out))
                 .contains("    onlink agent --config " + file("a/onlink.yaml") + "\n")
                 .endsWith("    ssh root@172.16.0.1 onlink invite | ssh root@NEW-HOST onlink join\n");
+    }
+
+    @Test
+    void metricsIsShortForHttpAtTheNodeIp() throws Exception {
+        assertThat(init("--metrics", "--http=off")).isEqualTo(78);
+        assertThat(init("--metrics", "--gossip-port=5115")).isEqualTo(78);
+        assertThat(printed(err)).contains("give only one of them", "port 5115 is also the gossip port");
+
+        assertThat(init("--metrics")).as(printed(err)).isZero();
+        assertThat(init("--metrics")).isZero();
+        assertThat(file("a/onlink.yaml")).content().contains("\nhttp: node-ip:5115\n");
+    }
+
+    @Test
+    void monitoringWritesADirectoryThatNeedsNoEditing() throws Exception {
+        assertThat(monitoring()).as(printed(err)).isZero();
+
+        assertThat(printed(err)).isEqualTo("onlink: warning: b is missing\n");
+        assertThat(file("m/prometheus/prometheus.yml")).content().contains("url: http://172.16.0.1:5115/targets\n");
+        for (String directory : List.of("runbooks", "grafana/dashboards")) {
+            assertThat(file("m/" + directory).toFile().list())
+                    .containsExactlyInAnyOrder(Path.of("../grafana", directory.replace("grafana/", ""))
+                            .toFile()
+                            .list());
+        }
+        assertThat(Pattern.compile("- (\\./[^:]+):")
+                        .matcher(Files.readString(file("m/compose.yaml")))
+                        .results())
+                .hasSize(5)
+                .allSatisfy(mount -> assertThat(file("m/" + mount.group(1))).isNotEmptyDirectory());
+        assertThat(MonitoringCommand.files("").values()).noneMatch(text -> text.contains("onlink.example"));
+    }
+
+    @Test
+    void monitoringKeepsEditedFilesUnlessTold() throws Exception {
+        assertThat(monitoring() + monitoring()).isZero();
+        Files.writeString(file("m/compose.yaml"), "mine");
+
+        assertThat(monitoring()).isOne();
+        assertThat(printed(err)).contains("has other versions of compose.yaml; nothing was changed");
+        assertThat(file("m/compose.yaml")).hasContent("mine");
+        assertThat(monitoring("--yes")).isZero();
+        assertThat(file("m/compose.yaml")).content().contains("services:");
+    }
+
+    private int monitoring(String... flags) throws Exception {
+        Files.deleteIfExists(file("onlink.sock"));
+        try (OneAnswer agent =
+                new OneAnswer(work, "HTTP/1.1 200 OK\r\n\r\nhttp://172.16.0.1:5115/targets\nb is missing\n")) {
+            Files.writeString(file("onlink.yaml"), "");
+            String[] words = Stream.concat(
+                            Stream.of("monitoring", file("m").toString(), "--run-dir=" + work), Stream.of(flags))
+                    .toArray(String[]::new);
+            int status = new OnlinkCommand(CommandTable.root(config -> 0), streams(""))
+                    .run(words, Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()));
+            assertThat(agent.request()).startsWith("GET /v1/monitoring ");
+            return status;
+        }
     }
 
     @Test

@@ -148,7 +148,7 @@ class ConfigReaderTest {
                         5114,
                         Path.of("/etc/onlink/key"),
                         false,
-                        Optional.of(new Listen(Ipv4.parse("127.0.0.1"), 5115)),
+                        Optional.of(new Listen(Optional.of(Ipv4.parse("127.0.0.1")), 5115)),
                         128,
                         "tunl0",
                         OptionalInt.empty(),

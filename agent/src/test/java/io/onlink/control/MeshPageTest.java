@@ -47,6 +47,13 @@ class MeshPageTest {
     }
 
     @Test
+    void httpIsSharedIfItFitsAllHosts() throws Exception {
+        assertThat(page(0, "--http=node-ip:9115")).contains("\nhttp=node-ip:9115\n");
+        assertThat(page(0, "--http=172.16.0.1:5115") + page(0, "--http=0.0.0.0:5115"))
+                .doesNotContain("http");
+    }
+
+    @Test
     void settingsThatOlderJoinsRefuseAreLeftOut() throws Exception {
         assertThat(page(0, "--forward-rules=true")).doesNotContain("forward-rules");
         assertThat(page(0, "--forward-rules=false")).contains("forward-rules=false");

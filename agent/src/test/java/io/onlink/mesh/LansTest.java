@@ -19,7 +19,7 @@ class LansTest {
     private static final String C = "c 172.16.168.114 10.42.3.0/24 @2";
 
     private static Advertisement offers(String claim, String lan) {
-        return Claims.one(claim).attached(new Attachment(List.of(Prefix.parse(lan)), 0));
+        return Claims.one(claim).attached(new Attachment(List.of(Prefix.parse(lan)), 0, 0));
     }
 
     private static PeerView view(String accepted, Advertisement... claims) {

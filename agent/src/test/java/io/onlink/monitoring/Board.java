@@ -61,6 +61,7 @@ record Board(Path file, Yaml json) {
     static String substituted(String expression, String rateInterval) {
         return expression
                 .replace("$__rate_interval", rateInterval)
+                .replace("$__range", "10m")
                 .replace("$job", "onlink")
                 .replace("$instance", ".+");
     }

@@ -78,7 +78,7 @@ class DashboardLintTest {
                 .isEqualTo("datasourceprometheusData source");
         for (Yaml variable : board.variables().subList(1, 3)) {
             assertThat(variable.text("type")).isEqualTo("query");
-            assertThat(variable.text("label")).isEqualToIgnoringCase(variable.text("name"));
+            assertThat(variable.text("label")).isIn("Job", "Host");
             assertThat(variable.text("datasource", "uid")).isEqualTo(DATASOURCE);
             assertThat(variable.at("multi").value()).isEqualTo(true);
             assertThat(variable.text("allValue")).isEqualTo(".+");
@@ -145,7 +145,7 @@ class DashboardLintTest {
                 }
             }
             assertThat(Promql.bareCounters(expression)).as(expression).isEmpty();
-            assertThat(Promql.ranges(expression)).as(expression).isSubsetOf("$__rate_interval");
+            assertThat(Promql.ranges(expression)).as(expression).isSubsetOf("$__rate_interval", "$__range");
             assertThat(Promql.recorded(expression))
                     .as("rules may not be loaded: %s", expression)
                     .isEmpty();
@@ -159,10 +159,23 @@ class DashboardLintTest {
             Matcher named = Pattern.compile("\\{\\{(\\w+)}}").matcher(target.text("legendFormat"));
             while (named.find()) {
                 String label = named.group(1);
-                if (!label.equals("instance") && !label.equals("job")) {
-                    assertThat(target.text("expr")).as(panel.toString()).containsPattern("\\b" + label + "\\b");
-                }
+                assertThat(target.text("expr")).as(panel.toString()).containsPattern("\\b" + label + "\\b");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("panels")
+    void panelNamesHostsAndLimitsTheirNumber(Panel panel) {
+        for (Yaml target : panel.targets()) {
+            assertThat(target.text("legendFormat")).doesNotContain("{{instance}}");
+            if (target.text("legendFormat").matches(".*\\{\\{(node|peer|address)}}.*")) {
+                assertThat(target.text("expr")).containsPattern("(top|bottom)k\\(1[0-2], .* @ end\\(\\)");
+            }
+        }
+        if (panel.json().list("transformations").stream()
+                .anyMatch(one -> one.text("id").equals("groupingToMatrix"))) {
+            assertThat(panel.targets().get(0).text("expr")).endsWith(" <= 24");
         }
     }
 

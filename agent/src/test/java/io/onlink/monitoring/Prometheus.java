@@ -30,7 +30,7 @@ final class Prometheus {
     private static final int SECONDS_A_MINUTE = 2;
     private static final Pattern TIME = Pattern.compile("(\\[|for: )(\\d+)([mh])");
 
-    /** Its data stays after the test, for {@code grafana/preview}. */
+    /** Its data stays after the test, for the search of a fault. */
     private static final Path WORK = Path.of("target", "live-mesh").toAbsolutePath();
 
     /** Shows the maximum of the last real minute, so the times of its alert are not shortened. */

@@ -44,11 +44,9 @@ class PromtoolIT {
                     .contains("SUCCESS");
             Yaml agents = Yaml.parse(example).list("scrape_configs").get(0);
             assertThat(agents.text("job_name")).startsWith("onlink");
-            Yaml targets = agents.list("static_configs").get(0);
-            if (targets.list("targets").stream()
-                    .anyMatch(target -> target.value().toString().startsWith("127."))) {
-                assertThat(targets.text("labels", "instance")).isNotBlank();
-            }
+            assertThat(agents.list("static_configs"))
+                    .allSatisfy(targets ->
+                            assertThat(targets.text("labels", "instance")).isNotBlank());
         }
     }
 

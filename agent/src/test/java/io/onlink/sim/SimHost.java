@@ -334,7 +334,8 @@ final class SimHost {
                 VIEW_MAX_AGE,
                 true,
                 "sim",
-                setup.features());
+                setup.features(),
+                0);
     }
 
     @Override

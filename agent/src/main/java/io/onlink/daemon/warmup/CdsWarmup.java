@@ -89,7 +89,7 @@ public final class CdsWarmup {
                 for (String page : List.of("/livez", "/readyz", "/metrics")) {
                     client.request("GET", page);
                 }
-                for (String command : List.of("status", "history", "leave")) {
+                for (String command : List.of("status", "members", "history", "leave")) {
                     String[] arguments = {command, "--run-dir=" + directory.resolve(node)};
                     new OnlinkCommand(config -> 0).run(arguments, Map.of());
                 }

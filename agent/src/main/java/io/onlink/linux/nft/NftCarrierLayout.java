@@ -19,6 +19,7 @@ import static io.onlink.linux.nft.NftMatch.source;
 
 import io.onlink.guard.CarrierTable;
 import io.onlink.guard.DropReason;
+import io.onlink.guard.GuardCounts;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -26,6 +27,8 @@ import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
 import io.onlink.linux.nft.NftLayout.Chain;
 import io.onlink.linux.nft.NftSet.Kind;
+import io.onlink.route.Device;
+import io.onlink.route.GuardRule;
 import io.onlink.route.GuardRule.PeerLink;
 import io.onlink.route.GuardRule.Shared;
 import io.onlink.route.Outer;
@@ -39,6 +42,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Translates the carriers' rules to the table that {@code nft list table inet onlink} shows. As in {@link NftLayout},
@@ -57,6 +61,10 @@ final class NftCarrierLayout {
     private static final Chain RECEIVED = new Chain("received", NftUapi.NF_INET_LOCAL_IN, NftLayout.PRIORITY_LAST);
     private static final Chain SENT = new Chain("sent", NftUapi.NF_INET_LOCAL_OUT, NftLayout.PRIORITY_LAST);
 
+    private static final Chain DIRECT_RECEIVED =
+            new Chain("direct-received", NftUapi.NF_INET_PRE_ROUTING, NftLayout.PRIORITY_LAST);
+    private static final Chain DIRECT_SENT =
+            new Chain("direct-sent", NftUapi.NF_INET_POST_ROUTING, NftLayout.PRIORITY_LAST);
     private static final String CHECK_SOURCE = "check-source";
     private static final String CHECK_TAG = "check-tag";
     private static final String CHECK_DESTINATION = "check-destination";
@@ -96,6 +104,9 @@ final class NftCarrierLayout {
         // Also without rules that count, so that the counters keep their values.
         layout.addPeers(NftLayout.RECEIVED);
         layout.addPeers(NftLayout.SENT);
+        if (!content.rulesOf(GuardRule.WithoutTunnel.class).isEmpty()) {
+            layout.countDirect(content.direct());
+        }
         if (!peerLinks.isEmpty() || !shared.isEmpty()) {
             layout.checkDestination(content.addresses().own());
             layout.checkTag();
@@ -270,6 +281,30 @@ final class NftCarrierLayout {
                                 .accept());
             }
         }
+    }
+
+    /** Direct routes have no link of their own that counts for them. */
+    private void countDirect(Collection<Prefix> direct) {
+        NftSet set = addPrefixes("direct", Family.IPV4, direct);
+        countDirect(DIRECT_RECEIVED, NftUapi.NFT_META_IIFNAME, NftLayout.SOURCE, set, NftLayout.RECEIVED);
+        countDirect(DIRECT_SENT, NftUapi.NFT_META_OIFNAME, destination(Family.IPV4), set, NftLayout.SENT);
+    }
+
+    private void countDirect(Chain chain, int linkName, NftExpression address, NftSet direct, NftSet counters) {
+        baseChains.add(chain);
+        sets.merge(
+                counters,
+                List.of(NftElement.of(GuardCounts.DIRECT.bytes(), "")),
+                (peers, one) -> Stream.concat(peers.stream(), one.stream()).toList());
+        List.of(tunnel, Device.PREFIX + "+")
+                .forEach(link -> add(chain.name(), ANY.named(linkName, link).accept()));
+        // The mask turns every address into the key of that element.
+        add(
+                chain.name(),
+                family(Family.IPV4)
+                        .in(address, direct)
+                        .then(address, NftExpression.mask("00000000"), NftExpression.lookup(counters.name()))
+                        .accept());
     }
 
     private static int tag(DropReason reason) {

@@ -186,19 +186,19 @@ public enum Metric {
     CARRIER_BYTES(
             Type.COUNTER,
             "onlink_carrier_bytes_total",
-            "Bytes through the links of a carrier, without outer headers; direct has no link and so no series",
+            "Bytes by a carrier, without outer headers; direct needs the packet guard of nftables",
             Label.open("carrier"),
             Label.direction()),
     CARRIER_PACKETS(
             Type.COUNTER,
             "onlink_carrier_packets_total",
-            "Packets through the links of a carrier; direct has no link and so no series",
+            "Packets by a carrier; direct needs the packet guard of nftables",
             Label.open("carrier"),
             Label.direction()),
     CARRIER_OVERHEAD(
             Type.COUNTER,
             "onlink_carrier_overhead_bytes_total",
-            "Bytes of a carrier's outer headers, without those of ESP; direct has no link and so no series",
+            "Bytes of a carrier's outer headers, without those of ESP",
             Label.open("carrier"),
             Label.direction()),
     CARRIER_PEERS(

@@ -1,0 +1,183 @@
+package io.onlink.control;
+
+import io.onlink.config.Setting;
+import io.onlink.control.Survey.Host;
+import io.onlink.http.Json;
+import io.onlink.inet.Family;
+import io.onlink.inet.Prefix;
+import io.onlink.status.Member;
+import io.onlink.status.NodeStatus.Line;
+import io.onlink.status.Problem;
+import io.onlink.status.Report;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The output of {@code onlink members}, described in docs/operations.md. */
+final class MembersPage {
+    private MembersPage() {}
+
+    /** Whether all hosts can set {@code encrypt: require}: yes, no, unknown or in_use; and the hosts that are the reason. */
+    private record Require(String safe, List<String> hosts, String text) {}
+
+    static String text(Survey survey) {
+        List<List<String>> rows = new ArrayList<>(
+                List.of(List.of("NAME", "ADDRESS", "SUBNETS", "VERSION", "STATE", "ENCRYPTION", "PROBLEM")));
+        for (Host host : survey.hosts()) {
+            Member member = host.member();
+            rows.add(Stream.of(
+                            host.name(),
+                            member.nodeIp().toString(),
+                            subnets(member),
+                            member.version(),
+                            state(host),
+                            encryption(host),
+                            host.problem())
+                    .map(cell -> cell.isEmpty() ? "-" : cell)
+                    .toList());
+        }
+        List<Line> lines = new ArrayList<>(survey.warning().toList());
+        differences(survey).forEach((setting, values) -> lines.add(new Line("differs", setting + ": " + text(values))));
+        lines.add(new Line("encrypt", require(survey).text));
+        return StatusPage.table(rows) + "\n" + StatusPage.aligned(lines.stream());
+    }
+
+    /** One host with dozens of subnets must not widen all rows. */
+    private static String subnets(Member member) {
+        List<Prefix> first = Stream.of(Family.values())
+                .flatMap(family -> family.among(member.subnets()).stream().limit(1))
+                .toList();
+        int more = member.subnets().size() - first.size();
+        return first.stream().map(Prefix::toString).collect(Collectors.joining(",", "", more == 0 ? "" : ",+" + more));
+    }
+
+    private static String state(Host host) {
+        return host.state().label().replace('_', '-');
+    }
+
+    /** Such as "prefer:7/9": the setting, and with how many of its peers the host encrypts. */
+    private static String encryption(Host host) {
+        String mode = host.state() == Survey.State.DEAD ? "" : host.member().encrypt();
+        return mode
+                + host.report()
+                        .filter(any -> !mode.equals("off"))
+                        .map(report -> ":" + report.encrypted() + "/" + report.peers())
+                        .orElse("");
+    }
+
+    private static String text(Map<String, List<String>> values) {
+        return values.entrySet().stream()
+                .sorted(Comparator.comparingInt(value -> value.getValue().size()))
+                .map(value -> value.getKey() + " on " + Problem.some(value.getValue()))
+                .collect(Collectors.joining("; "));
+    }
+
+    /** For each setting that has several values: the hosts with each value. */
+    private static Map<String, Map<String, List<String>>> differences(Survey survey) {
+        Map<String, Map<String, List<String>>> all = new TreeMap<>();
+        for (Host host : survey.living()) {
+            Map<String, String> settings =
+                    new HashMap<>(host.report().map(Report::settings).orElse(Map.of()));
+            settings.put(
+                    Setting.ENCRYPT.key(),
+                    settings.getOrDefault(Setting.ENCRYPT.key(), host.member().encrypt()));
+            settings.forEach((setting, value) -> all.computeIfAbsent(setting, any -> new TreeMap<>())
+                    .computeIfAbsent(value, any -> new ArrayList<>())
+                    .add(host.name()));
+        }
+        all.values().removeIf(values -> values.size() < 2);
+        return all;
+    }
+
+    private static Require require(Survey survey) {
+        if (names(survey, host -> !host.member().encrypt().equals("require")).isEmpty() && survey.complete()) {
+            return new Require("in_use", List.of(), "all hosts require encryption");
+        }
+        List<String> off = names(survey, host -> host.member().encrypt().equals("off"));
+        if (!off.isEmpty()) {
+            return new Require(
+                    "no",
+                    off,
+                    off.size() == survey.living().size()
+                            ? "no host encrypts; set prefer on all hosts before require"
+                            : "require is not safe: it would cut off " + Problem.some(off)
+                                    + "; set prefer there first");
+        }
+        List<String> plain = names(
+                survey,
+                host -> host.report()
+                        .filter(report -> report.encrypted() < report.peers())
+                        .isPresent());
+        if (!plain.isEmpty()) {
+            return new Require(
+                    "no",
+                    plain,
+                    "require is not safe: some traffic of " + Problem.some(plain)
+                            + " is not encrypted; see 'onlink status " + plain.get(0) + "'");
+        }
+        // One end of a pair is enough to judge it.
+        List<String> unknown = names(survey, host -> host.report().isEmpty());
+        if (unknown.size() > 1 || !survey.complete()) {
+            return new Require(
+                    "unknown",
+                    unknown,
+                    "require may not be safe: "
+                            + (survey.complete()
+                                    ? "there is no report of " + Problem.some(unknown)
+                                    : "hosts may be missing"));
+        }
+        return new Require("yes", List.of(), "require is safe: all pairs of hosts encrypt");
+    }
+
+    private static List<String> names(Survey survey, Predicate<Host> which) {
+        return survey.living().stream().filter(which).map(Host::name).toList();
+    }
+
+    static String json(Survey survey) {
+        Require require = require(survey);
+        return Json.text(Json.object(
+                        "complete", survey.complete(),
+                        "members",
+                                survey.hosts().stream().map(MembersPage::member).toList(),
+                        "differences", differences(survey),
+                        "require", Json.object("safe", require.safe, "hosts", require.hosts)))
+                + "\n";
+    }
+
+    private static Map<String, Object> member(Host host) {
+        Member member = host.member();
+        Map<String, Object> object = Json.object(
+                "name",
+                member.name(),
+                "node_ip",
+                member.nodeIp(),
+                "subnets",
+                member.subnets(),
+                "state",
+                host.state().label());
+        member.deadSince()
+                .ifPresentOrElse(
+                        time -> object.put("dead_since", time),
+                        () -> object.putAll(Json.object("version", member.version(), "encrypt", member.encrypt())));
+        host.report()
+                .ifPresent(report -> object.putAll(Json.object(
+                        "peers",
+                        report.peers(),
+                        "reached",
+                        report.reached(),
+                        "encrypted",
+                        report.encrypted(),
+                        "problems",
+                        report.problems())));
+        if (!host.problem().isEmpty()) {
+            object.put("problem", Json.object("code", host.problemCode(), "text", host.problem()));
+        }
+        return object;
+    }
+}

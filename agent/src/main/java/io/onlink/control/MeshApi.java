@@ -1,0 +1,240 @@
+package io.onlink.control;
+
+import io.onlink.config.Suggestions;
+import io.onlink.control.Survey.Host;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Membership;
+import io.onlink.gossip.ReportCodec;
+import io.onlink.gossip.Requests;
+import io.onlink.gossip.Requests.Answer;
+import io.onlink.gossip.Requests.Outcome;
+import io.onlink.gossip.Requests.Page;
+import io.onlink.gossip.Requests.Question;
+import io.onlink.http.Endpoint;
+import io.onlink.http.Response;
+import io.onlink.status.Code;
+import io.onlink.status.Member;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
+import io.onlink.status.Report;
+import io.onlink.subsystem.Subsystem;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** The pages about other hosts, and this host's answers to them. They exist once this host has joined with its subnets. */
+public final class MeshApi implements Subsystem {
+    private static final Response STARTING =
+            Response.text(503, "this host has not joined the mesh yet; see 'onlink status'");
+    private static final Response BUSY = Response.text(429, "too many commands are asking the other hosts; try again");
+
+    /** Escape sequences, all other control characters, and those that reorder or hide text. */
+    private static final Pattern UNSAFE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\n]]");
+
+    private final Function<Boolean, NodeStatus> status;
+    private final Supplier<List<Member>> members;
+    private final Supplier<Map<String, String>> settings;
+    private final Requests requests;
+
+    /** The addresses of members that have sent packets with an unknown key in the last hour. */
+    private volatile Supplier<Set<String>> otherKeys = Set::of;
+
+    /**
+     * Asks nothing yet.
+     *
+     * @param status this host's; the argument says whether it is thorough
+     * @param settings see {@link MeshWide}
+     */
+    public MeshApi(
+            Function<Boolean, NodeStatus> status,
+            Supplier<List<Member>> members,
+            Supplier<Map<String, String>> settings,
+            Requests.Sender sender) {
+        this.status = status;
+        this.members = members;
+        this.settings = settings;
+        this.requests = new Requests(sender, this::page);
+    }
+
+    /** The endpoints, which exist before this subsystem does. */
+    static List<Endpoint> endpoints(Supplier<Optional<MeshApi>> api) {
+        BiFunction<String, BiFunction<MeshApi, String, CompletionStage<Response>>, Endpoint> later =
+                (path, page) -> new Endpoint(
+                        "GET",
+                        path,
+                        false,
+                        rest -> api.get().map(mesh -> page.apply(mesh, rest)).orElse(now(STARTING)));
+        return List.of(
+                new Endpoint(
+                        "GET",
+                        "/targets",
+                        true,
+                        () -> api.get().map(MeshApi::targets).orElse(STARTING)),
+                later.apply("/v1/monitoring", (mesh, any) -> now(TargetsPage.source(mesh.members.get()))),
+                later.apply(
+                        "/v1/members",
+                        (mesh, any) -> mesh.survey(false, all -> Response.lines(200, MembersPage.text(all)))),
+                later.apply(
+                        "/v1/members.json",
+                        (mesh, any) -> mesh.survey(false, all -> Response.json(MembersPage.json(all)))),
+                later.apply(
+                        "/v1/paths/all",
+                        (mesh, any) -> mesh.survey(true, all -> Response.lines(200, PairsPage.text(all)))),
+                later.apply(
+                        "/v1/paths.json/all",
+                        (mesh, any) -> mesh.survey(true, all -> Response.json(PairsPage.json(all)))),
+                later.apply("/v1/status/", (mesh, name) -> mesh.statusOf(name, Page.STATUS)),
+                later.apply("/v1/status.tty/", (mesh, name) -> mesh.statusOf(name, Page.STATUS_TABLE)),
+                later.apply("/v1/status.json/", (mesh, name) -> mesh.statusOf(name, Page.STATUS_JSON)),
+                later.apply("/v1/check/", (mesh, name) -> mesh.statusOf(name, Page.VERDICT)));
+    }
+
+    private static CompletionStage<Response> now(Response response) {
+        return CompletableFuture.completedStage(response);
+    }
+
+    @Override
+    public void start(GossipSockets sockets, Membership membership) {
+        requests.listen(sockets);
+        otherKeys = () -> sockets.counters().unknownKeys().keySet();
+    }
+
+    /** After an error, Prometheus keeps the list that it has. */
+    private Response targets() {
+        return status.apply(false).viewComplete()
+                ? Response.json(TargetsPage.json(members.get()))
+                : Response.text(503, "this host does not know the whole mesh yet");
+    }
+
+    private byte[] page(Question question) {
+        NodeStatus own = status.apply(question.page() != Page.REPORT);
+        return switch (question.page()) {
+            case REPORT -> ReportCodec.encode(Report.of(own, settings.get(), question.maxPaths()));
+            case STATUS -> bytes(StatusPage.text(own));
+            case STATUS_TABLE -> bytes(StatusTable.withoutColour(own));
+            case STATUS_JSON -> bytes(StatusJson.status(own));
+            case VERDICT -> bytes(StatusPage.verdict(own) + "\n");
+        };
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private CompletionStage<Response> survey(boolean withPaths, Function<Survey, Response> render) {
+        List<Member> all = members.get();
+        int maxPaths = withPaths ? PairsPage.pathsEach(all.size()) : 0;
+        List<Long> asked =
+                all.stream().filter(Member::canBeAsked).map(Member::boot).toList();
+        return requests.ask(asked, new Question(Page.REPORT, maxPaths))
+                .map(answers -> answers.thenApply(byBoot -> render.apply(survey(all, byBoot, maxPaths))))
+                .orElse(now(BUSY));
+    }
+
+    private Survey survey(List<Member> all, Map<Long, Answer> answers, int maxPaths) {
+        NodeStatus own = status.apply(false);
+        Map<String, Problem> known = new HashMap<>();
+        own.causes().forEach(problem -> known.putIfAbsent(problem.subject(), problem));
+        Set<String> addresses = otherKeys.get();
+        all.stream()
+                .filter(member -> member.kind() == Member.Kind.SILENT || member.kind() == Member.Kind.DEAD)
+                .filter(member -> addresses.contains(member.nodeIp().toString()))
+                .forEach(member -> known.put(
+                        member.name().text(),
+                        Code.WRONG_KEY.error("it has used a mesh key that this host does not have")));
+        ReportCodec codec = new ReportCodec();
+        List<Host> hosts = new ArrayList<>();
+        for (Member member : all) {
+            Optional<Answer> answer = Optional.ofNullable(answers.get(member.boot()));
+            Optional<Report> report = member.kind() == Member.Kind.SELF
+                    ? Optional.of(Report.of(own, settings.get(), maxPaths))
+                    : answer.filter(one -> one.outcome() == Outcome.OK)
+                            .flatMap(one -> codec.decode(one.body(), maxPaths));
+            hosts.add(report.map(one -> Host.reporting(member, one))
+                    .orElseGet(() -> Host.missing(
+                            member, Optional.ofNullable(known.get(member.name().text())), failure(answer))));
+        }
+        return new Survey(hosts, own.viewComplete());
+    }
+
+    private static String failure(Optional<Answer> answer) {
+        return answer.map(one -> switch (one.outcome()) {
+                    case BUSY -> "its agent gets too many requests; try again";
+                    case TOO_LARGE -> "its status is too long to send; run 'onlink status' there";
+                    case OK, UNKNOWN -> "its agent's answer cannot be read";
+                })
+                .orElse("its agent did not answer within 2 s; firewalls must pass the gossip port, UDP and TCP");
+    }
+
+    /** The status is 504 if the host's agent gives no answer. */
+    private CompletionStage<Response> statusOf(String name, Page page) {
+        List<Member> all = members.get();
+        Member member = all.stream()
+                .filter(one -> one.name().text().equals(name)
+                        || one.nodeIp().toString().equals(name))
+                .findFirst()
+                .orElse(null);
+        if (member == null) {
+            String similar = Suggestions.suggest(
+                    name, all.stream().map(one -> one.name().text()).toList());
+            return now(Response.text(
+                    409,
+                    "the mesh has no host '" + Report.clipped(name, Report.MAX_WORD) + "'"
+                            + (similar.isEmpty() ? "; 'onlink members' lists all" : similar)));
+        }
+        if (member.kind() == Member.Kind.SELF) {
+            return now(response(page, page(new Question(page, 0))));
+        }
+        if (!member.canBeAsked()) {
+            return now(
+                    switch (member.kind()) {
+                        case DEAD ->
+                            Response.text(
+                                    504,
+                                    name + " is dead: its routes were removed at "
+                                            + member.deadSince().orElseThrow());
+                        case SILENT ->
+                            Response.text(
+                                    504,
+                                    "the agent of " + name + " is silent; run 'systemctl status onlink' on "
+                                            + member.nodeIp());
+                        default ->
+                            Response.text(
+                                    409,
+                                    name + " runs Onlink " + member.version()
+                                            + ", which cannot be asked; run 'onlink status' there, or upgrade it");
+                    });
+        }
+        return requests.ask(List.of(member.boot()), new Question(page, 0))
+                .map(answers -> answers.thenApply(byBoot -> {
+                    Optional<Answer> answer = Optional.ofNullable(byBoot.get(member.boot()));
+                    return answer.filter(one -> one.outcome() == Outcome.OK)
+                            .map(one -> response(page, one.body()))
+                            .orElseGet(
+                                    () -> Response.text(answer.isEmpty() ? 504 : 502, name + ": " + failure(answer)));
+                }))
+                .orElse(now(BUSY));
+    }
+
+    static Response response(Page page, byte[] body) {
+        String text = UNSAFE.matcher(new String(body, StandardCharsets.UTF_8)).replaceAll("?");
+        return page == Page.STATUS_JSON
+                ? Response.json(text)
+                : Response.lines(page == Page.VERDICT && !text.equals("ok\n") ? 409 : 200, text);
+    }
+
+    @Override
+    public void close() {
+        requests.close();
+    }
+}

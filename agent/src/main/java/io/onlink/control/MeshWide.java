@@ -1,0 +1,52 @@
+package io.onlink.control;
+
+import io.onlink.config.Config;
+import io.onlink.config.Setting;
+import io.onlink.crypto.Keyring;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.grant.Authority;
+import io.onlink.status.Report;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What should be equal on all hosts, in the form in which {@code onlink members} compares it. */
+public final class MeshWide {
+    private static final List<Setting> SETTINGS = List.of(
+            Setting.MIN_PREFIX_LENGTH,
+            Setting.ENCRYPT,
+            Setting.DIRECT,
+            Setting.UDP,
+            Setting.LINKS,
+            Setting.MODE,
+            Setting.KEY);
+
+    private MeshWide() {}
+
+    /** The settings and the fingerprints of the keys. The order of the mesh keys counts, because the first one encrypts. */
+    public static Map<String, String> of(Config config, Keyring keys, Optional<Authority> authority) {
+        Map<String, String> values = new LinkedHashMap<>();
+        SETTINGS.forEach(setting -> values.put(setting.key(), unordered(config.text(setting))));
+        values.put(
+                Setting.OVERLAY_CIDR.key(),
+                unordered(config.overlay().stream().map(Prefix::toString).collect(Collectors.joining(","))));
+        values.put(
+                Setting.AUTHORITY.key(),
+                unordered(
+                        String.join(",", authority.map(Authority::fingerprints).orElse(List.of()))));
+        values.put("mesh keys", keys.secret() ? String.join(",", keys.fingerprints()) : "none");
+        return values;
+    }
+
+    /** A long list ends with its hash, so that a difference in the part that is left out shows too. */
+    private static String unordered(String list) {
+        String sorted = Stream.of(list.split(",", -1)).sorted().distinct().collect(Collectors.joining(","));
+        if (sorted.length() <= Report.MAX_TEXT) {
+            return sorted.isEmpty() ? "none" : sorted;
+        }
+        return Report.clipped(sorted, Report.MAX_TEXT / 2) + " (hash " + Integer.toHexString(sorted.hashCode()) + ")";
+    }
+}

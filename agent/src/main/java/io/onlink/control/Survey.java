@@ -1,0 +1,94 @@
+package io.onlink.control;
+
+import io.onlink.status.Member;
+import io.onlink.status.NodeStatus.Line;
+import io.onlink.status.Problem;
+import io.onlink.status.Report;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * All hosts of the mesh, each with its own report or the reason why there is none.
+ *
+ * @param hosts ordered by name
+ * @param complete whether this host knows the whole mesh
+ */
+record Survey(List<Host> hosts, boolean complete) {
+
+    /** Whether a host has reported, and why not. */
+    enum State {
+        OK,
+        PROBLEM,
+        /** Its agent cannot be asked. */
+        OLDER,
+        /** Gossip hears its agent, but no usable reply has come. */
+        NO_ANSWER,
+        /** Gossip does not hear its agent, and its routes stay. */
+        SILENT,
+        DEAD;
+
+        /** The name in JSON. */
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * One host.
+     *
+     * @param problemCode empty if the problem has none
+     * @param problem the worst one by its own report; without a report, what this host knows. May be empty
+     */
+    record Host(Member member, State state, Optional<Report> report, String problemCode, String problem) {
+        String name() {
+            return member.name().text();
+        }
+
+        static Host reporting(Member member, Report report) {
+            return new Host(
+                    member,
+                    report.problems() == 0 ? State.OK : State.PROBLEM,
+                    Optional.of(report),
+                    report.problemCode(),
+                    report.problem());
+        }
+
+        /**
+         * A host without a report.
+         *
+         * @param known this host's worst problem with it
+         * @param why it has not answered, if it was asked
+         */
+        static Host missing(Member member, Optional<Problem> known, String why) {
+            State state = switch (member.kind()) {
+                case DEAD -> State.DEAD;
+                case SILENT -> State.SILENT;
+                default -> member.canBeAsked() ? State.NO_ANSWER : State.OLDER;
+            };
+            String otherwise = member.deadSince()
+                    .map(time -> "its routes were removed at " + time)
+                    .orElse(state == State.NO_ANSWER ? why : "");
+            return new Host(
+                    member,
+                    state,
+                    Optional.empty(),
+                    known.map(one -> one.code().label()).orElse(""),
+                    known.map(Problem::text).orElse(otherwise));
+        }
+    }
+
+    /** The hosts that are not dead. */
+    List<Host> living() {
+        return hosts.stream().filter(host -> host.state != State.DEAD).toList();
+    }
+
+    /** A line if the list may lack hosts. */
+    Stream<Line> warning() {
+        return complete
+                ? Stream.empty()
+                : Stream.of(new Line(
+                        "view", "incomplete: this host does not know the whole mesh yet; see 'onlink status'"));
+    }
+}

@@ -1,0 +1,63 @@
+package io.onlink.control;
+
+import io.onlink.config.Listen;
+import io.onlink.http.Json;
+import io.onlink.http.Response;
+import io.onlink.mesh.NodeName;
+import io.onlink.status.Member;
+import io.onlink.status.Problem;
+import java.util.List;
+import java.util.Optional;
+
+/** The hosts for Prometheus, in the format of its HTTP service discovery (docs/http_sd.md in its sources). */
+final class TargetsPage {
+    private TargetsPage() {}
+
+    /**
+     * The page {@code /targets}. All agents give equal entries, so that Prometheus merges the lists of several.
+     *
+     * @param members those of a complete view
+     */
+    static String json(List<Member> members) {
+        // Older agents do not tell their port.
+        int usual = members.stream()
+                .mapToInt(Member::httpPort)
+                .filter(port -> port > 0)
+                .findFirst()
+                .orElse(Listen.METRICS.port());
+        return Json.lines(members.stream()
+                .filter(member -> member.kind() != Member.Kind.REFUSED && member.httpPort() != 0)
+                .map(member -> Json.object(
+                        "targets", List.of(member.nodeIp() + ":" + (member.httpPort() < 0 ? usual : member.httpPort())),
+                        "labels", Json.object("instance", member.name())))
+                .toList());
+    }
+
+    /** For {@code onlink monitoring}: a line with the URL of this agent's list, and a line for each warning. */
+    static Response source(List<Member> members) {
+        String fix = "set 'http: " + Listen.METRICS + "' and restart the agent";
+        Member self = members.stream()
+                .filter(member -> member.kind() == Member.Kind.SELF)
+                .findFirst()
+                .orElseThrow();
+        if (self.httpPort() == 0) {
+            return Response.text(409, "this host serves no metrics at its node IP; on every host, " + fix);
+        }
+        StringBuilder text = new StringBuilder("http://" + self.nodeIp() + ":" + self.httpPort() + "/targets\n");
+        named(members, 0)
+                .ifPresent(names -> text.append("Prometheus will not find " + names + "; there, " + fix + "\n"));
+        named(members, -1)
+                .ifPresent(names -> text.append("Prometheus expects metrics at the node IP of these older agents: "
+                        + names + "; check their setting http\n"));
+        return Response.lines(200, text.toString());
+    }
+
+    private static Optional<String> named(List<Member> members, int httpPort) {
+        List<NodeName> names = members.stream()
+                .filter(member ->
+                        member.httpPort() == httpPort && !member.subnets().isEmpty())
+                .map(Member::name)
+                .toList();
+        return names.isEmpty() ? Optional.empty() : Optional.of(Problem.some(names));
+    }
+}

@@ -1,0 +1,248 @@
+package io.onlink.gossip;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.onlink.crypto.TokenBucket;
+import io.onlink.proto.v1.Reply;
+import io.onlink.proto.v1.Request;
+import io.onlink.status.Report;
+import io.onlink.thread.InputFaults;
+import io.onlink.thread.Worker;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/**
+ * Asks other agents for a page and answers them, in the sealed sessions of gossip ({@code onlink/v1/report.proto}). Nothing is sent
+ * unless a person asks. Any thread; the work is done on a thread of its own, so that it cannot delay gossip.
+ */
+public final class Requests implements AutoCloseable {
+    /** How long replies are awaited. A command has to end within 3 s. */
+    public static final Duration PATIENCE = Duration.ofMillis(1900);
+
+    /** Longest page, in bytes. */
+    public static final int MAX_BYTES = 512 * 1024;
+
+    /** Requests that this agent answers in a second, and at once after a pause. */
+    static final int RATE = 10;
+
+    static final int BURST = 30;
+
+    /** Most calls of {@link #ask} at a time. */
+    static final int MAX_ROUNDS = 4;
+
+    private static final int MAX_REQUEST_BYTES = 256;
+    private static final Duration REPEAT = Duration.ofMillis(600);
+
+    /** 5,000 requests a second: the replies must fit into the socket's buffer. */
+    private static final Duration TICK = Duration.ofMillis(20);
+
+    private static final int PER_TICK = 100;
+
+    private final Sender sender;
+    private final Function<Question, byte[]> pages;
+    private final Worker worker = new Worker("onlink-requests");
+    private final Map<Long, Round> rounds = new ConcurrentHashMap<>();
+    private final AtomicLong lastId = new AtomicLong();
+
+    /** Both belong to the thread of gossip. */
+    private final TokenBucket answers = new TokenBucket(RATE, BURST, System.nanoTime());
+
+    private final TokenBucket refusals = new TokenBucket(10 * RATE, 10 * BURST, System.nanoTime());
+
+    /** What can be asked for. The ordinals are part of the wire format. */
+    public enum Page {
+        /** A {@link io.onlink.status.Report}, see {@link ReportCodec}. */
+        REPORT,
+        STATUS,
+        STATUS_TABLE,
+        STATUS_JSON,
+        VERDICT
+    }
+
+    /** {@code maxPaths} is the most paths that a report may list. */
+    public record Question(Page page, int maxPaths) {}
+
+    /** What came of a request. The ordinals are part of the wire format. */
+    public enum Outcome {
+        OK,
+        BUSY,
+        TOO_LARGE,
+        UNKNOWN
+    }
+
+    /** A reply. The body is untrusted, and empty unless the outcome is {@link Outcome#OK}. */
+    @SuppressWarnings("ArrayRecordComponent") // neither compared nor changed
+    public record Answer(Outcome outcome, byte[] body) {}
+
+    /** {@link Membership#send}. */
+    public interface Sender {
+        void send(long boot, FrameType type, byte[] payload);
+    }
+
+    /** {@code pages} renders the pages of this agent. */
+    public Requests(Sender sender, Function<Question, byte[]> pages) {
+        this.sender = sender;
+        this.pages = pages;
+    }
+
+    /** From now on it gets the requests and replies that arrive at these sockets. */
+    public void listen(GossipSockets sockets) {
+        sockets.handle(FrameType.REQUEST, (from, boot, payload) -> request(boot, payload));
+        sockets.handle(FrameType.REPLY, (from, boot, payload) -> reply(boot, payload));
+    }
+
+    /**
+     * Asks these runs, which must advertise {@code Feature.REPORTS}.
+     *
+     * @return the answers by boot id, when all have come or after {@link #PATIENCE}; empty if too many calls are under way
+     */
+    public synchronized Optional<CompletionStage<Map<Long, Answer>>> ask(Collection<Long> boots, Question question) {
+        if (rounds.size() >= MAX_ROUNDS) {
+            return Optional.empty();
+        }
+        Round round = new Round(lastId.incrementAndGet(), boots, question);
+        rounds.put(round.id, round);
+        worker.execute(round::step);
+        return Optional.of(round.result);
+    }
+
+    /** Returns false if the message is malformed. */
+    boolean request(long boot, byte[] payload) {
+        Request request;
+        try {
+            if (payload.length > MAX_REQUEST_BYTES) {
+                return false;
+            }
+            request = Request.parseFrom(payload);
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
+        long now = System.nanoTime();
+        if (answers.take(now)) {
+            worker.execute(() -> answer(boot, request));
+        } else if (refusals.take(now)) {
+            send(boot, request, Outcome.BUSY, ByteString.EMPTY);
+        }
+        return true;
+    }
+
+    private void answer(long boot, Request request) {
+        if (Integer.compareUnsigned(request.getPage(), Page.values().length) >= 0) {
+            send(boot, request, Outcome.UNKNOWN, ByteString.EMPTY);
+            return;
+        }
+        int maxPaths = (int) Math.min(Integer.toUnsignedLong(request.getMaxPaths()), Report.MAX_PATHS);
+        try {
+            byte[] page = pages.apply(new Question(Page.values()[request.getPage()], maxPaths));
+            boolean fits = page.length <= MAX_BYTES;
+            send(
+                    boot,
+                    request,
+                    fits ? Outcome.OK : Outcome.TOO_LARGE,
+                    fits ? ByteString.copyFrom(page) : ByteString.EMPTY);
+        } catch (RuntimeException fault) {
+            InputFaults.GOSSIP.dropped("a request for a page", fault);
+        }
+    }
+
+    private void send(long boot, Request request, Outcome outcome, ByteString body) {
+        Reply reply = Reply.newBuilder()
+                .setId(request.getId())
+                .setOutcome(outcome.ordinal())
+                .setBody(body)
+                .build();
+        sender.send(boot, FrameType.REPLY, reply.toByteArray());
+    }
+
+    /** Returns false if the message is malformed. A reply that comes too late is not. */
+    boolean reply(long boot, byte[] payload) {
+        Reply reply;
+        try {
+            reply = Reply.parseFrom(payload);
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
+        Round round = rounds.get(reply.getId());
+        return round == null || round.take(boot, reply);
+    }
+
+    @Override
+    public void close() {
+        worker.close();
+    }
+
+    /** One call of {@link #ask}. */
+    private final class Round {
+        final long id;
+        final CompletableFuture<Map<Long, Answer>> result = new CompletableFuture<>();
+
+        private final long start = System.nanoTime();
+        private final byte[] request;
+        private final int maxBytes;
+        private final Map<Long, Answer> answered = new ConcurrentHashMap<>();
+        /** Those that have not answered, or were busy. */
+        private final Set<Long> open = ConcurrentHashMap.newKeySet();
+        /** When each is asked next, the earliest first. */
+        private final Queue<Due> due = new ArrayDeque<>();
+
+        private record Due(long boot, long at) {}
+
+        Round(long id, Collection<Long> boots, Question question) {
+            this.id = id;
+            this.request = Request.newBuilder()
+                    .setId(id)
+                    .setPage(question.page.ordinal())
+                    .setMaxPaths(question.maxPaths)
+                    .build()
+                    .toByteArray();
+            this.maxBytes = question.page == Page.REPORT ? ReportCodec.maxBytes(question.maxPaths) : MAX_BYTES;
+            open.addAll(boots);
+            boots.forEach(boot -> due.add(new Due(boot, start)));
+        }
+
+        boolean take(long boot, Reply reply) {
+            if (reply.getBody().size() > maxBytes) {
+                return false;
+            }
+            Outcome outcome = Integer.compareUnsigned(reply.getOutcome(), Outcome.values().length) < 0
+                    ? Outcome.values()[reply.getOutcome()]
+                    : Outcome.UNKNOWN;
+            if (open.contains(boot)) {
+                answered.put(boot, new Answer(outcome, reply.getBody().toByteArray()));
+                if (outcome != Outcome.BUSY) {
+                    open.remove(boot);
+                }
+            }
+            return true;
+        }
+
+        void step() {
+            long now = System.nanoTime();
+            if (open.isEmpty() || now - start >= PATIENCE.toNanos()) {
+                rounds.remove(id);
+                result.complete(Map.copyOf(answered));
+                return;
+            }
+            int sent = 0;
+            while (sent < PER_TICK && !due.isEmpty() && now - due.element().at >= 0) {
+                long boot = due.remove().boot;
+                if (open.contains(boot)) {
+                    sender.send(boot, FrameType.REQUEST, request);
+                    due.add(new Due(boot, now + REPEAT.toNanos()));
+                    sent++;
+                }
+            }
+            worker.after(TICK, this::step);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.onlink.status;
+
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.DeadHost;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.NodeName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A host of the mesh as this one knows it, without asking.
+ *
+ * @param boot of its agent's last known run; 0 for a dead host
+ * @param version empty for a dead host
+ * @param httpPort at which it serves metrics on its node IP; 0 if it does not, -1 if its agent does not tell
+ * @param deadSince only for a dead host
+ */
+public record Member(
+        NodeName name,
+        Ipv4 nodeIp,
+        Kind kind,
+        long boot,
+        List<Prefix> subnets,
+        String version,
+        Set<Feature> features,
+        int httpPort,
+        Optional<Instant> deadSince) {
+    /** Its relation to this host. */
+    public enum Kind {
+        SELF,
+        /** Gossip hears its agent. */
+        ALIVE,
+        /** The same, but its claim breaks the rules of the mesh, or another host has its name. */
+        REFUSED,
+        /** Gossip does not hear its agent, and its routes stay. */
+        SILENT,
+        /** It has lost its routes without a leave. */
+        DEAD
+    }
+
+    public static Member of(Advertisement node, Kind kind) {
+        int httpPort =
+                node.features().contains(Feature.REPORTS) ? node.attachment().httpPort() : -1;
+        return new Member(
+                node.name(),
+                node.nodeIp(),
+                kind,
+                node.boot(),
+                node.subnets(),
+                node.version(),
+                node.features(),
+                httpPort,
+                Optional.empty());
+    }
+
+    public static Member of(DeadHost host) {
+        return new Member(
+                host.name(),
+                host.nodeIp(),
+                Kind.DEAD,
+                0,
+                List.of(),
+                "",
+                Set.of(),
+                host.httpPort(),
+                Optional.of(host.since()));
+    }
+
+    /** Whether it is another host whose agent is heard and answers requests. */
+    public boolean canBeAsked() {
+        return (kind == Kind.ALIVE || kind == Kind.REFUSED) && features.contains(Feature.REPORTS);
+    }
+
+    /** What it advertises: off, prefer or require. */
+    public String encrypt() {
+        return features.contains(Feature.ENCRYPT_REQUIRED)
+                ? "require"
+                : features.contains(Feature.ENCRYPT) ? "prefer" : "off";
+    }
+}

@@ -1,0 +1,110 @@
+package io.onlink.subsystem;
+
+import io.onlink.agent.PassReport;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.DeadHost;
+import io.onlink.mesh.Departure;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.PeerView;
+import io.onlink.state.ListFile;
+import io.onlink.status.Member;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Knows all hosts of the mesh, also those without routes and those that have died lately. */
+public final class Roster implements Subsystem {
+    private static final Set<Departure.Cause> DEATHS = EnumSet.of(Departure.Cause.SILENT, Departure.Cause.EXPIRED);
+
+    private final Member self;
+    private final ListFile<DeadHost> file;
+    private final InstantSource clock;
+    private volatile Known known;
+
+    /** The state after a pass. The lists are the loop's own, so that a pass copies nothing for this. */
+    private record Known(
+            List<Advertisement> alive, Collection<Advertisement> counted, Set<NodeName> silent, List<DeadHost> dead) {}
+
+    /** Closes the file with itself. */
+    public Roster(Advertisement self, ListFile<DeadHost> file, InstantSource clock) {
+        this.self = Member.of(self, Member.Kind.SELF);
+        this.file = file;
+        this.clock = clock;
+        this.known = new Known(List.of(), List.of(), Set.of(), file.last());
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        PassReport.News news = report.news();
+        List<DeadHost> dead = news.departed().isEmpty() && known.dead.isEmpty() ? List.of() : dead(news);
+        known = new Known(news.alive(), news.known(), report.status().lost().keySet(), dead);
+        file.keep(dead);
+    }
+
+    /** A host is no longer dead if its name or its node IP is in use again. */
+    private List<DeadHost> dead(PassReport.News news) {
+        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        Stream<DeadHost> died = known.counted.stream()
+                .filter(node -> Optional.ofNullable(news.departed().get(node.name()))
+                        .filter(how -> DEATHS.contains(how.cause()))
+                        .isPresent())
+                .map(node -> new DeadHost(
+                        node.name(),
+                        node.nodeIp(),
+                        Member.of(node, Member.Kind.DEAD).httpPort(),
+                        now));
+        Set<Object> used = new HashSet<>(List.of(self.name(), self.nodeIp()));
+        news.known().forEach(node -> Collections.addAll(used, node.name(), node.nodeIp()));
+        return Stream.concat(
+                        died,
+                        known.dead.stream().filter(host -> !news.departed().containsKey(host.name())))
+                .filter(host -> host.isListed(now) && !used.contains(host.name()) && !used.contains(host.nodeIp()))
+                .limit(PeerView.MAX_MEMBERS)
+                .toList();
+    }
+
+    /** Ordered by name. Two hosts can have the same one. Any thread. */
+    public List<Member> members() {
+        Known now = known;
+        Map<List<?>, Member> hosts = new HashMap<>();
+        Consumer<Member> add = member -> hosts.putIfAbsent(List.of(member.name(), member.nodeIp()), member);
+        add.accept(self);
+        now.counted.forEach(node ->
+                add.accept(Member.of(node, now.silent.contains(node.name()) ? Member.Kind.SILENT : Member.Kind.ALIVE)));
+        // The latest run first.
+        now.alive.stream()
+                .filter(node -> !hosts.containsKey(List.of(node.name(), node.nodeIp())))
+                .sorted(Comparator.comparingLong(Advertisement::generation).reversed())
+                .toList()
+                .forEach(node -> add.accept(Member.of(node, Member.Kind.REFUSED)));
+        now.dead.forEach(host -> add.accept(Member.of(host)));
+        return hosts.values().stream()
+                .sorted(Comparator.comparing(Member::name)
+                        .thenComparing(Member::kind)
+                        .thenComparing(Member::nodeIp))
+                .toList();
+    }
+
+    /** The next run may join another mesh. */
+    @Override
+    public void leave(boolean clean) {
+        file.keep(List.of());
+    }
+
+    @Override
+    public void close() {
+        file.close();
+    }
+}

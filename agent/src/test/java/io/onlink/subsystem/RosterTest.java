@@ -1,0 +1,100 @@
+package io.onlink.subsystem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.agent.PassReport;
+import io.onlink.agent.Reports;
+import io.onlink.agent.Status;
+import io.onlink.mesh.Claims;
+import io.onlink.mesh.Departure;
+import io.onlink.mesh.NodeName;
+import io.onlink.state.ListFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RosterTest {
+    private static final String B = "b 192.0.2.2 10.42.2.0/24";
+    private static final String C = "c 192.0.2.3 10.42.3.0/24";
+
+    @TempDir
+    Path state;
+
+    private Instant now = Instant.parse("2026-01-31T12:00:00Z");
+    private Roster roster;
+
+    @BeforeEach
+    void start() {
+        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), ListFile.dead(state), () -> now);
+    }
+
+    @AfterEach
+    void stop() {
+        roster.close();
+    }
+
+    private String pass(String alive, String known, Map<NodeName, Departure> departed) {
+        roster.afterPass(Reports.of(
+                Status.STARTING,
+                new PassReport.News(Claims.of(alive), Claims.of(known), OptionalLong.empty(), departed, List.of())));
+        return roster.members().stream()
+                .map(member -> member.name() + ":" + member.kind())
+                .collect(Collectors.joining(" "));
+    }
+
+    private String pass(String members) {
+        return pass(members, members, Map.of());
+    }
+
+    private String loseB(Departure.Cause cause) {
+        pass(B + "\n" + C);
+        return pass(C, C, Map.of(new NodeName("b"), new Departure(cause, 0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SILENT, true", "EXPIRED, true", "LEFT, false", "EXPELLED, false", "REPLACED, false"})
+    void onlyADeathKeepsAHostListed(Departure.Cause cause, boolean listed) {
+        assertThat(loseB(cause)).isEqualTo(listed ? "a:SELF b:DEAD c:ALIVE" : "a:SELF c:ALIVE");
+    }
+
+    @Test
+    void deadHostOutlastsARestartForAnHour() {
+        loseB(Departure.Cause.SILENT);
+        stop();
+        assertThat(state.resolve("dead"))
+                .content(StandardCharsets.ISO_8859_1)
+                .startsWith("onlink dead 1\nb 192.0.2.2 -1 1769860800\n");
+        start();
+
+        now = now.plusSeconds(3599);
+        assertThat(pass(C)).isEqualTo("a:SELF b:DEAD c:ALIVE");
+        now = now.plusSeconds(1);
+        assertThat(pass(C)).isEqualTo("a:SELF c:ALIVE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b 192.0.2.9", "d 192.0.2.2"})
+    void nameOrAddressInUseEndsTheEntry(String successor) {
+        loseB(Departure.Cause.SILENT);
+
+        assertThat(pass(successor)).doesNotContain("DEAD");
+        assertThat(pass("")).isEqualTo("a:SELF");
+    }
+
+    @Test
+    void hostWhoseClaimDoesNotCountIsListed() {
+        assertThat(pass(B + "\n" + C + "\nb 192.0.2.9\na 192.0.2.1", B, Map.of()))
+                .isEqualTo("a:SELF b:ALIVE b:REFUSED c:REFUSED");
+    }
+}

@@ -1,0 +1,98 @@
+"""Sends known traffic, and checks the dashboards' queries against a Prometheus on 127.0.0.1.
+
+panels.py send SECONDS CARRIER,FROM,TO,ADDRESS...   sends UDP between namespaces; prints the bytes for each carrier as JSON
+panels.py traffic DIRECTORY START END SENT          compares the panel "Traffic by carrier" with that JSON
+panels.py data DIRECTORY START END                  prints the queries that have had no data
+
+DIRECTORY has the dashboards. START and END are seconds since 1970. The exit status is 1 if a check fails.
+"""
+
+import ctypes
+import json
+import math
+import socket
+import sys
+import time
+import urllib.parse
+import urllib.request
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+STEP_SECONDS = 2
+TOLERANCE = 0.05
+PACKET_BYTES = 1300
+
+
+def socket_in(namespace: str, address: str) -> socket.socket:
+    with open("/run/netns/" + namespace, "rb") as file:
+        if ctypes.CDLL(None).setns(file.fileno(), 0):
+            sys.exit("cannot enter " + namespace)
+    return socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, socket.SOCK_DGRAM)
+
+
+def send(seconds: int, flows: list[list[str]]) -> None:
+    ends = []
+    for carrier, source, target, address in flows:
+        receiver = socket_in(target, address)
+        receiver.bind((address, 0))
+        ends.append((carrier, socket_in(source, address), receiver, bytes(PACKET_BYTES - (48 if ":" in address else 28))))
+    sent: Counter[str] = Counter()
+    start = time.monotonic()
+    while (elapsed := time.monotonic() - start) < seconds:
+        for number, (carrier, sender, receiver, payload) in enumerate(ends):
+            for _ in range(round(16 + 8 * math.sin(elapsed / (7 + 3 * number)))):
+                sender.sendto(payload, receiver.getsockname())
+                sent[carrier] += PACKET_BYTES
+        time.sleep(0.1)
+    print(json.dumps(sent))
+
+
+def queries(directory: str) -> Iterator[tuple[str, str]]:
+    for file in sorted(Path(directory).glob("*.json")):
+        for panel in json.loads(file.read_text())["panels"]:
+            for target in panel.get("targets", []):
+                yield panel["title"], target["expr"]
+
+
+def series(expression: str, start: str, end: str) -> list[dict[str, Any]]:
+    variables = {"$__rate_interval": "10s", "$__range": f"{int(end) - int(start)}s", "$job": ".+", "$instance": ".+"}
+    for name, value in variables.items():
+        expression = expression.replace(name, value)
+    form = urllib.parse.urlencode({"query": expression, "start": start, "end": end, "step": STEP_SECONDS})
+    with urllib.request.urlopen("http://127.0.0.1:9090/api/v1/query_range", form.encode(), 120) as answer:
+        return list(json.load(answer)["data"]["result"])
+
+
+def traffic(directory: str, start: str, end: str, sent: dict[str, int]) -> bool:
+    found = series(dict(queries(directory))["Traffic by carrier"], start, end)
+    shown = {one["metric"]["carrier"]: sum(float(bits) for _, bits in one["values"]) * STEP_SECONDS / 8 for one in found}
+    errors = {carrier: shown.get(carrier, 0) / total - 1 for carrier, total in sent.items()}
+    for carrier, error in errors.items():
+        print(f"           {carrier}: {sent[carrier]} bytes sent, the panel shows {error:+.1%}")
+    return bool(errors) and all(abs(error) <= TOLERANCE for error in errors.values())
+
+
+def data(directory: str, start: str, end: str) -> bool:
+    every = list(queries(directory))
+    empty = [
+        (title, expression)
+        for title, expression in every
+        if all(value == "NaN" for one in series(expression, start, end) for _, value in one["values"])
+    ]
+    for title, expression in empty:
+        print(f"           {title}: {expression}")
+    print(f"           {len(every) - len(empty)} of {len(every)} queries have data")
+    return bool(every) and not empty
+
+
+match sys.argv[1:]:
+    case ["send", seconds, *flows]:
+        send(int(seconds), [flow.split(",") for flow in flows])
+    case ["traffic", directory, start, end, sent]:
+        sys.exit(not traffic(directory, start, end, json.loads(sent)))
+    case ["data", directory, start, end]:
+        sys.exit(not data(directory, start, end))
+    case _:
+        sys.exit(__doc__)
