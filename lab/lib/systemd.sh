@@ -123,7 +123,7 @@ find_subnet() {
 routes_to() { [[ $(on "$1" ip route show "${SUBNET[$2]}") == *" via ${NODE_IP[$2]} "* ]]; }
 lacks_route() { ! routes_to "$@"; }
 reaches() { find_subnet "$2" && routes_to "$@" && on "$1" ping -q -c 1 -W 5 "${BRIDGE_IP[$2]}" >/dev/null; }
-ready() { on "$1" curl -sfm 10 http://127.0.0.1:5115/readyz >/dev/null; }
+ready() { on "$1" curl -sfm 10 http://127.0.0.1:5115/readyz >/dev/null || on "$1" curl -sfm 10 "http://${NODE_IP[$1]}:5115/readyz" >/dev/null; }
 service_state() { at "$1" "systemctl show -P $2 onlink"; }
 service_has() { [[ $(service_state "$1" "$2") == "$3" ]]; }
 

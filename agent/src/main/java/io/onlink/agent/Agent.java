@@ -271,7 +271,7 @@ public final class Agent {
                 overrun,
                 repairs,
                 newMtu,
-                new PassReport.News(heard.alive(), members.peers(), gossipAt, departures, rejections),
+                new PassReport.News(heard.alive(), members.peers(), heard.left(), gossipAt, departures, rejections),
                 context.paths);
         wasGood = result != null && result.good();
         conflicts = report.conflicts();

@@ -72,6 +72,7 @@ public record PassReport(
      *
      * @param alive the advertisements of all other members that gossip considers alive
      * @param known those of the members whose claims count, heard or not; one for each name
+     * @param left the boot ids of the runs that gossip has seen leave
      * @param eventAt when the first of it arrived, by {@link System#nanoTime}; empty if there is none
      * @param departed members that left or were removed
      * @param rejections claims whose rejection was logged in this pass: at most one a minute for each member and reason
@@ -79,6 +80,7 @@ public record PassReport(
     public record News(
             List<Advertisement> alive,
             Collection<Advertisement> known,
+            Set<Long> left,
             OptionalLong eventAt,
             Map<NodeName, Departure> departed,
             List<Rejection> rejections) {}

@@ -6,6 +6,9 @@ import io.onlink.status.Problem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +28,7 @@ final class MonitoringCommand {
     private static final String RUNBOOKS = "https://onlink.example/grafana/runbooks";
 
     private static final String SERVED_RUNBOOKS = "http://127.0.0.1:9090/user";
+    private static final List<Integer> PORTS = List.of(9090, 3000);
     private static final String TARGETS = "http://192.0.2.1:5115/targets";
 
     private MonitoringCommand() {}
@@ -35,6 +39,7 @@ final class MonitoringCommand {
             throw StartupException.config("monitoring: the directory is missing; give one, such as /srv/monitoring");
         }
         Path directory = Path.of(given);
+        boolean isNew = !Files.exists(directory.resolve("compose.yaml"));
         boolean yes = call.has(CommandTable.YES);
         List<String> lines =
                 AgentCommands.of(call).get("/v1/monitoring").lines().toList();
@@ -51,14 +56,31 @@ final class MonitoringCommand {
         for (Map.Entry<String, String> file : files.entrySet()) {
             HostFiles.writePublic(directory.resolve(file.getKey()), file.getValue());
         }
+        if (isNew) {
+            PORTS.stream()
+                    .filter(MonitoringCommand::isInUse)
+                    .forEach(port -> call.streams()
+                            .err()
+                            .println("onlink: warning: another program uses port " + port
+                                    + " of this host; stop it, or start the directory on another machine"));
+        }
         lines.stream().skip(1).forEach(line -> call.streams().err().println("onlink: warning: " + line));
         call.out().println("wrote " + directory + "; Prometheus gets the hosts from " + lines.get(0));
+        call.out().println("If this host leaves the mesh or changes its address, write the directory again.");
         call.out().println("Start both with Docker or Podman, then open http://127.0.0.1:3000:");
         call.out()
                 .println("    docker compose -f "
                         + Problem.word(directory.resolve("compose.yaml").toString()) + " up -d"
                         + (different.isEmpty() ? "" : " --force-recreate"));
         return call.written(0);
+    }
+
+    private static boolean isInUse(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return !socket.isBound();
+        } catch (IOException e) {
+            return e instanceof BindException;
+        }
     }
 
     private static boolean differs(Path file, String text) {

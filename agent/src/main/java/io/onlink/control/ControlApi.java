@@ -117,11 +117,15 @@ public final class ControlApi implements AutoCloseable {
     }
 
     private Endpoint page(String path, Function<NodeStatus, Response> render) {
-        return new Endpoint("GET", path, false, () -> render.apply(status(true)));
+        return new Endpoint("GET", path, false, () -> render.apply(status()));
     }
 
-    /** {@code thorough} means that it is worth reading the kernel for details. Any thread. */
-    public NodeStatus status(boolean thorough) {
+    /** As {@code onlink status} shows it. Any thread. */
+    public NodeStatus status() {
+        return status(true);
+    }
+
+    private NodeStatus status(boolean thorough) {
         NodeStatus.Builder status = new NodeStatus.Builder(agent.self(), thorough);
         List<Problem> hangs = watchdog.problems();
         status.readyIf(hangs.isEmpty());

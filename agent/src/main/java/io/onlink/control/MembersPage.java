@@ -81,7 +81,7 @@ final class MembersPage {
     /** For each setting that has several values: the hosts with each value. */
     private static Map<String, Map<String, List<String>>> differences(Survey survey) {
         Map<String, Map<String, List<String>>> all = new TreeMap<>();
-        for (Host host : survey.living()) {
+        for (Host host : survey.withSubnets()) {
             Map<String, String> settings =
                     new HashMap<>(host.report().map(Report::settings).orElse(Map.of()));
             settings.put(
@@ -104,7 +104,7 @@ final class MembersPage {
             return new Require(
                     "no",
                     off,
-                    off.size() == survey.living().size()
+                    off.size() == survey.withSubnets().size()
                             ? "no host encrypts; set prefer on all hosts before require"
                             : "require is not safe: it would cut off " + Problem.some(off)
                                     + "; set prefer there first");
@@ -136,7 +136,7 @@ final class MembersPage {
     }
 
     private static List<String> names(Survey survey, Predicate<Host> which) {
-        return survey.living().stream().filter(which).map(Host::name).toList();
+        return survey.withSubnets().stream().filter(which).map(Host::name).toList();
     }
 
     static String json(Survey survey) {

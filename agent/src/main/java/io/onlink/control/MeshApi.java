@@ -1,5 +1,6 @@
 package io.onlink.control;
 
+import io.onlink.agent.PassReport;
 import io.onlink.config.Suggestions;
 import io.onlink.control.Survey.Host;
 import io.onlink.gossip.GossipSockets;
@@ -17,7 +18,9 @@ import io.onlink.status.Member;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.Problem;
 import io.onlink.status.Report;
+import io.onlink.subsystem.Roster;
 import io.onlink.subsystem.Subsystem;
+import io.onlink.thread.FatalErrors;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,9 +34,13 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The pages about other hosts, and this host's answers to them. They exist once this host has joined with its subnets. */
 public final class MeshApi implements Subsystem {
+    /** How many agents are asked who has left. Some may have restarted too. */
+    private static final int WITNESSES = 5;
+
     private static final Response STARTING =
             Response.text(503, "this host has not joined the mesh yet; see 'onlink status'");
     private static final Response BUSY = Response.text(429, "too many commands are asking the other hosts; try again");
@@ -41,10 +48,11 @@ public final class MeshApi implements Subsystem {
     /** Escape sequences, all other control characters, and those that reorder or hide text. */
     private static final Pattern UNSAFE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\n]]");
 
-    private final Function<Boolean, NodeStatus> status;
-    private final Supplier<List<Member>> members;
+    private final Supplier<NodeStatus> status;
+    private final Roster roster;
     private final Supplier<Map<String, String>> settings;
     private final Requests requests;
+    private boolean joined;
 
     /** The addresses of members that have sent packets with an unknown key in the last hour. */
     private volatile Supplier<Set<String>> otherKeys = Set::of;
@@ -52,16 +60,16 @@ public final class MeshApi implements Subsystem {
     /**
      * Asks nothing yet.
      *
-     * @param status this host's; the argument says whether it is thorough
+     * @param status this host's
      * @param settings see {@link MeshWide}
      */
     public MeshApi(
-            Function<Boolean, NodeStatus> status,
-            Supplier<List<Member>> members,
+            Supplier<NodeStatus> status,
+            Roster roster,
             Supplier<Map<String, String>> settings,
             Requests.Sender sender) {
         this.status = status;
-        this.members = members;
+        this.roster = roster;
         this.settings = settings;
         this.requests = new Requests(sender, this::page);
     }
@@ -80,7 +88,7 @@ public final class MeshApi implements Subsystem {
                         "/targets",
                         true,
                         () -> api.get().map(MeshApi::targets).orElse(STARTING)),
-                later.apply("/v1/monitoring", (mesh, any) -> now(TargetsPage.source(mesh.members.get()))),
+                later.apply("/v1/monitoring", (mesh, any) -> now(TargetsPage.source(mesh.roster.members()))),
                 later.apply(
                         "/v1/members",
                         (mesh, any) -> mesh.survey(false, all -> Response.lines(200, MembersPage.text(all)))),
@@ -109,21 +117,44 @@ public final class MeshApi implements Subsystem {
         otherKeys = () -> sockets.counters().unknownKeys().keySet();
     }
 
+    /** Peers of the previous run that are not heard now may have left meanwhile. Only other agents know that. */
+    @Override
+    public void afterPass(PassReport report) {
+        if (joined || !report.status().viewComplete()) {
+            return;
+        }
+        joined = true;
+        if (!report.status().lost().isEmpty()) {
+            List<Long> some = roster.members().stream()
+                    .filter(Member::canBeAsked)
+                    .map(Member::boot)
+                    .sorted()
+                    .limit(WITNESSES)
+                    .toList();
+            requests.ask(some, new Question(Page.LEFT, 0))
+                    .ifPresent(answers -> FatalErrors.onResult(
+                            answers,
+                            byBoot -> roster.haveLeft(byBoot.values().stream()
+                                    .flatMap(answer -> ReportCodec.decodeBoots(answer.body()))
+                                    .collect(Collectors.toSet()))));
+        }
+    }
+
     /** After an error, Prometheus keeps the list that it has. */
     private Response targets() {
-        return status.apply(false).viewComplete()
-                ? Response.json(TargetsPage.json(members.get()))
+        return roster.isComplete()
+                ? Response.json(TargetsPage.json(roster.members()))
                 : Response.text(503, "this host does not know the whole mesh yet");
     }
 
     private byte[] page(Question question) {
-        NodeStatus own = status.apply(question.page() != Page.REPORT);
         return switch (question.page()) {
-            case REPORT -> ReportCodec.encode(Report.of(own, settings.get(), question.maxPaths()));
-            case STATUS -> bytes(StatusPage.text(own));
-            case STATUS_TABLE -> bytes(StatusTable.withoutColour(own));
-            case STATUS_JSON -> bytes(StatusJson.status(own));
-            case VERDICT -> bytes(StatusPage.verdict(own) + "\n");
+            case REPORT -> ReportCodec.encode(Report.of(status.get(), settings.get(), question.maxPaths()));
+            case STATUS -> bytes(StatusPage.text(status.get()));
+            case STATUS_TABLE -> bytes(StatusTable.withoutColour(status.get()));
+            case STATUS_JSON -> bytes(StatusJson.status(status.get()));
+            case VERDICT -> bytes(StatusPage.verdict(status.get()) + "\n");
+            case LEFT -> ReportCodec.encodeBoots(roster.left());
         };
     }
 
@@ -132,7 +163,7 @@ public final class MeshApi implements Subsystem {
     }
 
     private CompletionStage<Response> survey(boolean withPaths, Function<Survey, Response> render) {
-        List<Member> all = members.get();
+        List<Member> all = roster.members();
         int maxPaths = withPaths ? PairsPage.pathsEach(all.size()) : 0;
         List<Long> asked =
                 all.stream().filter(Member::canBeAsked).map(Member::boot).toList();
@@ -142,7 +173,7 @@ public final class MeshApi implements Subsystem {
     }
 
     private Survey survey(List<Member> all, Map<Long, Answer> answers, int maxPaths) {
-        NodeStatus own = status.apply(false);
+        NodeStatus own = status.get();
         Map<String, Problem> known = new HashMap<>();
         own.causes().forEach(problem -> known.putIfAbsent(problem.subject(), problem));
         Set<String> addresses = otherKeys.get();
@@ -170,7 +201,7 @@ public final class MeshApi implements Subsystem {
     private static String failure(Optional<Answer> answer) {
         return answer.map(one -> switch (one.outcome()) {
                     case BUSY -> "its agent gets too many requests; try again";
-                    case TOO_LARGE -> "its status is too long to send; run 'onlink status' there";
+                    case TOO_LARGE -> "its answer is too long; run 'onlink status' there";
                     case OK, UNKNOWN -> "its agent's answer cannot be read";
                 })
                 .orElse("its agent did not answer within 2 s; firewalls must pass the gossip port, UDP and TCP");
@@ -178,7 +209,7 @@ public final class MeshApi implements Subsystem {
 
     /** The status is 504 if the host's agent gives no answer. */
     private CompletionStage<Response> statusOf(String name, Page page) {
-        List<Member> all = members.get();
+        List<Member> all = roster.members();
         Member member = all.stream()
                 .filter(one -> one.name().text().equals(name)
                         || one.nodeIp().toString().equals(name))
@@ -208,6 +239,7 @@ public final class MeshApi implements Subsystem {
                                     504,
                                     "the agent of " + name + " is silent; run 'systemctl status onlink' on "
                                             + member.nodeIp());
+                        case CHOOSING -> Response.text(409, name + " has no subnet yet; run 'onlink status' there");
                         default ->
                             Response.text(
                                     409,

@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import io.onlink.control.Survey.Host;
 import io.onlink.http.Json;
+import io.onlink.status.Member;
 import io.onlink.status.NodeStatus.Line;
 import io.onlink.status.Problem;
 import io.onlink.status.Report;
@@ -20,7 +21,7 @@ final class PairsPage {
     static final int MAX_MATRIX = 20;
 
     /** About the most paths that all reports list together. */
-    private static final int MAX_PATHS = 20_000;
+    private static final int MAX_PATHS = 5_000;
 
     /** Most bad paths in the text. */
     private static final int MAX_LINES = 100;
@@ -32,55 +33,72 @@ final class PairsPage {
 
     /** How many paths each of this many hosts is asked for. */
     static int pathsEach(int hosts) {
-        return Math.max(2, Math.min(Report.MAX_PATHS, MAX_PATHS / hosts));
+        return Math.max(1, Math.min(Report.MAX_PATHS, MAX_PATHS / hosts));
     }
 
-    /** A host that lists all its paths, and none to a living host, has no route there. */
+    /** In a small mesh, a host that lists no path to another one has no route there. */
     private static List<PeerPath> paths(Host from, Survey survey) {
-        Report report = from.report().orElse(null);
-        if (report == null || !report.allPaths()) {
-            return report == null ? List.of() : report.paths();
-        }
         Map<String, PeerPath> paths = new TreeMap<>();
-        report.paths().forEach(path -> paths.put(path.peer(), path));
-        survey.hosts().stream()
-                .filter(to -> to.state() != Survey.State.DEAD
-                        && !to.name().equals(from.name())
-                        && !to.member().subnets().isEmpty())
-                .limit(Report.MAX_PATHS)
-                .forEach(to -> paths.putIfAbsent(
-                        to.name(), PeerPath.unrouted(to.name(), from.name() + " does not know that host")));
+        from.report().ifPresent(report -> report.paths().forEach(path -> paths.put(path.peer(), path)));
+        if (from.report().filter(Report::allPaths).isPresent() && survey.hosts().size() <= Report.MAX_PATHS) {
+            survey.withSubnets().stream()
+                    .filter(to -> !to.name().equals(from.name())
+                            && !to.member().subnets().isEmpty())
+                    .forEach(to -> paths.putIfAbsent(
+                            to.name(), PeerPath.unrouted(to.name(), from.name() + " does not know that host")));
+        }
         return List.copyOf(paths.values());
     }
 
-    private static long omitted(Host host) {
+    /** Bad paths of a host that are not listed. In a large mesh, these include the hosts that it does not know. */
+    private static int omitted(Host host, Survey survey, int routable) {
         return host.report()
-                .filter(report -> !report.allPaths())
-                .map(report -> Math.max(0, report.badPaths() - report.paths().size()))
+                .filter(report -> !report.allPaths() || survey.hosts().size() > Report.MAX_PATHS)
+                .map(report -> Math.max(
+                        0,
+                        Math.max(report.badPaths(), routable - 1 - report.peers())
+                                - (int) report.paths().stream()
+                                        .filter(PeerPath::isBad)
+                                        .count()))
                 .orElse(0);
     }
 
+    private static int routable(Survey survey) {
+        return (int) survey.hosts().stream()
+                .filter(host -> host.member().kind() != Member.Kind.REFUSED
+                        && !host.member().subnets().isEmpty())
+                .count();
+    }
+
     static String text(Survey survey) {
-        List<Host> hosts = survey.living();
+        int routable = routable(survey);
+        List<String> incomplete = new ArrayList<>();
+        List<Host> hosts = survey.withSubnets();
         List<Line> lines = new ArrayList<>(survey.warning().toList());
         long bad = 0;
         int listed = 0;
         for (Host from : hosts) {
-            bad += omitted(from);
+            int omitted = omitted(from, survey, routable);
+            bad += omitted;
             for (PeerPath path :
                     paths(from, survey).stream().filter(PeerPath::isBad).toList()) {
                 bad++;
                 if (listed < MAX_LINES) {
                     listed++;
                     lines.add(new Line("path", from.name() + " to " + path.peer() + ": " + path.text()));
+                } else {
+                    omitted++;
                 }
+            }
+            if (omitted > 0) {
+                incomplete.add(from.name());
             }
         }
         if (bad > listed) {
             lines.add(new Line(
                     "more",
-                    StatusPage.count(bad - listed, "bad path")
-                            + "; see 'onlink paths --all --json' and 'onlink status NAME'"));
+                    StatusPage.count(bad - listed, "bad path") + " of " + Problem.some(incomplete)
+                            + "; see 'onlink status NAME'"));
         }
         survey.hosts().stream()
                 .filter(host -> host.report().isEmpty())
@@ -133,10 +151,11 @@ final class PairsPage {
     }
 
     static String json(Survey survey) {
-        boolean all = survey.living().size() <= MAX_MATRIX;
+        int routable = routable(survey);
+        boolean all = survey.withSubnets().size() <= MAX_MATRIX;
         List<Map<String, Object>> hosts = survey.hosts().stream()
-                .map(host ->
-                        Json.object("name", host.name(), "state", host.state().label(), "omitted", omitted(host)))
+                .map(host -> Json.object(
+                        "name", host.name(), "state", host.state().label(), "omitted", omitted(host, survey, routable)))
                 .toList();
         List<Map<String, Object>> paths = survey.hosts().stream()
                 .flatMap(from -> paths(from, survey).stream()

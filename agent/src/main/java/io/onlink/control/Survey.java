@@ -21,6 +21,8 @@ record Survey(List<Host> hosts, boolean complete) {
     enum State {
         OK,
         PROBLEM,
+        /** It has no subnet yet. */
+        CHOOSING,
         /** Its agent cannot be asked. */
         OLDER,
         /** Gossip hears its agent, but no usable reply has come. */
@@ -65,6 +67,7 @@ record Survey(List<Host> hosts, boolean complete) {
             State state = switch (member.kind()) {
                 case DEAD -> State.DEAD;
                 case SILENT -> State.SILENT;
+                case CHOOSING -> State.CHOOSING;
                 default -> member.canBeAsked() ? State.NO_ANSWER : State.OLDER;
             };
             String otherwise = member.deadSince()
@@ -79,9 +82,11 @@ record Survey(List<Host> hosts, boolean complete) {
         }
     }
 
-    /** The hosts that are not dead. */
-    List<Host> living() {
-        return hosts.stream().filter(host -> host.state != State.DEAD).toList();
+    /** The hosts that traffic can go to. */
+    List<Host> withSubnets() {
+        return hosts.stream()
+                .filter(host -> host.state != State.DEAD && host.state != State.CHOOSING)
+                .toList();
     }
 
     /** A line if the list may lack hosts. */

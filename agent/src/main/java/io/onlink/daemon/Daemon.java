@@ -267,7 +267,7 @@ public final class Daemon implements ControlApi.Agent {
                 subsystems.add(new Roster(host.node.self(), ListFile.dead(given.stateDir()), InstantSource.system()));
         subsystems.add(new MeshApi(
                 api::status,
-                roster::members,
+                roster,
                 () -> MeshWide.of(
                         given, startup.keys().keyring(), startup.grants().authority()),
                 driver::send));

@@ -2,16 +2,20 @@ package io.onlink.gossip;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.onlink.status.Report;
+import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts reports to protobuf ({@code onlink/v1/report.proto}) and back. An instance decodes for one thread. */
 public final class ReportCodec {
     private static final int MAX_SETTINGS = 24;
+    private static final int MAX_BOOTS = 1024;
     private static final int FIXED_BYTES = 8 * 1024;
     private static final int PATH_BYTES = 512;
 
@@ -55,6 +59,17 @@ public final class ReportCodec {
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }
+    }
+
+    public static byte[] encodeBoots(Collection<Long> boots) {
+        ByteBuffer bytes = ByteBuffer.allocate(boots.size() * Long.BYTES);
+        boots.forEach(bytes::putLong);
+        return bytes.array();
+    }
+
+    /** At most as many as gossip remembers. */
+    public static Stream<Long> decodeBoots(byte[] bytes) {
+        return Stream.generate(ByteBuffer.wrap(bytes)::getLong).limit(Math.min(MAX_BOOTS, bytes.length / Long.BYTES));
     }
 
     private Report report(io.onlink.proto.v1.Report message) {

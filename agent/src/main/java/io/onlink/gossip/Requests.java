@@ -1,16 +1,19 @@
 package io.onlink.gossip;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import io.onlink.crypto.TokenBucket;
 import io.onlink.proto.v1.Reply;
 import io.onlink.proto.v1.Request;
 import io.onlink.status.Report;
 import io.onlink.thread.InputFaults;
 import io.onlink.thread.Worker;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -18,12 +21,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Asks other agents for a page and answers them, in the sealed sessions of gossip ({@code onlink/v1/report.proto}). Nothing is sent
- * unless a person asks. Any thread; the work is done on a thread of its own, so that it cannot delay gossip.
+ * Asks other agents for a page and answers them, in the sealed sessions of gossip ({@code onlink/v1/report.proto}). Any thread; pages are
+ * rendered on a thread of their own.
  */
 public final class Requests implements AutoCloseable {
     /** How long replies are awaited. A command has to end within 3 s. */
@@ -32,7 +36,7 @@ public final class Requests implements AutoCloseable {
     /** Longest page, in bytes. */
     public static final int MAX_BYTES = 512 * 1024;
 
-    /** Requests that this agent answers in a second, and at once after a pause. */
+    /** Requests that this agent answers in a second, and at once after a pause. One member gets half of each. */
     static final int RATE = 10;
 
     static final int BURST = 30;
@@ -40,21 +44,29 @@ public final class Requests implements AutoCloseable {
     /** Most calls of {@link #ask} at a time. */
     static final int MAX_ROUNDS = 4;
 
-    private static final int MAX_REQUEST_BYTES = 256;
+    /** Most bytes that the answers of one call have together. Later ones count as too large. */
+    static final int MAX_ROUND_BYTES = 6 << 20;
+
+    private static final int MAX_FIELDS = 16;
+    private static final int MAX_ASKERS = 64;
     private static final Duration REPEAT = Duration.ofMillis(600);
 
-    /** 5,000 requests a second: the replies must fit into the socket's buffer. */
+    /** 7,500 requests a second: the replies must fit into the socket's buffer. */
     private static final Duration TICK = Duration.ofMillis(20);
 
-    private static final int PER_TICK = 100;
+    private static final int PER_TICK = 150;
 
     private final Sender sender;
     private final Function<Question, byte[]> pages;
     private final Worker worker = new Worker("onlink-requests");
+    private final Worker renderer = new Worker("onlink-replies");
+    private final Semaphore waiting = new Semaphore(BURST);
     private final Map<Long, Round> rounds = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
 
-    /** Both belong to the thread of gossip. */
+    /** These three belong to the thread of gossip. */
+    private final Map<Long, TokenBucket> askers = new HashMap<>();
+
     private final TokenBucket answers = new TokenBucket(RATE, BURST, System.nanoTime());
 
     private final TokenBucket refusals = new TokenBucket(10 * RATE, 10 * BURST, System.nanoTime());
@@ -66,7 +78,9 @@ public final class Requests implements AutoCloseable {
         STATUS,
         STATUS_TABLE,
         STATUS_JSON,
-        VERDICT
+        VERDICT,
+        /** The boot ids of the runs that have left in the last hour, 8 bytes each. */
+        LEFT
     }
 
     /** {@code maxPaths} is the most paths that a report may list. */
@@ -120,44 +134,58 @@ public final class Requests implements AutoCloseable {
     boolean request(long boot, byte[] payload) {
         Request request;
         try {
-            if (payload.length > MAX_REQUEST_BYTES) {
-                return false;
-            }
-            request = Request.parseFrom(payload);
-        } catch (InvalidProtocolBufferException e) {
+            request = Request.parseFrom(checked(payload));
+        } catch (IOException e) {
             return false;
         }
         long now = System.nanoTime();
-        if (answers.take(now)) {
-            worker.execute(() -> answer(boot, request));
+        if (askers.size() >= MAX_ASKERS && !askers.containsKey(boot)) {
+            askers.clear();
+        }
+        TokenBucket own = askers.computeIfAbsent(boot, any -> new TokenBucket(RATE / 2, BURST / 2, now));
+        if (own.take(now) && answers.take(now) && waiting.tryAcquire()) {
+            long id = request.getId();
+            int page = request.getPage();
+            int maxPaths = (int) Math.min(Integer.toUnsignedLong(request.getMaxPaths()), Report.MAX_PATHS);
+            renderer.execute(() -> {
+                waiting.release();
+                answer(boot, id, page, maxPaths);
+            });
         } else if (refusals.take(now)) {
-            send(boot, request, Outcome.BUSY, ByteString.EMPTY);
+            send(boot, request.getId(), Outcome.BUSY, ByteString.EMPTY);
         }
         return true;
     }
 
-    private void answer(long boot, Request request) {
-        if (Integer.compareUnsigned(request.getPage(), Page.values().length) >= 0) {
-            send(boot, request, Outcome.UNKNOWN, ByteString.EMPTY);
+    /** Protobuf makes an object of each unknown field, so a frame full of them would exhaust the heap. */
+    private static byte[] checked(byte[] payload) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(payload);
+        for (int fields = 1, tag = in.readTag(); tag != 0; fields++, tag = in.readTag()) {
+            if (fields > MAX_FIELDS || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
+                throw new IOException("too many fields");
+            }
+            in.skipField(tag);
+        }
+        return payload;
+    }
+
+    private void answer(long boot, long id, int number, int maxPaths) {
+        if (Integer.compareUnsigned(number, Page.values().length) >= 0) {
+            send(boot, id, Outcome.UNKNOWN, ByteString.EMPTY);
             return;
         }
-        int maxPaths = (int) Math.min(Integer.toUnsignedLong(request.getMaxPaths()), Report.MAX_PATHS);
         try {
-            byte[] page = pages.apply(new Question(Page.values()[request.getPage()], maxPaths));
+            byte[] page = pages.apply(new Question(Page.values()[number], maxPaths));
             boolean fits = page.length <= MAX_BYTES;
-            send(
-                    boot,
-                    request,
-                    fits ? Outcome.OK : Outcome.TOO_LARGE,
-                    fits ? ByteString.copyFrom(page) : ByteString.EMPTY);
+            send(boot, id, fits ? Outcome.OK : Outcome.TOO_LARGE, fits ? ByteString.copyFrom(page) : ByteString.EMPTY);
         } catch (RuntimeException fault) {
             InputFaults.GOSSIP.dropped("a request for a page", fault);
         }
     }
 
-    private void send(long boot, Request request, Outcome outcome, ByteString body) {
+    private void send(long boot, long id, Outcome outcome, ByteString body) {
         Reply reply = Reply.newBuilder()
-                .setId(request.getId())
+                .setId(id)
                 .setOutcome(outcome.ordinal())
                 .setBody(body)
                 .build();
@@ -168,8 +196,8 @@ public final class Requests implements AutoCloseable {
     boolean reply(long boot, byte[] payload) {
         Reply reply;
         try {
-            reply = Reply.parseFrom(payload);
-        } catch (InvalidProtocolBufferException e) {
+            reply = Reply.parseFrom(checked(payload));
+        } catch (IOException e) {
             return false;
         }
         Round round = rounds.get(reply.getId());
@@ -179,6 +207,7 @@ public final class Requests implements AutoCloseable {
     @Override
     public void close() {
         worker.close();
+        renderer.close();
     }
 
     /** One call of {@link #ask}. */
@@ -194,6 +223,9 @@ public final class Requests implements AutoCloseable {
         private final Set<Long> open = ConcurrentHashMap.newKeySet();
         /** When each is asked next, the earliest first. */
         private final Queue<Due> due = new ArrayDeque<>();
+
+        /** Of the answers so far. Belongs to the thread of gossip. */
+        private int bytes;
 
         private record Due(long boot, long at) {}
 
@@ -218,7 +250,12 @@ public final class Requests implements AutoCloseable {
                     ? Outcome.values()[reply.getOutcome()]
                     : Outcome.UNKNOWN;
             if (open.contains(boot)) {
-                answered.put(boot, new Answer(outcome, reply.getBody().toByteArray()));
+                ByteString body = outcome == Outcome.OK ? reply.getBody() : ByteString.EMPTY;
+                boolean fits = bytes + body.size() <= MAX_ROUND_BYTES;
+                bytes += fits ? body.size() : 0;
+                answered.put(
+                        boot,
+                        fits ? new Answer(outcome, body.toByteArray()) : new Answer(Outcome.TOO_LARGE, new byte[0]));
                 if (outcome != Outcome.BUSY) {
                     open.remove(boot);
                 }

@@ -34,8 +34,10 @@ public record Member(
         SELF,
         /** Gossip hears its agent. */
         ALIVE,
-        /** The same, but its claim breaks the rules of the mesh, or another host has its name. */
+        /** Gossip hears its agent, but its claim breaks the rules of the mesh, or another host has its name. */
         REFUSED,
+        /** Gossip hears its agent, which has no subnet yet and answers no requests. */
+        CHOOSING,
         /** Gossip does not hear its agent, and its routes stay. */
         SILENT,
         /** It has lost its routes without a leave. */

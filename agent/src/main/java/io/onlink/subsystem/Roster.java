@@ -1,17 +1,16 @@
 package io.onlink.subsystem;
 
 import io.onlink.agent.PassReport;
+import io.onlink.agent.Status;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.DeadHost;
 import io.onlink.mesh.Departure;
-import io.onlink.mesh.NodeName;
 import io.onlink.mesh.PeerView;
 import io.onlink.state.ListFile;
 import io.onlink.status.Member;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -20,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -32,31 +32,35 @@ public final class Roster implements Subsystem {
     private final ListFile<DeadHost> file;
     private final InstantSource clock;
     private volatile Known known;
+    private volatile Set<Long> leftUnseen = Set.of();
 
     /** The state after a pass. The lists are the loop's own, so that a pass copies nothing for this. */
-    private record Known(
-            List<Advertisement> alive, Collection<Advertisement> counted, Set<NodeName> silent, List<DeadHost> dead) {}
+    private record Known(PassReport.News news, Status status, List<DeadHost> dead) {}
 
     /** Closes the file with itself. */
     public Roster(Advertisement self, ListFile<DeadHost> file, InstantSource clock) {
         this.self = Member.of(self, Member.Kind.SELF);
         this.file = file;
         this.clock = clock;
-        this.known = new Known(List.of(), List.of(), Set.of(), file.last());
+        this.known = new Known(
+                new PassReport.News(List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
+                Status.STARTING,
+                file.last());
     }
 
     @Override
     public void afterPass(PassReport report) {
         PassReport.News news = report.news();
         List<DeadHost> dead = news.departed().isEmpty() && known.dead.isEmpty() ? List.of() : dead(news);
-        known = new Known(news.alive(), news.known(), report.status().lost().keySet(), dead);
+        known = new Known(news, report.status(), dead);
         file.keep(dead);
     }
 
     /** A host is no longer dead if its name or its node IP is in use again. */
     private List<DeadHost> dead(PassReport.News news) {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
-        Stream<DeadHost> died = known.counted.stream()
+        Stream<DeadHost> died = known.news.known().stream()
+                .filter(node -> !leftUnseen.contains(node.boot()))
                 .filter(node -> Optional.ofNullable(news.departed().get(node.name()))
                         .filter(how -> DEATHS.contains(how.cause()))
                         .isPresent())
@@ -81,10 +85,18 @@ public final class Roster implements Subsystem {
         Map<List<?>, Member> hosts = new HashMap<>();
         Consumer<Member> add = member -> hosts.putIfAbsent(List.of(member.name(), member.nodeIp()), member);
         add.accept(self);
-        now.counted.forEach(node ->
-                add.accept(Member.of(node, now.silent.contains(node.name()) ? Member.Kind.SILENT : Member.Kind.ALIVE)));
+        for (Advertisement node : now.news.known()) {
+            boolean silent = now.status.lost().containsKey(node.name());
+            if (!silent || !leftUnseen.contains(node.boot())) {
+                add.accept(Member.of(
+                        node,
+                        silent
+                                ? Member.Kind.SILENT
+                                : node.reservations().wanted().isPresent() ? Member.Kind.CHOOSING : Member.Kind.ALIVE));
+            }
+        }
         // The latest run first.
-        now.alive.stream()
+        now.news.alive().stream()
                 .filter(node -> !hosts.containsKey(List.of(node.name(), node.nodeIp())))
                 .sorted(Comparator.comparingLong(Advertisement::generation).reversed())
                 .toList()
@@ -95,6 +107,21 @@ public final class Roster implements Subsystem {
                         .thenComparing(Member::kind)
                         .thenComparing(Member::nodeIp))
                 .toList();
+    }
+
+    /** Whether this host knows the whole mesh. If so, {@link #members} has it from now on. Any thread. */
+    public boolean isComplete() {
+        return known.status.viewComplete();
+    }
+
+    /** The boot ids of the runs that this agent has seen leave. Any thread. */
+    public Set<Long> left() {
+        return known.news.left();
+    }
+
+    /** Takes what other agents have seen while this one was stopped. No route depends on it. Any thread. */
+    public void haveLeft(Set<Long> boots) {
+        leftUnseen = Set.copyOf(boots);
     }
 
     /** The next run may join another mesh. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** Reports of passes, for tests that need no loop. */
 public final class Reports {
@@ -45,7 +46,7 @@ public final class Reports {
                 overrun,
                 repairs,
                 Optional.empty(),
-                new PassReport.News(List.of(), List.of(), OptionalLong.empty(), Map.of(), List.of()),
+                new PassReport.News(List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
                 PathFacts.NONE);
     }
 }

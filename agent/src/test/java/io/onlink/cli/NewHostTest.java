@@ -101,7 +101,7 @@ class NewHostTest {
     void monitoringWritesADirectoryThatNeedsNoEditing() throws Exception {
         assertThat(monitoring()).as(printed(err)).isZero();
 
-        assertThat(printed(err)).isEqualTo("onlink: warning: b is missing\n");
+        assertThat(printed(err)).endsWith("onlink: warning: b is missing\n");
         assertThat(file("m/prometheus/prometheus.yml")).content().contains("url: http://172.16.0.1:5115/targets\n");
         for (String directory : List.of("runbooks", "grafana/dashboards")) {
             assertThat(file("m/" + directory).toFile().list())

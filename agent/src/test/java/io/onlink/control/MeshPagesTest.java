@@ -162,8 +162,8 @@ class MeshPagesTest {
                                 "",
                                 "",
                                 USUAL,
-                                199,
-                                number == 7 ? 196 : 199,
+                                number == 8 ? 150 : 199,
+                                number == 7 ? 196 : number == 8 ? 150 : 199,
                                 0,
                                 number == 7 ? List.of(path("h9", PathVerdict.ONE_WAY, false)) : List.of(),
                                 false,
@@ -172,8 +172,8 @@ class MeshPagesTest {
 
         assertThat(PairsPage.text(new Survey(hosts, true))).isEqualTo("""
                 path      h7 to h9: one_way
-                more      2 bad paths; see 'onlink paths --all --json' and 'onlink status NAME'
-                paths     39797 pass, 3 are bad; 200 of 200 hosts answered
+                more      51 bad paths of h7, h8; see 'onlink status NAME'
+                paths     39748 pass, 52 are bad; 200 of 200 hosts answered
                 """);
         assertThat(PairsPage.json(new Survey(hosts, true)))
                 .contains("\"bad_only\":true", "{\"name\":\"h7\",\"state\":\"ok\",\"omitted\":2}");

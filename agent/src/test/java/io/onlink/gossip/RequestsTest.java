@@ -10,6 +10,7 @@ import io.onlink.gossip.Requests.Page;
 import io.onlink.gossip.Requests.Question;
 import io.onlink.proto.v1.Reply;
 import io.onlink.proto.v1.Request;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,14 +22,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class RequestsTest {
     private static final Question STATUS = new Question(Page.STATUS, 0);
     private static final long ASKER = 1;
+    private static final int BUSY = 1;
 
     /** What the asked agent has sent. */
     private final BlockingQueue<byte[]> replies = new LinkedBlockingQueue<>();
@@ -89,7 +94,7 @@ class RequestsTest {
     @Test
     void busyAgentIsAskedAgain() throws Exception {
         Set<Long> asked = ConcurrentHashMap.newKeySet();
-        Requests requests = asker((to, reply) -> reply.setOutcome(asked.add(to) ? Outcome.BUSY.ordinal() : 0));
+        Requests requests = asker((to, reply) -> reply.setOutcome(asked.add(to) ? BUSY : 0));
 
         assertThat(ask(requests, List.of(7L), STATUS).get(7L).outcome()).isEqualTo(Outcome.OK);
     }
@@ -127,14 +132,50 @@ class RequestsTest {
         try (Requests requests = asked(question -> new byte[1])) {
             byte[] request = Request.newBuilder().setId(5).build().toByteArray();
             long start = System.nanoTime();
-            IntStream.range(0, 200).forEach(any -> requests.request(ASKER, request));
+            IntStream.range(0, 200).forEach(member -> requests.request(member, request));
             long seconds = 1 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
             long pages = 0;
             for (int i = 0; i < 200; i++) {
-                pages += Reply.parseFrom(replies.take()).getOutcome() == Outcome.BUSY.ordinal() ? 0 : 1;
+                pages += Reply.parseFrom(replies.take()).getOutcome() == BUSY ? 0 : 1;
             }
 
             assertThat(pages).isBetween((long) Requests.BURST, Requests.BURST + seconds * Requests.RATE);
+        }
+    }
+
+    @Test
+    void oneMemberCannotUseUpAllAnswers() throws Exception {
+        try (Requests requests = new Requests(
+                (to, type, payload) -> {
+                    if (to == ASKER) {
+                        replies.add(payload);
+                    }
+                },
+                question -> new byte[0])) {
+            IntStream.range(0, 200).forEach(any -> requests.request(2, new byte[0]));
+
+            assertThat(answerTo(requests, Request.newBuilder()).getOutcome()).isZero();
+        }
+    }
+
+    @Test
+    void answersOfOneCommandHaveALimitTogether() throws Exception {
+        Requests requests = asker((to, reply) -> reply.setBody(ByteString.copyFrom(new byte[Requests.MAX_BYTES])));
+
+        assertThat(ask(requests, LongStream.range(0, 20).boxed().toList(), STATUS)
+                        .values())
+                .filteredOn(answer -> answer.outcome() == Outcome.OK)
+                .hasSize(Requests.MAX_ROUND_BYTES / Requests.MAX_BYTES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2324", "2200", "2000"})
+    void frameFullOfUnknownFieldsIsNotParsed(String field) {
+        try (Requests requests = asked(question -> new byte[0])) {
+            byte[] frame = HexFormat.of().parseHex(field.repeat(500_000));
+
+            assertThat(requests.reply(ASKER, frame)).isFalse();
+            assertThat(requests.request(ASKER, frame)).isFalse();
         }
     }
 
@@ -143,7 +184,7 @@ class RequestsTest {
         try (Requests requests = asked(
                 question -> new byte[question.page() == Page.STATUS ? Requests.MAX_BYTES + 1 : question.maxPaths()])) {
             assertThat(answerTo(requests, Request.newBuilder().setPage(-1)).getOutcome())
-                    .isEqualTo(Outcome.UNKNOWN.ordinal());
+                    .isEqualTo(3);
             assertThat(answerTo(requests, Request.newBuilder().setPage(1).setId(9)))
                     .isEqualTo(Reply.newBuilder().setId(9).setOutcome(2).build());
             assertThat(answerTo(requests, Request.newBuilder().setMaxPaths(-1))

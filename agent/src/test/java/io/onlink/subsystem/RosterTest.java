@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +48,8 @@ class RosterTest {
     private String pass(String alive, String known, Map<NodeName, Departure> departed) {
         roster.afterPass(Reports.of(
                 Status.STARTING,
-                new PassReport.News(Claims.of(alive), Claims.of(known), OptionalLong.empty(), departed, List.of())));
+                new PassReport.News(
+                        Claims.of(alive), Claims.of(known), Set.of(), OptionalLong.empty(), departed, List.of())));
         return roster.members().stream()
                 .map(member -> member.name() + ":" + member.kind())
                 .collect(Collectors.joining(" "));
@@ -90,6 +92,13 @@ class RosterTest {
 
         assertThat(pass(successor)).doesNotContain("DEAD");
         assertThat(pass("")).isEqualTo("a:SELF");
+    }
+
+    @Test
+    void leaveThatOnlyOthersHaveSeenIsNoDeath() {
+        roster.haveLeft(Set.of(Claims.one(B).boot()));
+
+        assertThat(loseB(Departure.Cause.EXPIRED)).isEqualTo("a:SELF c:ALIVE");
     }
 
     @Test
