@@ -72,11 +72,11 @@ make_container() {
 # cable HOST up|down: sets the router's end of the host's link.
 cable() { on r ip link set "port-$1" "$2"; }
 
-# agent_command HOST [OPTION...]: puts the command that starts HOST's agent into AGENT_COMMAND. KEY_FILE can name its own keys.
+# agent_command HOST [OPTION...]: puts the command that starts HOST's agent into AGENT_COMMAND. KEY_FILE and HTTP replace those settings.
 AGENT_COMMAND=()
 agent_command() {
   AGENT_COMMAND=(onlink agent --node-name "$1" --node-ip "${NODE_IP[$1]}" --subnet "${SUBNET[$1]}"
-    --seed "$SEEDS" --overlay-cidr 10.42.0.0/16 --bridge mybr0 --http 127.0.0.1:5115
+    --seed "$SEEDS" --overlay-cidr 10.42.0.0/16 --bridge mybr0 --http "${HTTP:-127.0.0.1:5115}"
     --key-file "${KEY_FILE:-$LAB_RUN/key}"
     --run-dir "$LAB_RUN/$1/run" --state-dir "$LAB_RUN/$1/state" "${@:2}")
 }

@@ -21,6 +21,10 @@ import java.util.stream.Stream;
 
 /** The output of {@code onlink members}, described in docs/operations.md. */
 final class MembersPage {
+    /** The settings that decide which claims get routes. */
+    private static final Set<String> RULES =
+            Set.of(Setting.OVERLAY_CIDR.key(), Setting.MIN_PREFIX_LENGTH.key(), Setting.AUTHORITY.key());
+
     private MembersPage() {}
 
     /** Whether all hosts can set {@code encrypt: require}: yes, no, unknown or in_use; and the hosts that are the reason. */
@@ -43,7 +47,14 @@ final class MembersPage {
                     .toList());
         }
         List<Line> lines = new ArrayList<>(survey.warning().toList());
-        differences(survey).forEach((setting, values) -> lines.add(new Line("differs", setting + ": " + text(values))));
+        differences(survey).forEach((setting, values) -> {
+            lines.add(new Line("differs", setting + ": " + text(values)));
+            if (RULES.contains(setting)) {
+                lines.add(new Line(
+                        "fix",
+                        "make it equal first: hosts may refuse each other's subnets, and that looks like a firewall"));
+            }
+        });
         lines.add(new Line("encrypt", require(survey).text));
         return StatusPage.table(rows) + "\n" + StatusPage.aligned(lines.stream());
     }
