@@ -37,7 +37,9 @@ def send(seconds: int, flows: list[list[str]]) -> None:
     for carrier, source, target, address in flows:
         receiver = socket_in(target, address)
         receiver.bind((address, 0))
-        ends.append((carrier, socket_in(source, address), receiver, bytes(PACKET_BYTES - (48 if ":" in address else 28))))
+        ends.append(
+            (carrier, socket_in(source, address), receiver, bytes(PACKET_BYTES - (48 if ":" in address else 28)))
+        )
     sent: Counter[str] = Counter()
     start = time.monotonic()
     while (elapsed := time.monotonic() - start) < seconds:
@@ -67,7 +69,9 @@ def series(expression: str, start: str, end: str) -> list[dict[str, Any]]:
 
 def traffic(directory: str, start: str, end: str, sent: dict[str, int]) -> bool:
     found = series(dict(queries(directory))["Traffic by carrier"], start, end)
-    shown = {one["metric"]["carrier"]: sum(float(bits) for _, bits in one["values"]) * STEP_SECONDS / 8 for one in found}
+    shown = {
+        one["metric"]["carrier"]: sum(float(bits) for _, bits in one["values"]) * STEP_SECONDS / 8 for one in found
+    }
     errors = {carrier: shown.get(carrier, 0) / total - 1 for carrier, total in sent.items()}
     for carrier, error in errors.items():
         print(f"           {carrier}: {sent[carrier]} bytes sent, the panel shows {error:+.1%}")

@@ -28,5 +28,5 @@ query() { api query ".result[] | $2" --data-urlencode "query=$1"; }
 targets() { api targets '.activeTargets[] | "\(.labels.instance):\(.health)"'; }
 has_targets() { [[ $(targets) == "$*" ]]; }
 
-# alerts [STATE]: such as "OnlinkAgentDown:b:pending".
-alerts() { api alerts ".alerts[] | select(.state | test(\"${1:-.}\")) | \"\(.labels.alertname):\(.labels.instance // \"mesh\"):\(.state)\""; }
+# alerts STATE-PATTERN: such as "OnlinkAgentDown:b:pending".
+alerts() { api alerts ".alerts[] | select(.state | test(\"$1\")) | \"\(.labels.alertname):\(.labels.instance // \"mesh\"):\(.state)\""; }
