@@ -44,8 +44,9 @@ final class MonitoringCommand {
         List<String> lines =
                 AgentCommands.of(call).get("/v1/monitoring").lines().toList();
         Map<String, String> files = files(lines.get(0));
-        List<String> different = files.keySet().stream()
-                .filter(name -> differs(directory.resolve(name), files.get(name)))
+        List<String> different = files.entrySet().stream()
+                .filter(file -> differs(directory.resolve(file.getKey()), file.getValue()))
+                .map(Map.Entry::getKey)
                 .toList();
         String what = directory + " has other versions of " + Problem.some(different);
         if (!different.isEmpty()

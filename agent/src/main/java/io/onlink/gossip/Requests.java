@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Asks other agents for a page and answers them, in the sealed sessions of gossip ({@code onlink/v1/report.proto}). Any thread; pages are
@@ -71,27 +72,39 @@ public final class Requests implements AutoCloseable {
 
     private final TokenBucket refusals = new TokenBucket(10 * RATE, 10 * BURST, System.nanoTime());
 
-    /** What can be asked for. The ordinals are part of the wire format. */
+    /** What can be asked for. The codes are part of the wire format. */
     public enum Page {
         /** A {@link io.onlink.status.Report}, see {@link ReportCodec}. */
-        REPORT,
-        STATUS,
-        STATUS_TABLE,
-        STATUS_JSON,
-        VERDICT,
+        REPORT(0),
+        STATUS(1),
+        STATUS_TABLE(2),
+        STATUS_JSON(3),
+        VERDICT(4),
         /** The boot ids of the runs that have left in the last hour, 8 bytes each. */
-        LEFT
+        LEFT(5);
+
+        final int code;
+
+        Page(int code) {
+            this.code = code;
+        }
     }
 
     /** {@code maxPaths} is the most paths that a report may list. */
     public record Question(Page page, int maxPaths) {}
 
-    /** What came of a request. The ordinals are part of the wire format. */
+    /** What came of a request. The codes are part of the wire format. */
     public enum Outcome {
-        OK,
-        BUSY,
-        TOO_LARGE,
-        UNKNOWN
+        OK(0),
+        BUSY(1),
+        TOO_LARGE(2),
+        UNKNOWN(3);
+
+        final int code;
+
+        Outcome(int code) {
+            this.code = code;
+        }
     }
 
     /** A reply. The body is untrusted, and empty unless the outcome is {@link Outcome#OK}. */
@@ -170,12 +183,14 @@ public final class Requests implements AutoCloseable {
     }
 
     private void answer(long boot, long id, int number, int maxPaths) {
-        if (Integer.compareUnsigned(number, Page.values().length) >= 0) {
+        Optional<Page> known =
+                Stream.of(Page.values()).filter(page -> page.code == number).findFirst();
+        if (known.isEmpty()) {
             send(boot, id, Outcome.UNKNOWN, ByteString.EMPTY);
             return;
         }
         try {
-            byte[] page = pages.apply(new Question(Page.values()[number], maxPaths));
+            byte[] page = pages.apply(new Question(known.get(), maxPaths));
             boolean fits = page.length <= MAX_BYTES;
             send(boot, id, fits ? Outcome.OK : Outcome.TOO_LARGE, fits ? ByteString.copyFrom(page) : ByteString.EMPTY);
         } catch (RuntimeException fault) {
@@ -186,7 +201,7 @@ public final class Requests implements AutoCloseable {
     private void send(long boot, long id, Outcome outcome, ByteString body) {
         Reply reply = Reply.newBuilder()
                 .setId(id)
-                .setOutcome(outcome.ordinal())
+                .setOutcome(outcome.code)
                 .setBody(body)
                 .build();
         sender.send(boot, FrameType.REPLY, reply.toByteArray());
@@ -233,7 +248,7 @@ public final class Requests implements AutoCloseable {
             this.id = id;
             this.request = Request.newBuilder()
                     .setId(id)
-                    .setPage(question.page.ordinal())
+                    .setPage(question.page.code)
                     .setMaxPaths(question.maxPaths)
                     .build()
                     .toByteArray();
@@ -246,9 +261,10 @@ public final class Requests implements AutoCloseable {
             if (reply.getBody().size() > maxBytes) {
                 return false;
             }
-            Outcome outcome = Integer.compareUnsigned(reply.getOutcome(), Outcome.values().length) < 0
-                    ? Outcome.values()[reply.getOutcome()]
-                    : Outcome.UNKNOWN;
+            Outcome outcome = Stream.of(Outcome.values())
+                    .filter(known -> known.code == reply.getOutcome())
+                    .findFirst()
+                    .orElse(Outcome.UNKNOWN);
             if (open.contains(boot)) {
                 ByteString body = outcome == Outcome.OK ? reply.getBody() : ByteString.EMPTY;
                 boolean fits = bytes + body.size() <= MAX_ROUND_BYTES;
