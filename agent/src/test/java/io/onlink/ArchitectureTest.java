@@ -33,8 +33,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Enforces the package structure that docs/architecture.md describes. */
 class ArchitectureTest {
+    /** As the compiler wrote them. In the desugared classes, ArchUnit does not see what lambdas do. */
     private static final JavaClasses MAIN = new ClassFileImporter()
-            .importUrl(Main.class.getProtectionDomain().getCodeSource().getLocation());
+            .importPath(Main.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .getPath()
+                    .replaceAll("desugared/$", "classes/"));
 
     /** From top to bottom, as in docs/architecture.md. A package may use only packages after it in this list. */
     private static final List<String> LAYERS = List.of(
@@ -105,7 +111,7 @@ class ArchitectureTest {
         assertThat(MAIN.stream()
                         .filter(type -> type.getPackageName().equals("io.onlink"))
                         .map(JavaClass::getSimpleName)
-                        .filter(name -> !name.isEmpty() && !name.startsWith("Lambdas")))
+                        .filter(name -> !name.isEmpty()))
                 .containsExactlyInAnyOrder("Main", "package-info");
     }
 

@@ -92,7 +92,7 @@ public final class ControlClient {
                 break;
             }
             received.write(buffer.array(), 0, buffer.position());
-            if (length == Integer.MAX_VALUE) {
+            if (length == Integer.MAX_VALUE && received.size() <= MAX_HEAD + buffer.capacity()) {
                 length = answerLength(received.toByteArray());
             }
             if (received.size() > MAX_HEAD + MAX_BODY) {

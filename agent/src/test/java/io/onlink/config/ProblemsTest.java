@@ -37,7 +37,7 @@ class ProblemsTest {
                     --node-ip eth0         | node-ip: 'eth0' is not an IPv4 address such as 172.16.165.33 (flag --node-ip)
                     --bind 224.0.0.5       | bind: '224.0.0.5' is not an address to listen on (flag --bind)
                     --gossip-port 0        | gossip-port: '0' is not a port, 1 to 65535 (flag --gossip-port)
-                    --http 5115            | http: '5115' is neither address:port, such as 127.0.0.1:5115, nor off (flag --http)
+                    --http 5115            | http: '5115' is neither address:port, such as 127.0.0.1:5115 or node-ip:5115, nor off (flag --http)
                     --http host:5115       | http: 'host' is not an IPv4 address such as 172.16.165.33 (flag --http)
                     --http 127.0.0.1:x     | http: 'x' is not a port, 1 to 65535 (flag --http)
                     --seed b:              | seed: '' is not a port, 1 to 65535 (flag --seed)

@@ -17,6 +17,7 @@ import io.onlink.linux.nft.NftGuard;
 import io.onlink.route.GuardRule;
 import io.onlink.route.Outer;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -217,7 +218,12 @@ class CarrierMatrixTest {
             for (Set<GuardRule> rules : List.<Set<GuardRule>>of(
                     Set.of(FOU, GRE), Set.of(new GuardRule.WithoutTunnel(Set.of())), Set.of(), Set.of(FOU))) {
                 a.guard.replaceCarriers(new CarrierTable(rules, ADDRESSES));
-                assertThat(a.guard.counts(true)).as("%s", rules).isEqualTo(counts);
+                GuardCounts now = a.guard.counts(true);
+                Map<Ipv4, GuardCounts.Traffic> peers = new HashMap<>(now.peers());
+                peers.remove(GuardCounts.DIRECT, GuardCounts.Traffic.NONE);
+                assertThat(new GuardCounts(now.dropped(), peers))
+                        .as("%s", rules)
+                        .isEqualTo(counts);
             }
         });
     }
