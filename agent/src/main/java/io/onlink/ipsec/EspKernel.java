@@ -4,6 +4,7 @@ import io.onlink.crypto.EspKey;
 import io.onlink.route.KernelException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * All that encryption asks of the kernel. States and policies of other programs are neither shown nor changed. Every
@@ -12,7 +13,13 @@ import java.util.Map;
 public interface EspKernel {
     Map<EspState, EspState.Usage> states() throws KernelException;
 
+    /** The counters of one state; empty if it does not exist. */
+    Optional<EspState.Usage> usage(EspState state) throws KernelException;
+
     List<EspPolicy> policies() throws KernelException;
+
+    /** Prepares for the policies of this many peers. */
+    default void expect(int peers) throws KernelException {}
 
     void add(EspState state, EspKey key) throws KernelException;
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * and a thread of its own calls {@link #pass}. Any thread, except where a method names one.
  */
 public final class EspProtection implements Protection {
+    /** How old the knowledge of broken paths may be in a pass. */
+    private static final long PATHS_VALID = TimeUnit.SECONDS.toNanos(2);
+
     private final EspReconciler reconciler;
     private final boolean required;
     private final LongSupplier clock;
@@ -35,6 +39,12 @@ public final class EspProtection implements Protection {
     private final Map<Ipv4, EspReconciler.Received> inbox = new ConcurrentHashMap<>();
     private final AtomicBoolean rekey = new AtomicBoolean();
 
+    private final AtomicBoolean changedByOthers = new AtomicBoolean();
+
+    /** Whether {@link #lastPeers} is outdated. */
+    private final AtomicBoolean news = new AtomicBoolean();
+
+    private long peersAt;
     private volatile Plan plan = Plan.EMPTY;
     private volatile Observed observed = new Observed(List.of(), Set.of(), PathFacts.NONE, true);
     private volatile Map<Ipv4, EspPeer> lastPeers = Map.of();
@@ -61,6 +71,7 @@ public final class EspProtection implements Protection {
     @Override
     public void widen(Plan next) throws KernelException {
         plan = next;
+        news.set(true);
         if (!required) {
             return;
         }
@@ -98,6 +109,7 @@ public final class EspProtection implements Protection {
                         .map(hop -> hop.way().endpoint())
                         .collect(Collectors.toUnmodifiableSet());
         observed = new Observed(alive, onVti, paths, !expelling || result == null || !result.tunnelUp());
+        news.set(true);
     }
 
     /** Keeps the newest message of a peer for the next pass. Returns false if the sender is no peer. */
@@ -105,13 +117,7 @@ public final class EspProtection implements Protection {
         if (!lastPeers.containsKey(from)) {
             return false;
         }
-        inbox.merge(
-                from,
-                received,
-                (old, now) -> old.boot() == now.boot()
-                                && old.message().sequence() > now.message().sequence()
-                        ? old
-                        : now);
+        inbox.merge(from, received, (old, now) -> now.newest(old));
         return true;
     }
 
@@ -120,9 +126,17 @@ public final class EspProtection implements Protection {
         rekey.set(true);
     }
 
+    /** Makes the next pass read the whole kernel. */
+    public void changedByOthers() {
+        changedByOthers.set(true);
+    }
+
     /** Whether something about the peers has changed since the last pass. */
     public boolean hasNews() {
-        return !peers().equals(lastPeers);
+        if (!peers().equals(lastPeers)) {
+            news.set(true);
+        }
+        return news.get();
     }
 
     /** Runs a pass on the calling thread. */
@@ -132,8 +146,15 @@ public final class EspProtection implements Protection {
         if (rekey.getAndSet(false)) {
             reconciler.rekey();
         }
+        if (changedByOthers.getAndSet(false)) {
+            reconciler.changedByOthers();
+        }
+        if (news.getAndSet(false) || clock.getAsLong() - peersAt >= PATHS_VALID) {
+            Map<Ipv4, EspPeer> peers = peers();
+            lastPeers = peers.equals(lastPeers) ? lastPeers : peers;
+            peersAt = clock.getAsLong();
+        }
         reconciler.linger(observed.linger);
-        lastPeers = peers();
         EspReconciler.Result result = reconciler.reconcile(lastPeers, messages, clock.getAsLong());
         listener.passed(result);
         return result;

@@ -6,18 +6,30 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.route.KernelException;
 import io.onlink.status.PairStatus;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Runs passes over all pairs: reads the kernel, lets each pair change it, and sends their messages. Not thread-safe. */
+/**
+ * Runs passes: lets the pairs that have news or a timer change the kernel, and sends their messages. Every 30 s, and after a change by
+ * another program, a pass reads the whole kernel and checks all pairs. Not thread-safe.
+ */
 public final class EspReconciler {
-    /** Longest time between passes. The volume of each key is checked that often. */
+    /** Most messages of one pass. Each may cost two operations on the curve, and the replies must fit into the socket's buffer. */
+    static final int MAX_MESSAGES = 64;
+
+    /** Longest time between dumps. The volume of each key is checked that often. */
     private static final long RESYNC = TimeUnit.SECONDS.toNanos(30);
+
+    /** Least time between dumps, for each peer: a second with 5,000. An IKE daemon may change its own states all the time. */
+    private static final long DUMP_PAUSE = TimeUnit.MICROSECONDS.toNanos(200);
 
     private static final long RETRY = TimeUnit.SECONDS.toNanos(2);
 
@@ -28,8 +40,23 @@ public final class EspReconciler {
     private final EspKernel kernel;
     private final Network network;
     private final RandomGenerator random;
-    private final Map<Ipv4, Pair> pairs = new HashMap<>();
-    private final Map<Ipv4, Long> forgetAt = new HashMap<>();
+    private final Map<Ipv4, Entry> entries = new LinkedHashMap<>();
+
+    /** The pairs with something to do, the longest waiting first. */
+    private final Set<Entry> waiting = new LinkedHashSet<>();
+
+    private final Map<Ipv4, PairStatus> statuses = new HashMap<>();
+
+    /** A copy of {@link #statuses}; null after a change. */
+    private @Nullable Map<Ipv4, PairStatus> published;
+
+    private Map<Ipv4, EspPeer> lastPeers = Map.of();
+    private long dumpedAt;
+
+    /** From the last dump to the next. */
+    private long dumpAfter;
+
+    private int messages;
     private boolean linger = true;
     private long passes;
     private long keyChanges;
@@ -47,16 +74,50 @@ public final class EspReconciler {
     }
 
     /** A message from the run with this boot id. */
-    public record Received(long boot, KeyMessage message) {}
+    public record Received(long boot, KeyMessage message) {
+        /** This one, unless the earlier one is a newer message of the same run. */
+        Received newest(@Nullable Received earlier) {
+            return earlier != null && earlier.boot == boot && earlier.message.sequence() > message.sequence()
+                    ? earlier
+                    : this;
+        }
+    }
 
     /**
      * The state after a pass.
      *
-     * @param pairs by the peer's node IP
+     * @param pairs by the peer's node IP; the same object as long as no status changes
      * @param keyChanges how often a new sending key came into use in this run
      * @param nextPass when the next pass is due if nothing happens, on the caller's clock
      */
     public record Result(Map<Ipv4, PairStatus> pairs, long keyChanges, long nextPass) {}
+
+    /** One node IP that has routes, keys or policies. */
+    private final class Entry {
+        final Ipv4 address;
+        final PeerKernel own = new PeerKernel(kernel);
+
+        /** Null without routes. */
+        @Nullable
+        EspPeer peer;
+
+        @Nullable
+        Pair pair;
+
+        /** Its part of the kernel, if it was read or found empty in this pass. */
+        @Nullable
+        Installed dumped = Installed.NOTHING;
+
+        @Nullable
+        Received message;
+
+        long dueAt;
+        OptionalLong forgetAt = OptionalLong.empty();
+
+        Entry(Ipv4 address) {
+            this.address = address;
+        }
+    }
 
     /** Outside of tests, the generator must be a secure one. */
     public EspReconciler(EspSettings settings, EspKernel kernel, Network network, RandomGenerator random) {
@@ -72,51 +133,120 @@ public final class EspReconciler {
 
     /** Makes the next pass start to replace all keys. */
     public void rekey() {
-        pairs.values().forEach(Pair::rekey);
+        waiting.addAll(entries.values());
+        waiting.stream().map(entry -> entry.pair).filter(Objects::nonNull).forEach(Pair::rekey);
+    }
+
+    /** Another program has changed states or policies. */
+    public void changedByOthers() {
+        dumpAfter = Math.min(dumpAfter, (entries.size() - 1) * DUMP_PAUSE);
     }
 
     /** Sets whether keys outlast the routes of their peer. */
     public void linger(boolean on) {
+        if (on != linger) {
+            waiting.addAll(entries.values());
+        }
         linger = on;
     }
 
     /**
      * Runs one pass. If the kernel refuses a change for one peer, the others continue.
      *
-     * @param peers all node IPs that have routes or are about to get some
+     * @param peers all node IPs that have routes or are about to get some; must not change afterwards
      * @param inbox the newest message from each node IP since the last pass
      * @param now nanoseconds of a monotonic clock
      * @throws KernelException if the kernel cannot be read, or refuses the policies for strangers
      */
+    @SuppressWarnings("ReferenceEquality") // most passes get the same peers again
     public Result reconcile(Map<Ipv4, EspPeer> peers, Map<Ipv4, Received> inbox, long now) throws KernelException {
-        Timers timers = new Timers(now, RESYNC);
+        if (passes == 0 || now - dumpedAt >= dumpAfter) {
+            dump(now);
+        }
+        if (peers != lastPeers) {
+            follow(peers);
+        }
         passes++;
+        messages = 0;
+        for (Entry entry : entries.values()) {
+            Received received = inbox.get(entry.address);
+            entry.message = received == null ? entry.message : received.newest(entry.message);
+            if (received != null || entry.dueAt - now <= 0) {
+                waiting.add(entry);
+            }
+        }
+        for (Entry entry : List.copyOf(waiting)) {
+            if (messages < MAX_MESSAGES || entry.dumped != null) {
+                visit(entry, now);
+            }
+        }
+        long wait = waiting.isEmpty() ? dumpedAt + dumpAfter - now : 0;
+        for (Entry entry : entries.values()) {
+            wait = Math.min(wait, entry.dueAt - now);
+        }
+        published = published == null ? new HashMap<>(statuses) : published;
+        return new Result(published, keyChanges, now + Math.max(0, wait));
+    }
+
+    private void dump(long now) throws KernelException {
         Map<Ipv4, Installed> installed = Installed.read(kernel, settings.self());
         Policies strangers = new Policies(settings, Ipv4.ANY);
         strangers.enforce(settings.closed());
         installed.getOrDefault(Ipv4.ANY, Installed.NOTHING).change(kernel, strangers.list(), state -> false);
-
-        Set<Ipv4> addresses = new TreeSet<>(peers.keySet());
-        addresses.addAll(pairs.keySet());
-        addresses.addAll(installed.keySet());
-        addresses.remove(Ipv4.ANY);
-        forgetAt.keySet().removeAll(peers.keySet());
-        Map<Ipv4, PairStatus> statuses = new HashMap<>();
-        for (Ipv4 address : addresses) {
-            Installed there = installed.getOrDefault(address, Installed.NOTHING);
-            if (!peers.containsKey(address)
-                    && (!linger || timers.reached(forgetAt.computeIfAbsent(address, any -> now + LINGER)))) {
-                there.change(kernel, List.of(), state -> false);
-                pairs.remove(address);
-                forgetAt.remove(address);
-                continue;
-            }
-            Pair pair = pairs.computeIfAbsent(address, any -> new Pair(settings, address, there, random));
-            EspPeer peer = peers.getOrDefault(address, EspPeer.SILENT);
-            pair.observe(peer, there, fromRun(peer.agent(), inbox.get(address)));
-            statuses.put(address, advanceOrDrop(address, pair, timers));
+        installed.remove(Ipv4.ANY);
+        installed.keySet().forEach(address -> entries.computeIfAbsent(address, Entry::new));
+        for (Entry entry : entries.values()) {
+            entry.dumped = entry.own.dumped(installed.getOrDefault(entry.address, Installed.NOTHING));
+            waiting.add(entry);
         }
-        return new Result(statuses, keyChanges, timers.nextPass());
+        dumpedAt = now;
+        dumpAfter = RESYNC;
+    }
+
+    private void follow(Map<Ipv4, EspPeer> peers) throws KernelException {
+        kernel.expect(peers.size());
+        peers.keySet().forEach(address -> entries.computeIfAbsent(address, Entry::new));
+        for (Entry entry : entries.values()) {
+            EspPeer peer = peers.get(entry.address);
+            if (!Objects.equals(peer, entry.peer)) {
+                entry.peer = peer;
+                waiting.add(entry);
+            }
+        }
+        lastPeers = peers;
+    }
+
+    /** After {@link #MAX_MESSAGES}, a pair only gets its policies, and waits for the next pass. */
+    private void visit(Entry entry, long now) throws KernelException {
+        Timers timers = new Timers(now, 2 * RESYNC);
+        Installed there = entry.dumped != null ? entry.dumped : new Installed(entry.own.states(), entry.own.policies());
+        entry.dumped = null;
+        entry.forgetAt =
+                entry.peer != null ? OptionalLong.empty() : OptionalLong.of(entry.forgetAt.orElse(now + LINGER));
+        if (entry.forgetAt.isPresent() && (!linger || timers.reached(entry.forgetAt.getAsLong()))) {
+            forget(entry, there);
+            return;
+        }
+        Pair pair = entry.pair == null ? new Pair(settings, entry.address, there, random) : entry.pair;
+        EspPeer peer = entry.peer == null ? EspPeer.SILENT : entry.peer;
+        pair.observe(peer, there, fromRun(peer.agent(), entry.message));
+        entry.pair = pair;
+        entry.message = null;
+        if (messages < MAX_MESSAGES) {
+            waiting.remove(entry);
+        }
+        PairStatus status = advanceOrDrop(entry, pair, timers);
+        published = status.equals(statuses.put(entry.address, status)) ? published : null;
+        // The rules act on what the kernel had before the pass, so a change needs another one.
+        entry.dueAt = entry.own.takeChanged() ? now : timers.nextPass();
+    }
+
+    private void forget(Entry entry, Installed there) throws KernelException {
+        there.change(entry.own, List.of(), state -> false);
+        entries.remove(entry.address);
+        waiting.remove(entry);
+        statuses.remove(entry.address);
+        published = null;
     }
 
     private static @Nullable KeyMessage fromRun(@Nullable Advertisement agent, @Nullable Received received) {
@@ -127,32 +257,37 @@ public final class EspReconciler {
      * A pair acts on its peer's newest message in every pass. A fault is thrown only if the message cannot be its cause: there
      * is none, or an exchange without one fails too.
      */
-    private PairStatus advanceOrDrop(Ipv4 address, Pair pair, Timers timers) {
+    private PairStatus advanceOrDrop(Entry entry, Pair pair, Timers timers) {
         try {
-            return advance(pair, timers);
+            return advance(entry, pair, timers);
         } catch (RuntimeException | Error fault) {
             if (!pair.dropMessage()) {
                 throw fault;
             }
             EphemeralKey.selfTest(random);
-            network.dropped(address, fault);
+            network.dropped(entry.address, fault);
             timers.after(RETRY);
             return pair.conclude("its key message could not be handled; see the log");
         }
     }
 
-    private PairStatus advance(Pair pair, Timers timers) {
+    private PairStatus advance(Entry entry, Pair pair, Timers timers) {
         int before = pair.activeSpi();
         try {
-            pair.reconcile(kernel, timers);
+            if (messages >= MAX_MESSAGES) {
+                pair.maintain(entry.own, timers);
+                return pair.conclude("");
+            }
+            pair.reconcile(entry.own, timers);
         } catch (KernelException e) {
-            timers.after(RETRY);
+            // The kernel may differ from what is known of it.
+            dumpAfter = Math.min(dumpAfter, timers.after(RETRY) - dumpedAt);
             return pair.conclude(e.text());
         }
         if (pair.activeSpi() != before && pair.activeSpi() != 0) {
             keyChanges++;
         }
-        pair.send(network, passes, timers);
+        messages += pair.send(network, passes, timers) ? 1 : 0;
         return pair.conclude("");
     }
 }

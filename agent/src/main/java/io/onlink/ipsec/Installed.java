@@ -17,7 +17,7 @@ record Installed(Map<EspState, EspState.Usage> states, List<EspPolicy> policies)
     /** Reads all our states and policies, by the peer's node IP. */
     static Map<Ipv4, Installed> read(EspKernel kernel, Ipv4 self) throws KernelException {
         Map<Ipv4, Installed> all = new HashMap<>();
-        Function<Ipv4, Installed> empty = peer -> new Installed(new HashMap<>(), new ArrayList<>());
+        Function<Ipv4, Installed> empty = peer -> new Installed(new HashMap<>(4), new ArrayList<>());
         kernel.states()
                 .forEach((state, usage) ->
                         all.computeIfAbsent(state.peer(self), empty).states.put(state, usage));

@@ -13,6 +13,7 @@ import io.onlink.status.PairStatus.Kind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -146,11 +147,16 @@ final class Pair {
             chooseEnforcing(theirs, timers);
             retire(theirs, timers);
         }
-        retired.keySet().retainAll(installed.states().keySet());
-        installed.change(kernel, policies(), state -> keeps(state, timers));
+        maintain(kernel, timers);
         for (Map.Entry<EspState, EspKey> key : fresh.entrySet()) {
             kernel.add(key.getKey(), key.getValue());
         }
+    }
+
+    /** Gives the kernel the policies of the present state, and deletes the keys that are over. Applies no rule. */
+    void maintain(EspKernel kernel, Timers timers) throws KernelException {
+        retired.keySet().retainAll(installed.states().keySet());
+        installed.change(kernel, policies(), state -> keeps(state, timers));
     }
 
     /** Rule 1. Returns the keys to install; they are not kept, so none can be installed twice. */
@@ -275,18 +281,19 @@ final class Pair {
         return policies.list();
     }
 
-    /** Tells the peer what has changed. Only after {@link #reconcile} has succeeded. */
-    void send(EspReconciler.Network network, long sequence, Timers timers) {
+    /** Tells the peer what has changed, and returns whether it sent anything. Only after {@link #reconcile} has succeeded. */
+    boolean send(EspReconciler.Network network, long sequence, Timers timers) {
         Advertisement agent = peer.agent();
-        if (agent != null && peerHas(Feature.KEY_EXCHANGE)) {
-            channel.next(side(), testing(), sequence, timers).ifPresent(message -> {
-                // The test goes first: the message makes the peer read its counters.
-                if (testing() && !testedThere()) {
-                    network.test(agent);
-                }
-                network.send(agent, message);
-            });
+        if (agent == null || !peerHas(Feature.KEY_EXCHANGE)) {
+            return false;
         }
+        Optional<KeyMessage> message = channel.next(side(), testing(), sequence, timers);
+        // The test goes first: the message makes the peer read its counters.
+        if (message.isPresent() && testing() && !testedThere()) {
+            network.test(agent);
+        }
+        message.ifPresent(due -> network.send(agent, due));
+        return message.isPresent();
     }
 
     private Side side() {

@@ -1,6 +1,6 @@
 package io.onlink.ipsec;
 
-/** The time of one pass, and the earliest time that anything in it waits for. In nanoseconds of a monotonic clock. */
+/** The time of a pass, and the earliest time that one pair waits for. In nanoseconds of a monotonic clock. */
 final class Timers {
     final long now;
     private long wait;

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,7 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
 
     private volatile EspReconciler.Result last = new EspReconciler.Result(Map.of(), 0, 0);
     private volatile Plan plan = Plan.EMPTY;
+    private final AtomicBoolean planChanged = new AtomicBoolean();
 
     /** The sysctl that makes the kernel ignore the policies, or empty. */
     private volatile String bypassed = "";
@@ -175,6 +177,7 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
             thread.links(result.tunnelLinks(config.tunnel()));
         }
         plan = result == null ? plan : result.plan();
+        planChanged.set(true);
         if (thread != null) {
             thread.protection.observe(result, report.news().alive(), report.paths(), loop.expelling.getAsBoolean());
             thread.wake();
@@ -188,9 +191,13 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // most passes change no status
     public void passed(EspReconciler.Result result) {
         Map<Ipv4, PairStatus> before = last.pairs();
         last = result;
+        if (!planChanged.getAndSet(false) && result.pairs() == before) {
+            return;
+        }
         if (result.pairs().entrySet().stream()
                 .anyMatch(pair -> differ(pair.getValue(), before.getOrDefault(pair.getKey(), PairStatus.EXCHANGING)))) {
             loop.passSoon.run();

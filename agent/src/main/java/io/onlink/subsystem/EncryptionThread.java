@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,9 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     private volatile long nextPass = System.nanoTime();
     private volatile Collection<String> links;
 
+    /** Whether the loop has read the links since the last pass here. They may be new. */
+    private final AtomicBoolean linksRead = new AtomicBoolean();
+
     /** Whether the links have their segmentation offload off. */
     private boolean limited;
 
@@ -83,16 +87,14 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         this.listener = listener;
         this.links = List.of(tunnel);
         try {
-            events = resources.add(XfrmEvents.open());
+            Xfrm xfrm = resources.add(Xfrm.open());
+            events = resources.add(XfrmEvents.open(xfrm));
             segments = resources.add(Segmentation.open());
             // Not bound to the node IP: the kernel chooses the source of a test as it does for the tunnel.
             testSocket = resources.add(DatagramChannel.open(StandardProtocolFamily.INET));
             testSocket.setOption(StandardSocketOptions.SO_RCVBUF, 1).bind(null).configureBlocking(false);
             EspReconciler reconciler = new EspReconciler(
-                    settings.apply(testSocket.socket().getLocalPort()),
-                    resources.add(Xfrm.open()),
-                    this,
-                    new SecureRandom());
+                    settings.apply(testSocket.socket().getLocalPort()), xfrm, this, new SecureRandom());
             protection = new EspProtection(reconciler, System::nanoTime, this::passed);
             protection.pass();
         } catch (KernelException | IOException e) {
@@ -118,6 +120,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     /** Sets the names of the links that encapsulate. */
     void links(Collection<String> names) {
         links = names;
+        linksRead.set(true);
     }
 
     /** Asks for a pass, and does not wait for it. */
@@ -131,6 +134,9 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
             listener.running(trouble);
             boolean woken = events.await(Math.min(POLL, nextPass - System.nanoTime()));
             long start = System.nanoTime();
+            if (events.takeChanged()) {
+                protection.changedByOthers();
+            }
             if (closed || (!woken && nextPass - start > 0 && !protection.hasNews())) {
                 continue;
             }
@@ -150,7 +156,8 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         listener.passed(result);
         // A key carries traffic one pass after it is installed, at the earliest.
         boolean needed = result.pairs().values().stream().anyMatch(PairStatus::hasKeys);
-        if (needed || limited) {
+        if (needed != limited || (needed && linksRead.getAndSet(false))) {
+            limited = !needed; // a failure is repeated
             segments.offload(links, !needed);
             limited = needed;
         }

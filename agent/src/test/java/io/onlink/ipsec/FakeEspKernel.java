@@ -19,6 +19,9 @@ public final class FakeEspKernel implements EspKernel {
     /** Asked before each change; true refuses it. */
     public BooleanSupplier refuses = () -> false;
 
+    /** How often all policies were read. */
+    int dumps;
+
     /** Runs after each change. */
     public Runnable changed = () -> {};
 
@@ -51,6 +54,11 @@ public final class FakeEspKernel implements EspKernel {
             states.put(packet.state, new EspState.Usage(states.get(packet.state).bytes() + 100, 1));
         }
         return accepted;
+    }
+
+    /** The key of an installed state, in hexadecimal. */
+    public Optional<String> key(EspState state) {
+        return states.containsKey(state) ? Optional.of(keysEver.get(state)) : Optional.empty();
     }
 
     /** Deletes all states and policies. */
@@ -86,7 +94,13 @@ public final class FakeEspKernel implements EspKernel {
     }
 
     @Override
+    public Optional<EspState.Usage> usage(EspState state) {
+        return Optional.ofNullable(states.get(state));
+    }
+
+    @Override
     public List<EspPolicy> policies() {
+        dumps++;
         return List.copyOf(policies.values());
     }
 

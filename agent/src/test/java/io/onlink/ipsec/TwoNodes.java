@@ -122,7 +122,6 @@ final class TwoNodes {
             this.nodeIp = Ipv4.parse(nodeIp);
             kernel.refuses = () -> {
                 sendTraffic();
-                woken = true;
                 return random.nextDouble() < kernelFaults;
             };
         }
@@ -172,6 +171,9 @@ final class TwoNodes {
         void flush() {
             kernel.states.clear();
             kernel.policies.clear();
+            if (agent != null) {
+                agent.changedByOthers();
+            }
             woken = true;
         }
 

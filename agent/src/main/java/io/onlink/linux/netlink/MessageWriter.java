@@ -15,6 +15,7 @@ public final class MessageWriter {
     private int position;
     private int count;
     private int sequence;
+    private int sender;
 
     public MessageWriter(ByteBuffer buffer) {
         this.buffer = buffer;
@@ -66,9 +67,14 @@ public final class MessageWriter {
         buffer.putShort(start + 4, (short) type);
         buffer.putShort(start + 6, (short) (flags | Uapi.NLM_F_REQUEST));
         buffer.putInt(start + 8, sequence);
-        buffer.putInt(start + 12, 0);
+        buffer.putInt(start + 12, sender);
         position = start + MessageReader.HEADER_BYTES;
         return this;
+    }
+
+    /** Sets {@code nlmsg_pid} of all later messages. xfrm repeats it in its notifications. */
+    public void sender(int port) {
+        sender = port;
     }
 
     /** Requests an acknowledgement for the last message. */

@@ -1,6 +1,7 @@
 package io.onlink.linux.netlink;
 
 import io.onlink.route.KernelException;
+import java.nio.ByteOrder;
 
 /** A netlink socket with a port ID assigned by the kernel. Not thread-safe, except {@link #port()}. */
 public final class NetlinkSocket implements Datagrams {
@@ -9,6 +10,15 @@ public final class NetlinkSocket implements Datagrams {
 
     /** {@code offsetof(struct sockaddr_nl, nl_pid)}. */
     private static final int NL_PID_OFFSET = 4;
+
+    /** {@code offsetof(struct nlmsghdr, nlmsg_pid)}. */
+    private static final int NLMSG_PID_OFFSET = 12;
+
+    // From asm-generic/socket.h and linux/bpf_common.h.
+    private static final int SO_ATTACH_FILTER = 26;
+    private static final int BPF_LOAD_WORD = 0x20;
+    private static final int BPF_JUMP_IF_EQUAL = 0x15;
+    private static final int BPF_RETURN = 0x06;
 
     private final int fd;
     private final LibC.Block optionValue = new LibC.Block(16);
@@ -89,6 +99,32 @@ public final class NetlinkSocket implements Datagrams {
         optionValue.buffer.putLong(Long.BYTES, 0);
         check("set a timeout", LibC.setsockopt(fd, Uapi.SOL_SOCKET, Uapi.SO_RCVTIMEO, optionValue, 2 * Long.BYTES));
         check("set a timeout", LibC.setsockopt(fd, Uapi.SOL_SOCKET, Uapi.SO_SNDTIMEO, optionValue, 2 * Long.BYTES));
+    }
+
+    /** Lets the kernel drop the datagrams whose first message has this {@code nlmsg_pid} (socket(7), SO_ATTACH_FILTER). */
+    public void ignore(int sender) throws KernelException {
+        // struct sock_fprog, followed by its program. BPF loads words in network byte order.
+        int start = 2 * Long.BYTES;
+        LibC.Block filter = new LibC.Block(start + 4 * Long.BYTES);
+        int loaded = ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? sender : Integer.reverseBytes(sender);
+        filter.buffer
+                .putShort(0, (short) 4)
+                .putLong(Long.BYTES, filter.address + start)
+                .position(start);
+        instruction(filter, BPF_LOAD_WORD, 0, NLMSG_PID_OFFSET);
+        instruction(filter, BPF_JUMP_IF_EQUAL, 1, loaded);
+        instruction(filter, BPF_RETURN, 0, -1);
+        instruction(filter, BPF_RETURN, 0, 0);
+        check("filter a netlink socket", LibC.setsockopt(fd, Uapi.SOL_SOCKET, SO_ATTACH_FILTER, filter, start));
+    }
+
+    /** {@code struct sock_filter}. */
+    private static void instruction(LibC.Block filter, int code, int skipIfTrue, int operand) {
+        filter.buffer
+                .putShort((short) code)
+                .put((byte) skipIfTrue)
+                .put((byte) 0)
+                .putInt(operand);
     }
 
     public void join(int group) throws KernelException {

@@ -69,9 +69,9 @@ final class StateMessage {
                 .array();
     }
 
-    /** {@code struct xfrm_usersa_id}. */
-    static void delete(MessageWriter out, EspState state) {
-        Structs.address(out.start(XfrmUapi.XFRM_MSG_DELSA, 0), state.dst());
+    /** {@code struct xfrm_usersa_id}. The type is XFRM_MSG_GETSA or XFRM_MSG_DELSA. */
+    static void name(MessageWriter out, int type, EspState state) {
+        Structs.address(out.start(type, 0), state.dst());
         Structs.family(out.be32(state.spi()), XfrmUapi.IPPROTO_ESP, 0);
     }
 

@@ -5,6 +5,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.ipsec.EspKernel;
 import io.onlink.ipsec.EspPolicy;
 import io.onlink.ipsec.EspState;
+import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +26,23 @@ public final class Xfrm implements EspKernel, AutoCloseable {
     private static final Path STATISTICS = Path.of("/proc/net/xfrm_stat");
     private static final String UNENCRYPTED = "XfrmInTmplMismatch";
 
+    /** From this many peers on, the kernel hashes policies by the remote address. */
+    static final int MANY_PEERS = 200;
+
+    /** {@code struct xfrmu_spdhthresh}: the local and the remote prefix length from which a policy is hashed. */
+    private static final byte[] BY_BOTH = {32, 32};
+
+    private static final byte[] BY_REMOTE = {0, 32};
+
+    /** The {@code nlmsg_pid} in notifications of the changes made here. */
+    final int sender;
+
     private final NetlinkConnection connection;
 
     private Xfrm(NetlinkConnection connection) {
         this.connection = connection;
+        this.sender = connection.port();
+        connection.request().sender(sender);
     }
 
     /** Fails if the kernel has no xfrm_user. */
@@ -82,6 +97,7 @@ public final class Xfrm implements EspKernel, AutoCloseable {
             for (EspState state : xfrm.states().keySet()) {
                 xfrm.delete(state);
             }
+            xfrm.changeHashing(BY_REMOTE, BY_BOTH);
             segmentation.offload(List.of(tunnel), true);
         }
         return true;
@@ -109,6 +125,45 @@ public final class Xfrm implements EspKernel, AutoCloseable {
         dump(XfrmUapi.XFRM_MSG_GETSA, XfrmUapi.XFRM_MSG_NEWSA, StateMessage::decode)
                 .forEach(state -> states.put(state.getKey(), state.getValue()));
         return states;
+    }
+
+    @Override
+    public Optional<EspState.Usage> usage(EspState state) throws KernelException {
+        StateMessage.name(connection.request(), XfrmUapi.XFRM_MSG_GETSA, state);
+        return connection.ask(StateMessage::decode).orThrow("read an IPsec state", Errno.ESRCH).stream()
+                .filter(found -> found.getKey().equals(state))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    /**
+     * Three policies of each peer match any local address. By default the kernel does not hash such policies, and before Linux 6.12 it
+     * walks all of them to add one (xfrm_policy_insert_inexact_list in net/xfrm/xfrm_policy.c). The thresholds change no match.
+     */
+    @Override
+    public void expect(int peers) throws KernelException {
+        if (peers >= MANY_PEERS) {
+            changeHashing(BY_BOTH, BY_REMOTE);
+        }
+    }
+
+    /** Like {@code ip xfrm policy set hthresh4}. Other thresholds than {@code from} are those of another program, and stay. */
+    private void changeHashing(byte[] from, byte[] to) throws KernelException {
+        connection.request().start(XfrmUapi.XFRM_MSG_GETSPDINFO, 0).u32(0);
+        List<byte[]> present = connection
+                .ask(message -> {
+                    AttributeReader attributes = message.attributes(Integer.BYTES);
+                    return attributes.find(XfrmUapi.XFRMA_SPD_IPV4_HTHRESH) ? attributes.bytes() : null;
+                })
+                .orThrow("read how IPsec policies are hashed");
+        if (present.stream().anyMatch(thresholds -> Arrays.equals(thresholds, from))) {
+            connection
+                    .request()
+                    .start(XfrmUapi.XFRM_MSG_NEWSPDINFO, 0)
+                    .u32(0)
+                    .bytes(XfrmUapi.XFRMA_SPD_IPV4_HTHRESH, to);
+            execute("change how IPsec policies are hashed", 0);
+        }
     }
 
     @Override
@@ -141,7 +196,7 @@ public final class Xfrm implements EspKernel, AutoCloseable {
 
     @Override
     public void delete(EspState state) throws KernelException {
-        StateMessage.delete(connection.request(), state);
+        StateMessage.name(connection.request(), XfrmUapi.XFRM_MSG_DELSA, state);
         execute("delete an IPsec state", Errno.ESRCH);
     }
 

@@ -7,7 +7,7 @@ import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
 import java.util.concurrent.TimeUnit;
 
-/** Lets one thread wait until IPsec states or policies change, or until another thread wakes it. */
+/** Lets one thread wait until another program changes IPsec states or policies, or until another thread wakes it. */
 public final class XfrmEvents implements AutoCloseable {
     private static final int POLLFD_BYTES = 8;
     private static final int REVENTS = 6;
@@ -20,6 +20,7 @@ public final class XfrmEvents implements AutoCloseable {
     private final LibC.Block fds = new LibC.Block(2 * POLLFD_BYTES);
     private final LibC.Block discarded = new LibC.Block(Long.BYTES);
     private final LibC.Block one = new LibC.Block(Long.BYTES);
+    private boolean changed;
     private boolean closed;
 
     private XfrmEvents(NetlinkSocket socket, int wake) {
@@ -30,10 +31,11 @@ public final class XfrmEvents implements AutoCloseable {
         fds.buffer.putInt(POLLFD_BYTES, wake).putShort(POLLFD_BYTES + 4, (short) Uapi.POLLIN);
     }
 
-    /** Subscribes in the calling thread's network namespace. */
-    public static XfrmEvents open() throws KernelException {
+    /** Subscribes in the calling thread's network namespace to all changes that are not made through {@code own}. */
+    public static XfrmEvents open(Xfrm own) throws KernelException {
         NetlinkSocket socket = NetlinkSocket.open(XfrmUapi.NETLINK_XFRM, SOCKET_BUFFER_BYTES);
         try {
+            socket.ignore(own.sender);
             socket.join(XfrmUapi.XFRMNLGRP_SA);
             socket.join(XfrmUapi.XFRMNLGRP_POLICY);
             int wake = LibC.eventfd();
@@ -59,11 +61,19 @@ public final class XfrmEvents implements AutoCloseable {
         if (fds.buffer.getShort(POLLFD_BYTES + REVENTS) != 0) {
             LibC.read(wake, discarded);
         }
-        int length;
-        do {
+        int length = socket.receive(discarded, Uapi.MSG_DONTWAIT);
+        while (length > 0 || length == -Errno.ENOBUFS) {
+            changed = true;
             length = socket.receive(discarded, Uapi.MSG_DONTWAIT);
-        } while (length > 0 || length == -Errno.ENOBUFS);
+        }
         return true;
+    }
+
+    /** Whether {@link #await} has seen a change since the last call. On its thread. */
+    public boolean takeChanged() {
+        boolean was = changed;
+        changed = false;
+        return was;
     }
 
     /** Ends the current or the next {@link #await}. Any thread. */

@@ -12,6 +12,9 @@ final class XfrmUapi {
     static final int XFRM_MSG_DELPOLICY = 20;
     static final int XFRM_MSG_GETPOLICY = 21;
     static final int XFRM_MSG_UPDPOLICY = 25;
+    static final int XFRM_MSG_NEWSPDINFO = 36;
+    static final int XFRM_MSG_GETSPDINFO = 37;
+    static final int XFRMA_SPD_IPV4_HTHRESH = 3;
     static final int XFRMA_TMPL = 5;
     static final int XFRMA_ALG_AEAD = 18;
     static final int XFRMA_MARK = 21;

@@ -24,9 +24,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writes policies to this kernel and reads them with ip(8). States need ESP: see lab/scenarios/encrypt. */
 @Tag("netns")
@@ -88,7 +92,9 @@ class XfrmTest {
             run("ip link add other0 up type bridge");
             run("ip address add 192.0.2.1/24 dev other0");
             try (Xfrm xfrm = Xfrm.open();
-                    XfrmEvents events = XfrmEvents.open();
+                    Xfrm another = Xfrm.open();
+                    XfrmEvents own = XfrmEvents.open(xfrm);
+                    XfrmEvents events = XfrmEvents.open(another);
                     DatagramChannel socket = DatagramChannel.open()) {
                 EspReconciler reconciler = new EspReconciler(settings, xfrm, null, new Random(1));
                 reconciler.reconcile(peers, Map.of(), 0);
@@ -98,12 +104,38 @@ class XfrmTest {
                 assertThat(socket.send(ByteBuffer.allocate(1), new InetSocketAddress(B.toString(), 5114)))
                         .isEqualTo(1);
 
+                assertThat(own.await(0)).as("own changes end the wait").isFalse();
                 assertThat(events.await(0)).isTrue();
-                reconciler.reconcile(peers, Map.of(), 0);
+                reconciler.reconcile(peers, Map.of(), TimeUnit.MINUTES.toNanos(1));
                 assertThat(events.await(0))
                         .as("the second pass changes something")
                         .isFalse();
             }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"199, 32 32, 32 32", "200, 32 32, 0 32", "200, 24 24, 24 24"})
+    void manyPeersAreHashedByTheirAddressUntilAllIsRemoved(int peers, String before, String during) throws Exception {
+        inside(() -> {
+            run("ip xfrm policy set hthresh4 " + before);
+            EspSettings settings =
+                    new EspSettings(A, Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED), 1, List.of(), List.of());
+            try (Xfrm xfrm = Xfrm.open()) {
+                new EspReconciler(settings, xfrm, null, new Random(1))
+                        .reconcile(
+                                IntStream.range(0, peers)
+                                        .boxed()
+                                        .collect(Collectors.toMap(i -> new Ipv4(B.bits() + i), i -> EspPeer.SILENT)),
+                                Map.of(),
+                                0);
+            }
+            assertThat(run("ip -s -s xfrm policy count"))
+                    .contains("IPv4 thresholds: local " + during.replace(" ", " remote "));
+
+            Xfrm.removeAll(TUNNEL);
+            assertThat(run("ip -s -s xfrm policy count"))
+                    .contains("IPv4 thresholds: local " + before.replace(" ", " remote "));
         });
     }
 
@@ -125,12 +157,15 @@ class XfrmTest {
     void flushEndsTheWait() throws Exception {
         inside(() -> {
             run("ip xfrm policy add dir out src 192.0.2.1");
-            try (XfrmEvents events = XfrmEvents.open()) {
+            try (Xfrm xfrm = Xfrm.open();
+                    XfrmEvents events = XfrmEvents.open(xfrm)) {
                 assertThat(events.await(0)).isFalse();
                 run("ip xfrm policy flush");
                 assertThat(events.await(0)).isTrue();
+                assertThat(events.takeChanged()).isTrue();
                 events.wake();
                 assertThat(events.await(0)).isTrue();
+                assertThat(events.takeChanged()).isFalse();
                 assertThat(events.await(0)).isFalse();
             }
         });

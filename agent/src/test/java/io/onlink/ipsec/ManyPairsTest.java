@@ -1,0 +1,102 @@
+package io.onlink.ipsec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Reservations;
+import io.onlink.mesh.grant.GrantToken;
+import io.onlink.route.KernelException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The passes of one node with 1,000 peers that do not answer. */
+class ManyPairsTest implements EspReconciler.Network {
+    private static final Set<Feature> REQUIRE = Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED);
+    private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final FakeEspKernel kernel = new FakeEspKernel();
+    private final EspReconciler reconciler = new EspReconciler(
+            new EspSettings(Ipv4.parse("192.0.2.1"), REQUIRE, 1, List.of(), List.of()), kernel, this, new Random(1));
+    private final Map<Ipv4, EspPeer> peers = IntStream.range(0, 1000)
+            .mapToObj(i -> new Advertisement(
+                    new NodeName("h" + i),
+                    i + 1,
+                    1,
+                    new Ipv4(0xac140001 + i),
+                    5114,
+                    List.of(),
+                    1,
+                    "test",
+                    GrantToken.NONE,
+                    true,
+                    Reservations.NONE,
+                    REQUIRE))
+            .collect(Collectors.toMap(Advertisement::nodeIp, run -> new EspPeer(run, false, false)));
+    private final List<Ipv4> told = new ArrayList<>();
+
+    private EspReconciler.Result pass(long millis) throws KernelException {
+        return reconciler.reconcile(peers, Map.of(), millis * MILLI);
+    }
+
+    @Test
+    void firstPassBlocksAllPeersAndTellsAFew() throws KernelException {
+        assertThat(pass(0).nextPass()).isZero();
+
+        assertThat(kernel.policies).hasSize(8000);
+        assertThat(told).hasSize(EspReconciler.MAX_MESSAGES);
+    }
+
+    @Test
+    void laterPassesTellTheOthersWithoutADump() throws KernelException {
+        for (int i = 0; i < 16; i++) {
+            pass(20L * i);
+        }
+
+        assertThat(told).hasSize(1000).doesNotHaveDuplicates();
+        assertThat(kernel.dumps).isEqualTo(1);
+    }
+
+    @Test
+    void flushIsRepairedInOnePass() throws KernelException {
+        pass(0);
+        kernel.flush();
+        reconciler.changedByOthers();
+        pass(200);
+
+        assertThat(kernel.policies).hasSize(8000);
+    }
+
+    @Test
+    void unnoticedFlushIsRepairedAfterThirtySeconds() throws KernelException {
+        pass(0);
+        kernel.flush();
+        pass(30_000);
+
+        assertThat(kernel.policies).hasSize(8000);
+    }
+
+    @Override
+    public void send(Advertisement to, KeyMessage message) {
+        told.add(to.nodeIp());
+    }
+
+    @Override
+    public void test(Advertisement to) {
+        throw new AssertionError("there is no key to test");
+    }
+
+    @Override
+    public void dropped(Ipv4 from, Throwable fault) {
+        throw new AssertionError(fault);
+    }
+}
