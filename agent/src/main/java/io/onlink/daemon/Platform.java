@@ -62,7 +62,11 @@ public interface Platform {
                 passSoon, () -> shared.watchdog().passed("the encryption thread"), startup.keyProofs()::isPending);
         Encryption encryption = list.add(new Encryption(config, links, startup.encryption(), loop, history));
         PathProbing.Others others = new PathProbing.Others(
-                startup.keys()::keyring, passSoon, guard::droppedSources, startup.keyProofs()::probeFrom);
+                startup.keys()::keyring,
+                guard::traffic,
+                passSoon,
+                guard::droppedSources,
+                startup.keyProofs()::probeFrom);
         PathProbing probing = list.add(new PathProbing(config, links, others, history));
         list.add(new Workloads(config, links, startup.original(), history));
         list.add(new LanReport(config, history));

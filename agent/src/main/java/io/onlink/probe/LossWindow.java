@@ -8,9 +8,10 @@ final class LossWindow {
     /** Losses after which a packet size counts as too large, on a path that loses little (RFC 8899 section 5.1.2). */
     static final int MAX_PROBES = 3;
 
-    /** Losses in a row after which a peer counts as silent, on a path that loses little. */
+    /** Losses in a row after which a peer counts as silent, on a path that has lost no small probe lately. */
     static final int SILENT = 5;
 
+    private static final int SILENT_AFTER_LOSS = 7;
     private static final int SILENT_IF_LOSSY = 9;
 
     /** Share of lost probes from which a path is called lossy. */
@@ -56,7 +57,7 @@ final class LossWindow {
 
     /** Losses in a row after which the peer counts as silent. */
     int silentAfter() {
-        return small.share() <= 0.1 ? SILENT : SILENT_IF_LOSSY;
+        return small.lost() == 0 ? SILENT : small.share() <= 0.1 ? SILENT_AFTER_LOSS : SILENT_IF_LOSSY;
     }
 
     /** Share of lost probes, 0 to 1; 0 before the first result. */

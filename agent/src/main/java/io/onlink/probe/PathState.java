@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The probes to one peer and what follows from them.
  *
- * <p>A probe normally has the size of the path MTU, so that one probe tests both reachability and MTU. After a loss
- * small probes follow. If they are lost too, the peer is silent. If they are answered while large ones are lost, a
+ * <p>A full-size probe has the size of the path MTU, and tests both reachability and MTU. After a loss small probes follow. If they are lost too, the peer is silent. If they are answered while large ones are lost, a
  * search finds the size that passes.
  */
 final class PathState {
@@ -31,6 +30,13 @@ final class PathState {
     private final Outage outage = new Outage();
     private final RoundTrip roundTrip = new RoundTrip();
 
+    /** Whether it gets full-size probes without waiting until its MTU is known. */
+    private final boolean eager;
+
+    /** Whether it waits for a full-size probe because of its traffic. */
+    private boolean requested;
+
+    private long fullSizeAt;
     private Target target;
     private int addressIndex;
 
@@ -66,7 +72,9 @@ final class PathState {
     private int lastBlackHole;
     private int lastRouteMtu = -1;
 
-    PathState(Target target, int tunnelMtu, long firstAt) {
+    PathState(Target target, int tunnelMtu, boolean eager, long firstAt) {
+        this.eager = eager;
+        this.fullSizeAt = firstAt - WAIT_FOR_RESULT;
         this.target = target;
         this.tunnelMtu = tunnelMtu;
         this.mtu = tunnelMtu;
@@ -131,8 +139,20 @@ final class PathState {
                         || outage.isSuspected()
                         || largeLosses > 0
                         || search != null
-                        || (!answered && pending.isEmpty())
+                        || requested
+                        || (eager && !answered && pending.isEmpty())
                         || pending.isWaiting());
+    }
+
+    /** Asks for one full-size probe out of turn. The path must not be busy. */
+    void request(long now) {
+        requested = true;
+        dueAt = now;
+    }
+
+    /** When the last full-size probe was sent; long ago if there was none. */
+    long fullSizeAt() {
+        return fullSizeAt;
     }
 
     boolean isSilent() {
@@ -160,8 +180,12 @@ final class PathState {
         return oldest == Long.MAX_VALUE ? oldest : oldest + roundTrip.timeout();
     }
 
-    /** The next probe. An unresponsive peer is probed again after {@code interval}. */
-    ProbeRequest probe(long number, long now, long interval) {
+    /**
+     * The next probe. An unresponsive peer is probed again after {@code interval}.
+     *
+     * @param idle whether a small probe is enough if nothing is wrong
+     */
+    ProbeRequest probe(long number, boolean idle, long now, long interval) {
         outage.probeInterval(interval);
         boolean healthy = !outage.isSuspected() && largeLosses == 0 && search == null && !portClosed;
         if (healthy && answered && mtuKnown && mtu < tunnelMtu && raiseTimer.isDue(now)) {
@@ -171,8 +195,11 @@ final class PathState {
         int size = searching && search != null
                 ? search.size()
                 : outage.isSuspected() || portClosed || search != null ? Packet.SMALL : mtu;
-        pending.add(new PendingProbes.Probe(number, size, now, searching));
         dueAt = now + pause(size, searching, interval);
+        size = idle && healthy && !searching && (mtuKnown || !eager) ? Packet.SMALL : size;
+        fullSizeAt = size == Packet.SMALL ? fullSizeAt : now;
+        pending.add(new PendingProbes.Probe(number, size, now, searching));
+        requested = false;
         early = false;
         return new ProbeRequest(address(), size, number, heardField(now));
     }
@@ -416,7 +443,7 @@ final class PathState {
                 target.hop().carrier());
     }
 
-    private PathVerdict verdict(long now) {
+    PathVerdict verdict(long now) {
         if (!target.routed()) {
             return PathVerdict.ROUTE_MISSING;
         }

@@ -15,6 +15,7 @@ import io.onlink.status.PathVerdict;
 import io.onlink.thread.InputFaults;
 import io.onlink.thread.Worker;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +54,9 @@ public final class ProbeThread implements AutoCloseable {
     private final Thread thread = Worker.thread("onlink-probe", this::run);
     private final Trials trials = new Trials(new SecureRandom(), System.nanoTime());
     private final FallbackWindows fallbacks = new FallbackWindows();
+    /** Packets to each node IP since {@link #takeSent}. */
+    private final Map<Ipv4, Integer> sent = new HashMap<>();
+
     private LongSupplier overloadDelay = () -> 0;
     private ProbeMac mac;
     private ProbeMac trialMac;
@@ -183,6 +187,25 @@ public final class ProbeThread implements AutoCloseable {
                 : paths.stream().map(path -> path.unknown(problem)).toList();
     }
 
+    /** The paths that are known not to be ok. */
+    public synchronized List<PathStatus> troubled() {
+        return problem.isEmpty() ? prober.troubled(System.nanoTime()) : List.of();
+    }
+
+    /** Adds the numbers of packets that were sent to each node IP since the last call. */
+    public synchronized void takeSent(Map<Ipv4, Integer> sums) {
+        sent.forEach((nodeIp, packets) -> sums.merge(nodeIp, packets, Integer::sum));
+        sent.clear();
+    }
+
+    /** See {@link Prober#traffic}. */
+    public synchronized void traffic(Flows flows) {
+        if (!flows.answered().isEmpty() || !flows.unanswered().isEmpty()) {
+            prober.traffic(flows, System.nanoTime());
+            wake();
+        }
+    }
+
     /** Whether probes can be sent and answered. */
     public synchronized boolean isUp() {
         return socket != null && problem.isEmpty();
@@ -246,12 +269,7 @@ public final class ProbeThread implements AutoCloseable {
     public synchronized Optional<CompletableFuture<Boolean>> ask(Ipv4 nodeIp, List<Prefix> subnets) {
         long now = System.nanoTime();
         wake();
-        return targets.stream()
-                .filter(target -> target.routed() && target.endpoint().equals(nodeIp))
-                .filter(target -> subnets.stream().map(Prefix::tunnelAddress).anyMatch(target.addresses()::contains))
-                .findFirst()
-                .flatMap(target -> prober.path(target.name(), now))
-                .map(path -> hostQuestions.ask(path.address(), now));
+        return prober.address(nodeIp, subnets).map(address -> hostQuestions.ask(address, now));
     }
 
     private synchronized long untilDue() {
@@ -317,12 +335,10 @@ public final class ProbeThread implements AutoCloseable {
         routeMtus = prober.routeMtus();
         return before.isEmpty()
                 || routeMtus.size() == targets.size()
-                || targets.stream().anyMatch(target -> {
-                    Integer measured = routeMtus.get(target.name());
-                    return measured != null
-                            && !measured.equals(before.getOrDefault(
-                                    target.name(), target.hop().peer().mtu()));
-                });
+                || routeMtus.entrySet().stream()
+                        .anyMatch(measured -> !measured.getValue()
+                                .equals(before.getOrDefault(
+                                        measured.getKey(), prober.installedMtu(measured.getKey()))));
     }
 
     /** Reads the kernel without the lock, so that no other thread has to wait. */
@@ -347,10 +363,16 @@ public final class ProbeThread implements AutoCloseable {
     }
 
     private void send(TunnelSocket open, Ip to, int port, Packet packet) throws KernelException {
+        count(to);
         open.send(to, port, packet.encode(mac, new Packet.Addresses(place.address(), to)), packet.length(to.family()));
     }
 
+    private void count(Ip to) {
+        prober.nodeIp(to).ifPresent(nodeIp -> sent.merge(nodeIp, 1, Integer::sum));
+    }
+
     private void send(TunnelSocket open, Trials.Send trial) {
+        count(trial.to());
         open.sendThrough(
                 trial.link().isEmpty() ? place.tunnel() : trial.link(),
                 trial.to(),

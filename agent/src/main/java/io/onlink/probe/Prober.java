@@ -4,14 +4,15 @@ import io.onlink.crypto.TokenBucket;
 import io.onlink.guard.DroppedSource;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.Trial;
 import io.onlink.status.PathStatus;
+import io.onlink.status.PathVerdict;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,9 +26,9 @@ import java.util.random.RandomGenerator;
 /**
  * Decides which peer to probe next, and what the replies mean.
  *
- * <p>Peers with a working path take turns: one probe a second, and at most one in five seconds to the same peer. So a
- * mesh of up to ten nodes reports a fault within 15 s, and a larger mesh sends no more. A peer that does not answer is
- * probed out of turn, and rarely once it counts as silent. All probes share one rate limit.
+ * <p>Paths with traffic get full-size probes, first of all those whose traffic has no answer ({@link #traffic}). Besides, all working
+ * paths take turns: one probe a second, and at most one in five seconds to the same peer. These are small, except for one in ten
+ * seconds. A peer that does not answer is probed out of turn, and rarely once it counts as silent. All probes share one rate limit.
  *
  * <p>Not thread-safe.
  */
@@ -43,6 +44,17 @@ public final class Prober {
 
     /** Largest probe in bytes, even if the tunnel's MTU is larger: a jumbo frame. */
     public static final int MAX_SIZE = 9216;
+
+    /** Most new paths at a time that are probed at once. The others wait for traffic or their turn. */
+    static final int MAX_EAGER = 100;
+
+    /** Most probes for one reading of {@link Flows}: of paths with answers, and of those without. */
+    private static final int MAX_ANSWERED = 4;
+
+    private static final int MAX_UNANSWERED = 12;
+
+    /** Between two turns with a full-size probe. */
+    private static final long FULL_SIZE_TURN = TimeUnit.SECONDS.toNanos(10);
 
     /** Between two turns. */
     private static final long TURN = TimeUnit.SECONDS.toNanos(1);
@@ -63,6 +75,7 @@ public final class Prober {
 
     private final Map<NodeName, PathState> byName = new LinkedHashMap<>();
     private final Map<Ip, PathState> byAddress = new HashMap<>();
+    private final Map<Ipv4, PathState> byEndpoint = new HashMap<>();
     private final List<PathState> all = new ArrayList<>();
     private final Set<PathState> busy = new LinkedHashSet<>();
     private final Map<NodeName, Integer> routeMtus = new HashMap<>();
@@ -71,6 +84,11 @@ public final class Prober {
 
     /** Index in {@link #all} of the peer that had the last turn. */
     private int lastTurn;
+
+    /** The same for full-size probes. */
+    private int lastFullSizeTurn;
+
+    private long nextFullSizeAt;
 
     private long probeNumber;
     private long nextTurnAt;
@@ -94,6 +112,7 @@ public final class Prober {
         this.probeTokens = new TokenBucket(RATE, BURST, now);
         this.replyTokens = new TokenBucket(REPLY_RATE, REPLY_RATE, now);
         this.nextTurnAt = now;
+        this.nextFullSizeAt = now;
         this.lastRetryAt = now;
         this.wakeAt = now;
         this.lastProbeAt = now;
@@ -116,6 +135,8 @@ public final class Prober {
 
         byName.clear();
         byAddress.clear();
+        byEndpoint.clear();
+        int added = 0;
         for (Target target : targets) {
             PathState known = before.remove(target.name());
             int newMtu =
@@ -125,17 +146,19 @@ public final class Prober {
             }
             PathState path;
             if (known == null || !target.hasSamePath(known.target())) {
-                path = new PathState(target, newMtu, now + START_DELAY + (long) (START_DELAY * random.nextDouble()));
+                long firstAt = now + START_DELAY + (long) (START_DELAY * random.nextDouble());
+                path = new PathState(target, newMtu, added++ < MAX_EAGER, firstAt);
             } else {
                 path = known;
                 path.target(target, now);
                 path.tunnelMtu(newMtu);
             }
             byName.put(target.name(), path);
+            byEndpoint.put(target.endpoint(), path);
             target.addresses().forEach(address -> byAddress.put(address, path));
         }
         routeMtus.keySet().retainAll(byName.keySet());
-        busy.retainAll(new HashSet<>(byName.values()));
+        busy.removeIf(path -> !path.equals(byName.get(path.target().name())));
         all.clear();
         all.addAll(byName.values());
         for (PathState path : all) {
@@ -165,7 +188,7 @@ public final class Prober {
             takeTurn(probes, interval, now);
         }
         for (PathState path : due(now)) {
-            probe(path, probes, interval, now);
+            probe(path, false, probes, interval, now);
         }
         schedule(now);
         return probes;
@@ -187,22 +210,47 @@ public final class Prober {
      */
     private void takeTurn(List<ProbeRequest> probes, long interval, long now) {
         nextTurnAt = now + Math.max(TURN, SAME_PEER / Math.max(1, all.size())) + 2 * minInterval;
-        for (int i = 0; i < all.size(); i++) {
-            lastTurn = (lastTurn + 1) % all.size();
-            PathState path = all.get(lastTurn);
+        boolean fullSize = now - nextFullSizeAt >= 0;
+        for (int i = 1; i <= all.size(); i++) {
+            int turn = ((fullSize ? lastFullSizeTurn : lastTurn) + i) % all.size();
+            PathState path = all.get(turn);
             if (!path.isBusy() && path.target().routed()) {
-                probe(path, probes, interval, now);
+                lastTurn = fullSize ? lastTurn : turn;
+                lastFullSizeTurn = fullSize ? turn : lastFullSizeTurn;
+                nextFullSizeAt = fullSize ? now + FULL_SIZE_TURN : nextFullSizeAt;
+                probe(path, !fullSize, probes, interval, now);
                 return;
             }
         }
     }
 
-    private void probe(PathState path, List<ProbeRequest> probes, long interval, long now) {
+    /** Asks for probes of paths with traffic. To be called every {@link Flows#INTERVAL}. */
+    public void traffic(Flows flows, long now) {
+        request(flows.unanswered(), MAX_UNANSWERED, now);
+        request(flows.answered(), MAX_ANSWERED, now);
+        schedule(now);
+    }
+
+    /** Chooses those whose last full-size probe is oldest. */
+    private void request(Set<Ipv4> endpoints, int most, long now) {
+        endpoints.stream()
+                .map(byEndpoint::get)
+                .filter(path -> path != null && !path.isBusy() && path.target().routed())
+                .sorted(Comparator.comparingLong(path -> path.fullSizeAt() - now))
+                .limit(most)
+                .forEach(path -> {
+                    path.request(now);
+                    update(path, now);
+                });
+    }
+
+    private void probe(PathState path, boolean idle, List<ProbeRequest> probes, long interval, long now) {
         if (now - allowedAt() >= 0 && probeTokens.take(now)) {
             lastProbeAt = now;
             probeNumber++;
             sentCount++;
-            probes.add(path.probe(probeNumber, now, path.isUnresponsive() ? retryDelay(interval, now) : interval));
+            probes.add(
+                    path.probe(probeNumber, idle, now, path.isUnresponsive() ? retryDelay(interval, now) : interval));
             update(path, now);
         }
     }
@@ -355,10 +403,9 @@ public final class Prober {
 
     /** A peer's first packets can arrive before this host knows it, and the guard remembers them for a minute. */
     private boolean isAdmitted(DroppedSource source) {
-        return busy.stream()
-                .map(PathState::target)
-                .anyMatch(target -> target.endpoint().equals(source.outer())
-                        && target.hop().peer().subnets().stream().anyMatch(subnet -> subnet.contains(source.inner())));
+        PathState path = byEndpoint.get(source.outer());
+        return path != null
+                && path.target().hop().peer().subnets().stream().anyMatch(subnet -> subnet.contains(source.inner()));
     }
 
     private static String reason(Target target, DroppedSource source) {
@@ -393,6 +440,16 @@ public final class Prober {
                 .map(path -> path.target().endpoint());
     }
 
+    /** The tunnel address of the peer with this node IP, if it has routes to one of these subnets. */
+    Optional<Ip> address(Ipv4 nodeIp, List<Prefix> subnets) {
+        return Optional.ofNullable(byEndpoint.get(nodeIp))
+                .filter(path -> path.target().routed())
+                .filter(path -> subnets.stream()
+                        .map(Prefix::tunnelAddress)
+                        .anyMatch(path.target().addresses()::contains))
+                .map(PathState::address);
+    }
+
     Trial inUse(NodeName peer) {
         PathState path = byName.get(peer);
         return path == null ? Trial.UNKNOWN : path.result();
@@ -413,11 +470,24 @@ public final class Prober {
         return all.stream().map(path -> path.path(now)).toList();
     }
 
+    /** The paths that are known not to be ok. */
+    List<PathStatus> troubled(long now) {
+        return all.stream()
+                .filter(path -> path.verdict(now) != PathVerdict.OK && path.verdict(now) != PathVerdict.NOT_PROBED)
+                .map(path -> path.path(now))
+                .toList();
+    }
+
     /**
      * The MTU in bytes for the routes to each peer, 0 for the tunnel's own; without peers that are not measured yet.
      */
     public Map<NodeName, Integer> routeMtus() {
         return Map.copyOf(routeMtus);
+    }
+
+    /** The MTU in bytes that the routes to a peer had at the last pass. */
+    int installedMtu(NodeName peer) {
+        return Objects.requireNonNull(byName.get(peer)).target().hop().peer().mtu();
     }
 
     /** Grows with every change of {@link #routeMtus}, except when a peer is removed. */

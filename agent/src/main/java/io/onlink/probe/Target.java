@@ -6,13 +6,15 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
 import io.onlink.route.Hop;
 import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * A peer to probe.
@@ -27,17 +29,24 @@ public record Target(Hop hop, List<Ip> addresses, boolean alive, boolean routed,
     /** The peers to probe with one family after a pass. */
     public static List<Target> after(
             ReconcileResult result, List<Advertisement> heard, PathFacts facts, Family family) {
-        Set<NodeName> alive = heard.stream().map(Advertisement::name).collect(Collectors.toSet());
+        Set<NodeName> alive = new HashSet<>(2 * heard.size());
+        heard.forEach(run -> alive.add(run.name()));
         Set<Prefix> missing = result.missing().keySet();
-        return result.hops().stream()
-                .filter(hop -> hop.family() == family)
-                .map(hop -> new Target(
-                        hop,
-                        hop.peer().subnets().stream().map(Prefix::tunnelAddress).toList(),
-                        alive.contains(hop.peer().name()),
-                        result.tunnelUp() && hop.peer().subnets().stream().noneMatch(missing::contains),
-                        facts.lacksKeys(hop.peer(), hop.way().endpoint())))
-                .toList();
+        List<Target> targets = new ArrayList<>(result.hops().size());
+        for (Hop hop : result.hops()) {
+            if (hop.family() == family) {
+                Peer peer = hop.peer();
+                List<Ip> addresses = new ArrayList<>(peer.subnets().size());
+                boolean routed = result.tunnelUp();
+                for (Prefix subnet : peer.subnets()) {
+                    addresses.add(subnet.tunnelAddress());
+                    routed &= !missing.contains(subnet);
+                }
+                boolean lacksKeys = facts.lacksKeys(peer, hop.way().endpoint());
+                targets.add(new Target(hop, List.copyOf(addresses), alive.contains(peer.name()), routed, lacksKeys));
+            }
+        }
+        return targets;
     }
 
     NodeName name() {

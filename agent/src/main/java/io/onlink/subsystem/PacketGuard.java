@@ -251,6 +251,16 @@ public final class PacketGuard implements Subsystem {
         }
     }
 
+    /** The counters of each peer by its node IP; empty if unknown. */
+    public Map<Ipv4, GuardCounts.Traffic> traffic() {
+        try {
+            return guard == null ? Map.of() : guard.counts(true).peers();
+        } catch (KernelException e) {
+            LOG.debug("cannot read the traffic of the peers: {}", e.text());
+            return Map.of();
+        }
+    }
+
     /** Sources of recently dropped packets; empty if unknown. */
     public Set<DroppedSource> droppedSources() {
         try {

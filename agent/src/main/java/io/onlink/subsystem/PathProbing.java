@@ -7,11 +7,13 @@ import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.guard.DroppedSource;
+import io.onlink.guard.GuardCounts;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
@@ -19,12 +21,14 @@ import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
+import io.onlink.probe.Flows;
 import io.onlink.probe.ProbeThread;
 import io.onlink.probe.Prober;
 import io.onlink.probe.Target;
 import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
+import io.onlink.route.LinkCounters;
 import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
@@ -63,14 +67,21 @@ public final class PathProbing implements Subsystem {
     private final PathProblems problems = new PathProblems();
     private final Job review = new Job("onlink-paths", this::review);
 
+    private final Job traffic = new Job("onlink-traffic", this::readTraffic);
+
+    private final TrafficWatch watch;
+
+    private volatile List<String> tunnels = List.of();
+
     private volatile Map<Family, ProbeThread> probers = Map.of();
     private volatile List<Advertisement> alive = List.of();
     private volatile List<Hop> hops = List.of();
     private volatile @Nullable Membership gossip;
 
-    /** The rest of the agent; {@link ProbeThread.Callbacks} explains the last three. */
+    /** The rest of the agent: the mesh keys, and the packet guard's counters by node IP. {@link ProbeThread.Callbacks} explains the last three. */
     public record Others(
             Supplier<Keyring> keys,
+            Supplier<Map<Ipv4, GuardCounts.Traffic>> counters,
             Runnable changed,
             Supplier<Set<DroppedSource>> dropped,
             Consumer<Ipv4> authenticated) {}
@@ -79,6 +90,7 @@ public final class PathProbing implements Subsystem {
         this.config = config;
         this.links = links;
         this.others = others;
+        this.watch = new TrafficWatch(others.counters, this::sentByTunnels);
         this.log = new ProblemLog(history);
     }
 
@@ -103,6 +115,9 @@ public final class PathProbing implements Subsystem {
             started.put(subnet.family(), prober);
         }
         probers = started;
+        if (!started.isEmpty()) {
+            traffic.runWithin(Flows.INTERVAL);
+        }
         sockets.tunnel(this::ask);
         sockets.handle(FrameType.HEARD, this::heardThere);
     }
@@ -186,6 +201,7 @@ public final class PathProbing implements Subsystem {
             return;
         }
         hops = result.hops();
+        tunnels = result.tunnelLinks(config.tunnel());
         int mtu = result.dump().link(config.tunnel()).map(Link::mtu).orElse(0);
         boolean allLinks = !result.dump().devices().isEmpty()
                 || result.desired().all().stream()
@@ -196,10 +212,29 @@ public final class PathProbing implements Subsystem {
         });
     }
 
+    /** Tells the probers where traffic flows. */
+    private void readTraffic() {
+        traffic.runWithin(
+                Flows.INTERVAL.plusNanos(10 * Objects.requireNonNull(gossip).overloadDelay()));
+        Flows flows = watch.read(sums -> probers.values().forEach(prober -> prober.takeSent(sums)));
+        probers.values().forEach(prober -> prober.traffic(flows));
+    }
+
+    private long sentByTunnels() {
+        try {
+            Map<String, LinkCounters> all = ProcFiles.counters();
+            return tunnels.stream()
+                    .mapToLong(link -> all.getOrDefault(link, LinkCounters.ZERO).transmitPackets())
+                    .sum();
+        } catch (KernelException e) {
+            return 0; // a scrape warns
+        }
+    }
+
     /** Runs again as long as something is wrong. */
     private void review() {
         List<PathStatus> measured = probers.values().stream()
-                .flatMap(prober -> prober.paths().stream())
+                .flatMap(prober -> prober.troubled().stream())
                 .toList();
         problems.ping(measured, alive, Objects.requireNonNull(gossip));
         log.update(problems(measured.stream()
@@ -233,7 +268,9 @@ public final class PathProbing implements Subsystem {
                 .filter(text -> !text.isEmpty())
                 .forEach(text -> all.add(Code.NO_PROBES.error(text)));
         Map<NodeName, Ipv4> endpoints = new HashMap<>();
-        hops.forEach(hop -> endpoints.put(hop.peer().name(), hop.way().endpoint()));
+        if (!paths.isEmpty()) {
+            hops.forEach(hop -> endpoints.put(hop.peer().name(), hop.way().endpoint()));
+        }
         for (PathStatus path : worst(paths)) {
             Optional.ofNullable(endpoints.get(path.peer()))
                     .flatMap(endpoint -> PathProblems.of(path, endpoint, config.pathMtu()))
@@ -287,6 +324,7 @@ public final class PathProbing implements Subsystem {
 
     @Override
     public void close() {
+        traffic.close();
         review.close();
         probers.values().forEach(ProbeThread::close);
     }

@@ -93,6 +93,16 @@ final class FakeNetwork {
         return probers[node];
     }
 
+    /** From now on one node sends traffic to the other, which answers what arrives. */
+    void traffic(int from, int to) {
+        events.add(new Event(now + Flows.INTERVAL.toNanos(), order++, from, () -> {
+            boolean broken = cut.contains(new Direction(from, to)) || cut.contains(new Direction(to, from));
+            Set<Ipv4> peer = Set.of(nodeIp(to));
+            probers[from].traffic(broken ? new Flows(Set.of(), peer) : new Flows(peer, Set.of()), now);
+            traffic(from, to);
+        }));
+    }
+
     /** Drops all packets from one node to the other. */
     void cut(int from, int to) {
         cut.add(new Direction(from, to));

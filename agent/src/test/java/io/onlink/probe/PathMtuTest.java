@@ -31,6 +31,7 @@ class PathMtuTest {
     void blackHoleIsMeasuredToTheByte(int nodes, int mtu) {
         for (int seed = 1; seed <= 20; seed++) {
             FakeNetwork network = FakeNetwork.settled(nodes, seed);
+            network.traffic(1, 2);
             network.run(Duration.ofMillis(137L * seed));
             network.blackHole(1, 2, mtu);
             network.run(WITHIN);
@@ -43,9 +44,20 @@ class PathMtuTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 10, 11})
+    void blackHoleOnAnIdlePathIsFoundAfterTenSecondsForEachPeer(int nodes) {
+        FakeNetwork network = FakeNetwork.settled(nodes, 1);
+        network.blackHole(1, 2, 1280);
+        network.run(WITHIN.plusSeconds(10L * (nodes - 1)));
+
+        assertThat(network.verdict(1, 2)).isEqualTo("black hole above 1280 bytes");
+    }
+
     @Test
     void changesOfBlackHoleAreFollowed() {
         FakeNetwork network = FakeNetwork.settled(3, 1);
+        network.traffic(1, 2);
         network.blackHole(1, 2, 1400);
         network.run(WITHIN);
         network.blackHole(1, 2, 1000);

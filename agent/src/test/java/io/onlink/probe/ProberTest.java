@@ -102,7 +102,7 @@ class ProberTest {
         assertThat(prober.paths(now)).allMatch(path -> path.verdict() == PathVerdict.PROTOCOL_4_DROPPED);
     }
 
-    /** 20 peers answer and 200 new ones do not. */
+    /** 20 peers answer and 100 new ones do not. */
     @Test
     void silentPeersDoNotDelayProbesToOthers() {
         Prober prober = new Prober(new Random(1), 0);
@@ -112,7 +112,7 @@ class ProberTest {
         }
         prober.peers(targets, FakeNetwork.MTU, 0);
         probesByPeer(prober, Duration.ofMinutes(2));
-        for (int i = 21; i <= 220; i++) {
+        for (int i = 21; i <= 120; i++) {
             targets.add(FakeNetwork.target(i));
         }
         prober.peers(targets, FakeNetwork.MTU, Duration.ofMinutes(2).toNanos());

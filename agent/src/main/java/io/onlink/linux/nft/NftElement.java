@@ -28,6 +28,7 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
     static final int PREFIX_BYTES = 40;
 
     private static final int IPV4_DIGITS = 8;
+    private static final String NO_KEY = "0".repeat(IPV4_DIGITS);
 
     static NftElement of(byte[] key, String jump) {
         return new NftElement(HexFormat.of().formatHex(key), jump, false, 0, 0);
@@ -126,15 +127,25 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
     }
 
     static NftElement decode(AttributeReader attributes) throws NetlinkException {
-        int flags = attributes.findBe32(NftUapi.NFTA_SET_ELEM_FLAGS, 0);
-        AttributeReader counter =
-                attributes.findNest(NftUapi.NFTA_SET_ELEM_EXPR).findNest(NftUapi.NFTA_EXPR_DATA);
-        return new NftElement(
-                key(attributes.findNest(NftUapi.NFTA_SET_ELEM_KEY)),
-                jump(attributes.findNest(NftUapi.NFTA_SET_ELEM_DATA)),
-                (flags & NftUapi.NFT_SET_ELEM_INTERVAL_END) != 0,
-                counted(counter, NftUapi.NFTA_COUNTER_PACKETS),
-                counted(counter, NftUapi.NFTA_COUNTER_BYTES));
+        String key = NO_KEY;
+        String jump = "";
+        int flags = 0;
+        long packets = 0;
+        long bytes = 0;
+        while (attributes.next()) {
+            switch (attributes.type()) {
+                case NftUapi.NFTA_SET_ELEM_KEY -> key = key(attributes.nest());
+                case NftUapi.NFTA_SET_ELEM_DATA -> jump = jump(attributes.nest());
+                case NftUapi.NFTA_SET_ELEM_FLAGS -> flags = attributes.be32();
+                case NftUapi.NFTA_SET_ELEM_EXPR -> {
+                    AttributeReader counter = attributes.nest().findNest(NftUapi.NFTA_EXPR_DATA);
+                    packets = counted(counter, NftUapi.NFTA_COUNTER_PACKETS);
+                    bytes = packets == 0 ? 0 : counted(counter, NftUapi.NFTA_COUNTER_BYTES);
+                }
+                default -> {}
+            }
+        }
+        return new NftElement(key, jump, (flags & NftUapi.NFT_SET_ELEM_INTERVAL_END) != 0, packets, bytes);
     }
 
     /** The chain to which a verdict jumps. Empty for other verdicts. */
