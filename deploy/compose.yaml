@@ -20,7 +20,7 @@ services:
       - /proc/sys/net:/host/proc/sys/net
     tmpfs: /run/onlink
     restart: always
-    mem_limit: 256m
+    mem_limit: 384m
 
 volumes:
   state:

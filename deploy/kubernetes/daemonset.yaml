@@ -85,7 +85,7 @@ spec:
             timeoutSeconds: 5
           resources:
             requests: {cpu: 50m, memory: 96Mi}
-            limits: {memory: 256Mi}
+            limits: {memory: 384Mi}
           securityContext:
             # Other users do not get added capabilities, and the directories of the node belong to root.
             runAsUser: 0

@@ -24,13 +24,13 @@ import io.onlink.route.ReconcileResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +50,12 @@ public final class Agent {
 
     /** How long gossip needs after a pause to hear who is alive. */
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
+
+    /** The loop's rest after a pass, for each peer: half a second with 5,000. News of that time shares the next pass. */
+    private static final Duration REST = Duration.ofNanos(100_000);
+
+    /** How much longer it is while this host may be isolated. Gossip then loses one peer after the other. */
+    private static final int ISOLATED_REST = 10;
 
     private final NodeSettings settings;
     private final Set<Ipv4> seedAddresses = new HashSet<>();
@@ -87,7 +93,8 @@ public final class Agent {
     private PeerView view = PeerView.EMPTY;
     private List<Hop> hops = List.of();
     private OptionalLong linksDueAt = OptionalLong.empty();
-    private long viewHash;
+    private long restUntil;
+    private LongSupplier viewHash = Status.STARTING.viewHash();
     private boolean wasGood;
 
     /** The tunnel's MTU after the last pass; 0 before the first. */
@@ -95,6 +102,10 @@ public final class Agent {
 
     private Set<Prefix> conflicts = Set.of();
     private @Nullable List<Advertisement> storedPeers;
+    private @Nullable Decided decided;
+
+    /** Most passes have the same claims as the one before. */
+    private record Decided(LocalConstraints here, Collection<Advertisement> claims, PeerView view) {}
 
     /** Starts with the advertisement {@code self}. A seeded random generator makes a run repeatable. */
     public Agent(NodeSettings settings, Advertisement self, AgentContext context, RandomGenerator random) {
@@ -128,9 +139,11 @@ public final class Agent {
     public boolean run() throws InterruptedException {
         pass("startup", false);
         while (true) {
+            context.events.rest(restUntil - context.clock.getAsLong());
             long now = context.clock.getAsLong();
-            long due = now + idle(now);
-            EventQueue.Batch batch = context.events.take(idle(now), pause(now));
+            long idle = idle(now);
+            long due = now + idle;
+            EventQueue.Batch batch = context.events.take(idle, pause(now));
             if (batch.leave() || batch.stop()) {
                 return batch.leave();
             }
@@ -145,7 +158,7 @@ public final class Agent {
         long now = context.clock.getAsLong();
         boolean kernelOnly = batch.kernelChanged() || batch.overrun();
         long since = batch.times().queuedAt().orElse(kernelOnly ? now : due);
-        lag.late(now, now - since);
+        lag.late(now, Math.min(now - since, now - restUntil));
     }
 
     /**
@@ -261,6 +274,7 @@ public final class Agent {
         }
         linksDueAt = result != null && result.tunnelUp() ? context.reconciler.dueAt() : OptionalLong.empty();
         long end = context.clock.getAsLong();
+        restUntil = end + REST.toNanos() * view.peers().size() * (status.guarded() > 0 ? ISOLATED_REST : 1);
         slowDownRepairs(trigger, result, end - start, end);
         PassReport report = new PassReport(
                 trigger,
@@ -300,7 +314,7 @@ public final class Agent {
         ChangeLog.members(members, departures);
         members.due(now).forEach(context.membership::ask);
         view.peers().stream()
-                .filter(peer -> departures.containsKey(peer.name()))
+                .filter(peer -> adopting && departures.containsKey(peer.name()))
                 .forEach(peer -> claimedSubnets.addAll(peer.destinations()));
         Collection<Advertisement> claims = members.claims(now);
         schedule.wants(claims);
@@ -328,7 +342,10 @@ public final class Agent {
                         List.of(settings.links().tunnel(), settings.links().bridge())),
                 reserved,
                 dump.addresses());
-        PeerView admitted = PeerView.of(here, claims);
+        if (decided == null || !decided.here.equals(here) || !decided.claims.equals(claims)) {
+            decided = new Decided(here, claims, PeerView.of(here, claims));
+        }
+        PeerView admitted = decided.view;
         if (adopting && !gossip.complete()) {
             AdoptedRoutes adopted = AdoptedRoutes.of(dump, claimedSubnets);
             adoptedHosts = adopted.hosts();
@@ -377,9 +394,12 @@ public final class Agent {
         Set<Ipv4> seeds = new HashSet<>(context.membership.seeds());
         seeds.addAll(seedAddresses);
         seeds.remove(settings.links().nodeIp());
-        Set<Ipv4> used = new HashSet<>(seedAddresses);
-        members.peers().forEach(member -> used.add(member.nodeIp()));
-        seeds.retainAll(used);
+        Set<Ipv4> unused = new HashSet<>(seeds);
+        unused.removeAll(seedAddresses);
+        if (!unused.isEmpty()) {
+            members.peers().forEach(member -> unused.remove(member.nodeIp()));
+        }
+        seeds.removeAll(unused);
         return seeds;
     }
 
@@ -435,7 +455,9 @@ public final class Agent {
                     .filter(peer -> !members.isCached(peer.name()))
                     .forEach(peer -> claimedSubnets.addAll(peer.destinations()));
         }
-        viewHash = ViewHash.of(claim.now(), now, members.lost().keySet());
+        Advertisement self = claim.now();
+        Set<NodeName> lost = members.lost().keySet();
+        viewHash = () -> ViewHash.of(self, now, lost);
         view = now;
     }
 
@@ -448,11 +470,9 @@ public final class Agent {
         if (!gossip.complete() && !keyDeleted) {
             return;
         }
-        Set<NodeName> names = new HashSet<>();
-        view.peers().forEach(peer -> names.add(peer.name()));
-        List<Advertisement> peers = members.peers().stream()
-                .filter(member -> names.contains(member.name()) && context.keyProofs.mayStore(member))
-                .sorted(Comparator.comparing(Advertisement::name))
+        List<Advertisement> peers = view.peers().stream()
+                .map(peer -> members.peer(peer.name()))
+                .filter(member -> member != null && context.keyProofs.mayStore(member))
                 .toList();
         if (!peers.equals(storedPeers) && (!peers.isEmpty() || members.left() > 0 || keyDeleted)) {
             storedPeers = peers;

@@ -114,6 +114,14 @@ public final class EventQueue {
         notifyAll();
     }
 
+    /** Lets events pile up for this time. Only a stop or a leave ends it earlier. */
+    synchronized void rest(long nanos) throws InterruptedException {
+        long start = System.nanoTime();
+        for (long left = nanos; left > 0 && !stop && !leave; left = nanos - (System.nanoTime() - start)) {
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+    }
+
     /** Waits for an event until the time is up, and takes all there are. */
     Batch take(long waitNanos) throws InterruptedException {
         return take(waitNanos, 0);

@@ -7,6 +7,7 @@ import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * State after a pass, for other threads. Immutable.
@@ -17,7 +18,7 @@ import java.util.Map;
  * @param routesInstalled of those, the routes in the kernel
  * @param guarded lost peers whose routes stay because this host may be isolated
  * @param view peers and refused claims
- * @param viewHash hash of all nodes and subnets, this node included: equal on nodes that agree
+ * @param viewHash computes the hash of all nodes and subnets, this node included: equal on nodes that agree
  * @param problems why the last pass is not finished, and what is wrong with this node's name, key or connection
  * @param cachedPeers peers that are known from the previous run only
  * @param current whether the last pass could read and write the kernel; if not, tunnel and routes are as before
@@ -30,13 +31,13 @@ public record Status(
         int routesInstalled,
         int guarded,
         PeerView view,
-        long viewHash,
+        LongSupplier viewHash,
         List<Problem> problems,
         int cachedPeers,
         boolean current,
         Map<NodeName, PeerState> lost) {
     public static final Status STARTING =
-            new Status(false, false, 0, 0, 0, PeerView.EMPTY, 0, List.of(), 0, true, Map.of());
+            new Status(false, false, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
 
     /** Whether this host can carry traffic: the tunnel is up, the view is complete and every route is installed. */
     public boolean ready() {

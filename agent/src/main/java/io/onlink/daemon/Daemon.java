@@ -47,6 +47,7 @@ import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.LoopStatus;
 import io.onlink.subsystem.Roster;
 import io.onlink.subsystem.SeedReport;
+import io.onlink.subsystem.SizeReport;
 import io.onlink.subsystem.Subsystem;
 import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.Workloads;
@@ -263,6 +264,7 @@ public final class Daemon implements ControlApi.Agent {
         GossipDriver driver = resources.add(host.node.gossip(sockets, rejoinFile, router));
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
         subsystems.add(new SeedReport(given.seeds(), nodeIp, System::nanoTime, history));
+        subsystems.add(new SizeReport(driver::isFull, history));
         Roster roster =
                 subsystems.add(new Roster(host.node.self(), ListFile.dead(given.stateDir()), InstantSource.system()));
         subsystems.add(new MeshApi(

@@ -44,8 +44,14 @@ public final class GossipDriver implements Membership {
     /** Changes within this time are reported as one, in nanoseconds. */
     private static final long BURST = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** Least time between two reports, in nanoseconds for each member: half a second with 5,000. */
+    private static final long REST = TimeUnit.MICROSECONDS.toNanos(100);
+
     /** Most addresses of the previous run that are tried besides the seeds. */
     static final int MAX_REJOIN = 50;
+
+    /** In a large mesh they are fewer, because each answers with all members. This limits the sum. */
+    static final int MAX_REJOIN_RECORDS = 10_000;
 
     /** How long the only seed tries them before it starts a mesh of its own, in seconds. */
     static final int REJOIN_SECONDS = 30;
@@ -80,6 +86,8 @@ public final class GossipDriver implements Membership {
     /** When the first change of the present report came in. */
     private long eventAt;
 
+    private long restUntil;
+    private volatile boolean full;
     private volatile long overloadDelay;
     private volatile SuspicionStats suspicions = SuspicionStats.NONE;
     private MembershipSnapshot last = MembershipSnapshot.NONE;
@@ -106,6 +114,7 @@ public final class GossipDriver implements Membership {
         this.atomix = new AtomixService(self, this::changed);
         this.reportedVersion = swim.version();
         this.eventAt = io.now();
+        this.restUntil = io.now();
     }
 
     @Override
@@ -128,7 +137,9 @@ public final class GossipDriver implements Membership {
         known.removeIf(place -> place.anyBoot().equals(settings.endpoint().anyBoot()));
         List<Contact> some = new ArrayList<>(known);
         Collections.shuffle(some, new Random(random.nextLong()));
-        rejoin = List.copyOf(some.subList(0, Math.min(MAX_REJOIN, some.size())));
+        int members = Math.max(1, Math.max(known.size(), settings.remembered().size()));
+        int most = Math.min(MAX_REJOIN, Math.max(1, MAX_REJOIN_RECORDS / members));
+        rejoin = List.copyOf(some.subList(0, Math.min(most, some.size())));
         rejoining = !rejoin.isEmpty();
         step(now -> swim.addRejoinTargets(now, known));
         contactSeeds();
@@ -215,6 +226,7 @@ public final class GossipDriver implements Membership {
         // An overloaded host collects changes for longer, because each report causes a pass.
         long collecting = eventAt + 2 * overloadDelay - io.now();
         long wait = Math.max(swim.settling(io.now()), Math.min(collecting, TimeUnit.SECONDS.toNanos(1)));
+        wait = Math.max(wait, restUntil - io.now());
         if (wait > 0) {
             var unused = io.schedule(this::update, wait);
             return;
@@ -224,7 +236,9 @@ public final class GossipDriver implements Membership {
         reportedComplete = swim.complete();
         atomix.update(swim.members());
         unansweredPings.keySet().removeIf(boot -> swim.member(boot) == null);
+        full = swim.isFull();
         report();
+        restUntil = io.now() + REST * last.alive().size();
     }
 
     /** A suspected peer may be declared dead soon: its host is asked now. Under overload, most suspicions are wrong. */
@@ -255,7 +269,10 @@ public final class GossipDriver implements Membership {
             step(now -> swim.setComplete());
         }
         MembershipSnapshot now = SnapshotBuilder.of(
-                atomix.members(), Set.copyOf(swim.departed()), last.complete() || swim.complete() || alone);
+                atomix.members(),
+                Set.copyOf(swim.departed()),
+                last.complete() || swim.complete() || alone,
+                last.alive());
         if (!now.equals(last)) {
             last = now;
             listener.gossip(now, eventAt);
@@ -311,6 +328,11 @@ public final class GossipDriver implements Membership {
     @Override
     public long overloadDelay() {
         return overloadDelay;
+    }
+
+    /** Whether gossip ignores new members, because it has no room for them. */
+    public boolean isFull() {
+        return full;
     }
 
     /** What the protocol counts. */

@@ -5,7 +5,9 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 
@@ -21,8 +23,11 @@ final class SnapshotBuilder {
     /**
      * Builds a snapshot without this node. It may contain several agents with the same name; {@code mesh} decides
      * between them.
+     *
+     * @param before the live members of the last snapshot. Their order saves most of the sorting
      */
-    static MembershipSnapshot of(Collection<Member> members, Set<Long> left, boolean complete) {
+    static MembershipSnapshot of(
+            Collection<Member> members, Set<Long> left, boolean complete, List<Advertisement> before) {
         List<Advertisement> alive = new ArrayList<>();
         List<Advertisement> doubtful = new ArrayList<>();
         List<MembershipSnapshot.Malformed> malformed = new ArrayList<>();
@@ -38,9 +43,18 @@ final class SnapshotBuilder {
         }
         doubtful.removeIf(run -> hasMoved(run, alive));
         alive.addAll(doubtful);
-        alive.sort(BY_NAME);
+        Set<Advertisement> added = Collections.newSetFromMap(new IdentityHashMap<>(alive.size()));
+        added.addAll(alive);
+        List<Advertisement> sorted = new ArrayList<>(alive.size());
+        for (Advertisement run : before) {
+            if (added.remove(run)) {
+                sorted.add(run);
+            }
+        }
+        sorted.addAll(added);
+        sorted.sort(BY_NAME);
         malformed.sort((a, b) -> a.member().compareTo(b.member()));
-        return new MembershipSnapshot(alive, left, malformed, complete);
+        return new MembershipSnapshot(sorted, left, malformed, complete);
     }
 
     /**

@@ -2,6 +2,8 @@ package io.onlink.guard;
 
 import io.onlink.guard.GuardChange.Rewrite;
 import io.onlink.guard.GuardChange.Update;
+import java.util.Iterator;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -19,7 +21,7 @@ public final class GuardDiff {
         }
         // The union is minimal again: a new prefix replaces installed ones that it covers, because elements must not
         // overlap.
-        GuardTable both = GuardTable.of(
+        GuardTable both = new GuardTable(
                 union(installed.table().pairs(), desired.pairs()),
                 union(installed.table().own(), desired.own()));
         return narrow(installed.table(), both);
@@ -41,19 +43,34 @@ public final class GuardDiff {
         }
         Update update = (Update) change;
         return new GuardTable(
-                union(minus(installed.pairs(), update.removePairs()), update.addPairs()),
-                union(minus(installed.own(), update.removeOwn()), update.addOwn()));
+                changed(installed.pairs(), update.removePairs(), update.addPairs()),
+                changed(installed.own(), update.removeOwn(), update.addOwn()));
     }
 
+    /** Walks both sets once. Most have the same elements. */
     private static <T extends Comparable<T>> SortedSet<T> minus(SortedSet<T> all, SortedSet<T> removed) {
-        SortedSet<T> rest = new TreeSet<>(all);
-        rest.removeAll(removed);
+        SortedSet<T> rest = new TreeSet<>();
+        Iterator<T> others = removed.iterator();
+        T other = null;
+        for (T element : all) {
+            while ((other == null || other.compareTo(element) < 0) && others.hasNext()) {
+                other = others.next();
+            }
+            if (other == null || other.compareTo(element) != 0) {
+                rest.add(element);
+            }
+        }
         return rest;
     }
 
     private static <T extends Comparable<T>> SortedSet<T> union(SortedSet<T> one, SortedSet<T> other) {
-        SortedSet<T> both = new TreeSet<>(one);
-        both.addAll(other);
-        return both;
+        return changed(one, Set.of(), minus(other, one));
+    }
+
+    private static <T> SortedSet<T> changed(SortedSet<T> all, Set<T> removed, SortedSet<T> added) {
+        SortedSet<T> result = new TreeSet<>(all);
+        removed.forEach(result::remove);
+        result.addAll(added);
+        return result;
     }
 }

@@ -57,10 +57,13 @@ public record GuardTable(SortedSet<AllowedSource> pairs, SortedSet<Prefix> own) 
 
     /** In sorted order a prefix comes after the one that covers it, with only other covered ones between them. */
     static <T> SortedSet<T> minimal(SortedSet<T> all, BiPredicate<T, T> covers) {
-        TreeSet<T> minimal = new TreeSet<>();
+        SortedSet<T> minimal = new TreeSet<>(all);
+        T last = null;
         for (T element : all) {
-            if (minimal.isEmpty() || !covers.test(minimal.last(), element)) {
-                minimal.add(element);
+            if (last != null && covers.test(last, element)) {
+                minimal.remove(element);
+            } else {
+                last = element;
             }
         }
         return minimal;

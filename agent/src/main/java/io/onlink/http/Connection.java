@@ -3,12 +3,16 @@ package io.onlink.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -44,12 +48,14 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     private final Router router;
+    private final Unread unread;
     private Phase phase = Phase.IDLE;
     private @Nullable HttpRequest request;
     private int bodyBytes;
     private @Nullable Future<?> deadline;
 
-    private Connection(Router router) {
+    private Connection(Router router, Unread unread) {
+        this.unread = unread;
         this.router = router;
     }
 
@@ -65,8 +71,8 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     /** Fills the pipeline of an accepted channel. */
-    static void open(ChannelPipeline pipeline, Router router) {
-        Connection connection = new Connection(router);
+    static void open(ChannelPipeline pipeline, Router router, Unread unread) {
+        Connection connection = new Connection(router, unread);
         pipeline.addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext ctx, Object bytes) {
@@ -159,6 +165,11 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void send(ChannelHandlerContext ctx, Response response, boolean keepAlive) {
         FullHttpResponse message = encode(response);
+        int length = message.content().readableBytes();
+        if (!unread.add(length)) {
+            refuse(ctx, 503, "Other clients have not read their long responses yet; try again.");
+            return;
+        }
         if (response.status() == 405 && request != null) {
             message.headers().set(HttpHeaderNames.ALLOW, router.allowed(request.uri()));
         }
@@ -167,7 +178,8 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         phase = keepAlive ? Phase.ANSWERING : Phase.CLOSING;
         request = null;
         await(ctx, Limits.REQUEST, ctx::close);
-        EventLoops.onDone(ctx.writeAndFlush(message), written -> {
+        EventLoops.onDone(write(ctx, message), written -> {
+            unread.remove(length);
             if (!written.isSuccess()) {
                 ctx.close();
             } else if (keepAlive) {
@@ -177,6 +189,15 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
                 contain(ctx.channel(), () -> finish(ctx));
             }
         });
+    }
+
+    private static ChannelFuture write(ChannelHandlerContext ctx, FullHttpResponse message) {
+        ByteBuf body = message.content();
+        ctx.write(new DefaultHttpResponse(message.protocolVersion(), message.status(), message.headers()));
+        while (body.readableBytes() > Limits.WRITE) {
+            ctx.write(new DefaultHttpContent(body.readRetainedSlice(Limits.WRITE)));
+        }
+        return ctx.writeAndFlush(new DefaultLastHttpContent(body));
     }
 
     static FullHttpResponse encode(Response response) {

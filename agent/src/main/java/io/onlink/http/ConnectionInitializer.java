@@ -11,6 +11,7 @@ import io.onlink.thread.EventLoops;
 final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final Router router;
     private final ChannelGroup clients;
+    private final Unread unread = new Unread();
     private int open;
 
     ConnectionInitializer(Router router, ChannelGroup clients) {
@@ -35,7 +36,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         }
         open++;
         EventLoops.onDone(channel.closeFuture(), closed -> open--);
-        Connection.open(channel.pipeline(), router);
+        Connection.open(channel.pipeline(), router, unread);
     }
 
     @Override

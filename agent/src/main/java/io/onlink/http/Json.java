@@ -12,17 +12,33 @@ public final class Json {
 
     /** The text of a map, list, number, boolean or null. Anything else becomes a string. */
     public static String text(@Nullable Object value) {
+        StringBuilder out = new StringBuilder();
+        write(value, out);
+        return out.toString();
+    }
+
+    private static void write(@Nullable Object value, StringBuilder out) {
+        String comma = "";
         if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> quoted(entry.getKey().toString()) + ":" + text(entry.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
+            out.append('{');
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                quote(entry.getKey().toString(), out.append(comma));
+                write(entry.getValue(), out.append(':'));
+                comma = ",";
+            }
+            out.append('}');
+        } else if (value instanceof List<?> list) {
+            out.append('[');
+            for (Object element : list) {
+                write(element, out.append(comma));
+                comma = ",";
+            }
+            out.append(']');
+        } else if (value == null || value instanceof Number || value instanceof Boolean) {
+            out.append(value);
+        } else {
+            quote(value.toString(), out);
         }
-        if (value instanceof List<?> list) {
-            return list.stream().map(Json::text).collect(Collectors.joining(",", "[", "]"));
-        }
-        return value == null || value instanceof Number || value instanceof Boolean
-                ? String.valueOf(value)
-                : quoted(value.toString());
     }
 
     /** An array with one element a line, so that a terminal can show it. */
@@ -39,8 +55,8 @@ public final class Json {
         return object;
     }
 
-    private static String quoted(String text) {
-        StringBuilder out = new StringBuilder("\"");
+    private static void quote(String text, StringBuilder out) {
+        out.append('"');
         text.chars().forEach(c -> {
             if (c == '"' || c == '\\') {
                 out.append('\\').append((char) c);
@@ -50,6 +66,6 @@ public final class Json {
                 out.append((char) c);
             }
         });
-        return out.append('"').toString();
+        out.append('"');
     }
 }

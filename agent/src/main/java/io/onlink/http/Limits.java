@@ -19,6 +19,12 @@ final class Limits {
     /** Open connections per listener, so that TCP clients cannot block the unix socket. */
     static final int CONNECTIONS = 64;
 
+    /** Bytes of a listener's responses that clients have not read yet. Beyond it, long responses are replaced by 503. */
+    static final int UNREAD = 4 << 20;
+
+    /** Bytes written to a socket at once; Java copies them to memory outside the heap. Shorter responses are always sent. */
+    static final int WRITE = 64 * 1024;
+
     /** Time to receive a request, then 408. Also the time to send a response. */
     static final Duration REQUEST = Duration.ofSeconds(5);
 

@@ -95,7 +95,7 @@ public record Ipv4(int bits) implements Ip {
 
     @Override
     public int hashCode() {
-        return bits;
+        return bits * 0x9e3779b9;
     }
 
     @Override

@@ -55,6 +55,9 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
 
     /** Whether the address is in this prefix. */
     public boolean contains(Ip address) {
+        if (base instanceof Ipv4 own && address instanceof Ipv4 other) {
+            return Integer.numberOfLeadingZeros(own.bits() ^ other.bits()) >= length;
+        }
         return address.family() == family() && address.lowest(length).equals(base);
     }
 
@@ -109,7 +112,10 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
 
     @Override
     public int compareTo(Prefix other) {
-        int bases = base.compareTo(other.base);
+        // Most of a pass in a large mesh compares IPv4 prefixes, and calls through Ip are slow.
+        int bases = base instanceof Ipv4 own && other.base instanceof Ipv4 theirs
+                ? Integer.compareUnsigned(own.bits(), theirs.bits())
+                : base.compareTo(other.base);
         return bases != 0 ? bases : Integer.compare(length, other.length);
     }
 

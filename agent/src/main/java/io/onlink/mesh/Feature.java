@@ -1,7 +1,11 @@
 package io.onlink.mesh;
 
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Something that a node advertises to its peers. Its bit in the advertisement never changes. */
 public enum Feature {
@@ -26,6 +30,11 @@ public enum Feature {
     /** It answers requests for its status, and says where it serves metrics. */
     REPORTS(9);
 
+    private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
+
+    /** Thousands of nodes have the same features. */
+    private static final Map<Integer, Set<Feature>> SETS = new ConcurrentHashMap<>();
+
     private final int mask;
 
     Feature(int bit) {
@@ -43,8 +52,10 @@ public enum Feature {
 
     /** The features of an advertisement. Unknown bits are ignored. */
     public static Set<Feature> decode(int bits) {
-        Set<Feature> features = EnumSet.allOf(Feature.class);
-        features.removeIf(feature -> (bits & feature.mask) == 0);
-        return features;
+        return SETS.computeIfAbsent(
+                bits & KNOWN,
+                known -> Stream.of(values())
+                        .filter(feature -> (known & feature.mask) != 0)
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 }

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ public final class MemberTable {
     /** A question without a result after this time is asked again. Questions end by themselves within 5 s. */
     static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-    /** How long cached peers have to be heard by gossip before their hosts are asked. */
+    /** How long cached peers have to be heard by gossip before their hosts are asked. Each thousand of them adds a second. */
     static final Duration GRACE = Duration.ofSeconds(5);
 
     /** With fewer peers than this, silence is enough to remove one: no other peer may be left to hear. */
@@ -44,8 +45,13 @@ public final class MemberTable {
     /** Most departed nodes whose subnets are remembered. */
     private static final int MAX_FORMER = 1000;
 
-    /** Most hosts asked in a {@link #PERIOD}. Each question opens up to five sockets. */
-    static final int MAX_ASKED = 256;
+    /** Most hosts asked in a {@link #ROUND}. Each question opens up to six sockets, and larger bursts would delay gossip. */
+    static final int MAX_ASKED = 100;
+
+    /** The same for hosts that are asked again while this host may be isolated. One answer is enough to end that. */
+    static final int MAX_ASKED_ALONE = 5;
+
+    static final Duration ROUND = Duration.ofMillis(625);
 
     /**
      * The settings that the rule depends on.
@@ -79,6 +85,9 @@ public final class MemberTable {
 
         OptionalLong askedAt = OptionalLong.empty();
 
+        /** The number of the last question to its host; 0 before the first. */
+        long turn;
+
         /** Whether the peer is known only from the previous run. */
         boolean cached;
 
@@ -92,7 +101,10 @@ public final class MemberTable {
 
     private final Policy policy;
     private final KeyProofs proofs;
-    private final Map<NodeName, Entry> entries = new HashMap<>();
+
+    /** Mostly in the order of names, as gossip reports them. That saves sorting. */
+    private final Map<NodeName, Entry> entries = new LinkedHashMap<>();
+
     private final List<Advertisement> refused = new ArrayList<>();
 
     /** Subnets of nodes that are gone or have restarted without any. */
@@ -114,6 +126,16 @@ public final class MemberTable {
     private OptionalLong lastAnswerAt = OptionalLong.empty();
     private @Nullable NodeName lastAnswerOf;
     private int left;
+    private long turns;
+
+    /** Whether nothing was heard since the last question that left a peer isolated. */
+    private boolean alone;
+
+    /** Each question moves this time by its share of a {@link #ROUND}. It may be one round ahead. */
+    private OptionalLong usedUntil = OptionalLong.empty();
+
+    /** Whether due hosts wait for {@link #usedUntil}. */
+    private boolean waiting;
 
     /** When this host was last unable to hear proofs of keys. {@link KeyProofs#GRACE} begins again then. */
     private OptionalLong interruptedAt = OptionalLong.empty();
@@ -135,7 +157,7 @@ public final class MemberTable {
             Entry entry = new Entry(peer);
             entry.cached = true;
             lose(entry, now);
-            entry.askAt = now + GRACE.toNanos();
+            entry.askAt = now + GRACE.plusSeconds(peers.size() / 1000).toNanos();
             entries.put(peer.name(), entry);
             proofs.restored(peer);
         }
@@ -152,19 +174,20 @@ public final class MemberTable {
         namesakes = names.others();
         alive.values().forEach(this::hear);
         noteEndedSearches(heard);
-        Map<Ipv4, NodeName> places = new HashMap<>();
-        alive.values().forEach(one -> places.put(one.nodeIp(), one.name()));
-        for (Entry entry : List.copyOf(entries.values())) {
-            NodeName name = entry.advertisement.name();
-            if (alive.containsKey(name)) {
-                continue;
-            }
+        List<Entry> unheard = entries.values().stream()
+                .filter(entry -> !alive.containsKey(entry.advertisement.name()))
+                .toList();
+        Set<Ipv4> places = new HashSet<>();
+        if (!unheard.isEmpty()) {
+            alive.values().forEach(one -> places.add(one.nodeIp()));
+        }
+        for (Entry entry : unheard) {
             if (entry.state == PeerState.ALIVE) {
                 lose(entry, now);
             }
             if (ended.contains(entry.advertisement.boot())) {
                 remove(entry, Departure.Cause.LEFT, now);
-            } else if (places.containsKey(entry.advertisement.nodeIp())) {
+            } else if (places.contains(entry.advertisement.nodeIp())) {
                 remove(entry, Departure.Cause.REPLACED, entry.lostAt);
             }
         }
@@ -221,6 +244,7 @@ public final class MemberTable {
         }
         boolean unrankedRestart = heard.seniority() == 0 && before.seniority() != 0 && heard.isRunOf(before);
         entry.advertisement = unrankedRestart ? heard.ranked(heard.generation(), before.seniority()) : heard;
+        alone &= entry.state == PeerState.ALIVE;
         entry.state = PeerState.ALIVE;
         entry.askedAt = OptionalLong.empty();
         entry.heldSince = OptionalLong.empty();
@@ -232,6 +256,7 @@ public final class MemberTable {
         entry.lostAt = now;
         entry.answeredAt = now;
         entry.askAt = now;
+        entry.turn = 0;
     }
 
     private void remove(Entry entry, Departure.Cause cause, long since) {
@@ -304,24 +329,29 @@ public final class MemberTable {
     public List<Advertisement> due(long now) {
         List<Entry> due = entries.values().stream()
                 .filter(entry -> entry.state != PeerState.ALIVE && nextAsk(entry) - now <= 0)
-                .sorted(Comparator.comparingLong(entry -> entry.askAt - now))
+                .sorted(Comparator.comparingLong(entry -> entry.turn))
                 .toList();
-        long next = now + PERIOD.toNanos();
-        List<Entry> asked = due.subList(0, Math.min(MAX_ASKED, due.size()));
-        asked.forEach(entry -> {
+        if (due.isEmpty()) {
+            return List.of();
+        }
+        long used = Math.max(0, usedUntil.orElse(now) - now);
+        List<Entry> asked = new ArrayList<>();
+        for (Iterator<Entry> next = due.iterator(); next.hasNext() && used < ROUND.toNanos(); ) {
+            Entry entry = next.next();
+            used += ROUND.toNanos() / (alone && entry.state == PeerState.ISOLATED ? MAX_ASKED_ALONE : MAX_ASKED);
             entry.askedAt = OptionalLong.of(now);
-            entry.askAt = next;
-        });
-        // Those that have to wait are first in the next period.
-        due.subList(asked.size(), due.size()).forEach(entry -> {
-            entry.askedAt = OptionalLong.empty();
-            entry.askAt = next - 1;
-        });
+            entry.askAt = now + PERIOD.toNanos();
+            entry.turn = ++turns;
+            asked.add(entry);
+        }
+        usedUntil = OptionalLong.of(now + used);
+        waiting = asked.size() < due.size();
         return asked.stream().map(entry -> entry.advertisement).toList();
     }
 
-    private static long nextAsk(Entry entry) {
-        return entry.askedAt.isPresent() ? entry.askedAt.getAsLong() + TIMEOUT.toNanos() : entry.askAt;
+    private long nextAsk(Entry entry) {
+        long own = entry.askedAt.isPresent() ? entry.askedAt.getAsLong() + TIMEOUT.toNanos() : entry.askAt;
+        return waiting && usedUntil.orElse(own) - own > 0 ? usedUntil.getAsLong() : own;
     }
 
     /**
@@ -339,6 +369,11 @@ public final class MemberTable {
                 && lastAnswerAt.getAsLong() - entry.askedAt.getAsLong() >= 0;
         PeerState before = entry.state;
         entry.state = PeerState.after(answer, !keepsRoutesAlone() || othersAnswer);
+        // A busy host fails to ask too. It still hears gossip.
+        alone = entry.state == PeerState.ISOLATED
+                && (alone
+                        || answer != Reachability.NOT_ASKED
+                        || entries.values().stream().noneMatch(other -> other.state == PeerState.ALIVE));
         entry.askedAt = OptionalLong.empty();
         if (entry.state != PeerState.GONE && !checkKey(entry, now)) {
             remove(entry, Departure.Cause.EXPELLED, now);
@@ -468,6 +503,12 @@ public final class MemberTable {
         Map<NodeName, Departure> all = Map.copyOf(departures);
         departures.clear();
         return all;
+    }
+
+    /** The advertisement of a peer; null if it is not in the table. */
+    public @Nullable Advertisement peer(NodeName name) {
+        Entry entry = entries.get(name);
+        return entry == null ? null : entry.advertisement;
     }
 
     /** The advertisements of all peers in the table. */

@@ -35,6 +35,17 @@ public record NodeName(String text) implements Comparable<NodeName> {
         return text.compareTo(other.text);
     }
 
+    // Explicit because names are hash keys in every pass. Numbered names would form long runs in Map.copyOf.
+    @Override
+    public int hashCode() {
+        return text.hashCode() * 0x9e3779b9;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof NodeName name && name.text.equals(text);
+    }
+
     @Override
     public String toString() {
         return text;

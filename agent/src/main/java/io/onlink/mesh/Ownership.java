@@ -7,11 +7,12 @@ import io.onlink.mesh.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * by name if it is equal. The first claim to an address keeps it, whether as a node IP or as part of a subnet. So a newer
  * claim can neither take over a subnet, nor split or cover it, nor make it unusable by placing a node IP in it.
  *
- * @param owners the nodes with a valid node IP, and the subnets that each owns, perhaps none
+ * @param owners the nodes with a valid node IP, and the subnets that each owns, perhaps none; ordered by name
  * @param rejections the claims, or parts of claims, that lost or are invalid
  */
-record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
+record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) {
     static final Comparator<Advertisement> BY_SENIORITY = (a, b) -> {
         int order = Long.compareUnsigned(a.seniority() - 1, b.seniority() - 1); // 0 (not ranked) becomes the highest
         return order != 0 ? order : a.name().compareTo(b.name());
@@ -44,7 +45,7 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
         private final ClaimPolicy rules;
         private final Set<Prefix> mine;
         private final List<Rejection> rejections = new ArrayList<>();
-        private final SortedMap<NodeName, Peer> owners = new TreeMap<>();
+        private final Map<NodeName, Peer> owners = new HashMap<>();
         private final TreeMap<Prefix, NodeName> subnetOwners = new TreeMap<>();
         private final TreeMap<Ip, NodeName> nodeIps = new TreeMap<>();
 
@@ -55,9 +56,13 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
 
         Ownership decide(Collection<Advertisement> claims) {
             int seen = 0;
-            for (Advertisement claim : validClaims(claims)) {
+            List<Advertisement> valid = validClaims(claims);
+            for (Advertisement claim : valid.stream().sorted(BY_SENIORITY).toList()) {
                 if (seen++ > PeerView.MAX_MEMBERS) {
-                    reject(claim, Reason.TOO_MANY, "there are more than " + PeerView.MAX_MEMBERS + " members");
+                    reject(
+                            claim,
+                            Reason.TOO_MANY,
+                            "the mesh is full: a host can have " + PeerView.MAX_MEMBERS + " peers");
                 } else if (claimNodeIp(claim)) {
                     List<Prefix> subnets = new ArrayList<>(claim.subnets());
                     subnets.removeIf(subnet -> !claimSubnet(claim, subnet));
@@ -73,10 +78,16 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
                                     List.of()));
                 }
             }
-            return new Ownership(owners, rejections);
+            Map<NodeName, Peer> byName = new LinkedHashMap<>(2 * owners.size());
+            valid.stream()
+                    .map(claim -> owners.get(claim.name()))
+                    .filter(Objects::nonNull)
+                    .sorted(Comparator.comparing(Peer::name))
+                    .forEach(owner -> byName.put(owner.name(), owner));
+            return new Ownership(byName, rejections);
         }
 
-        /** The valid claim that counts for each name, in order of seniority. */
+        /** The valid claim that counts for each name. */
         private List<Advertisement> validClaims(Collection<Advertisement> claims) {
             List<Advertisement> valid = new ArrayList<>();
             for (Advertisement claim : claims) {
@@ -96,12 +107,12 @@ record Ownership(SortedMap<NodeName, Peer> owners, List<Rejection> rejections) {
                         "two hosts have this name, " + keeper.nodeIp() + " and " + other.nodeIp()
                                 + "; only the first is used. Give the other one another --node-name");
             }
-            return names.keepers().values().stream().sorted(BY_SENIORITY).toList();
+            return List.copyOf(names.keepers().values());
         }
 
         private boolean claimNodeIp(Advertisement claim) {
-            Map.Entry<Prefix, NodeName> around = overlapping(Prefix.of(claim.nodeIp(), 32));
-            if (around != null) {
+            Map.Entry<Prefix, NodeName> around = subnetOwners.floorEntry(new Prefix(claim.nodeIp(), 32));
+            if (around != null && around.getKey().contains(claim.nodeIp())) {
                 String text = "node IP " + claim.nodeIp() + " is inside " + claimedFirst(around);
                 return reject(claim, Reason.NODE_IP, text);
             }

@@ -24,6 +24,17 @@ public final class RecentDuplicates {
         static Host of(Advertisement one) {
             return new Host(one.name(), one.nodeIp());
         }
+
+        // Explicit because a record's generated methods are slow, and each snapshot hashes every host.
+        @Override
+        public int hashCode() {
+            return name.hashCode() + nodeIp.hashCode();
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Host host && host.name.equals(name) && host.nodeIp.equals(nodeIp);
+        }
     }
 
     private final Host self;

@@ -1,6 +1,7 @@
 package io.onlink.observe;
 
 import io.onlink.agent.PassReport;
+import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Departure;
 import io.onlink.mesh.NodeName;
@@ -13,6 +14,7 @@ import io.onlink.route.Change;
 import io.onlink.route.Hop;
 import io.onlink.route.LinkPlan;
 import io.onlink.route.Route;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,12 +23,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns pass reports into entries of {@code onlink history}. One thread. */
 public final class HistoryRecorder {
     /** Entries of one kind from one pass. The rest is recorded as a number, so that the history is not flushed. */
     private static final int MAX_ENTRIES = 16;
+
+    /** The same for peers that join, as all do at the start. */
+    static final int MAX_JOINED = 100;
 
     private final History history;
     private final ChangeAttribution attribution;
@@ -74,9 +80,20 @@ public final class HistoryRecorder {
     }
 
     private void peers(PeerView view) {
-        Map<NodeName, Peer> now = new LinkedHashMap<>();
-        view.peers().forEach(peer -> now.put(peer.name(), peer));
-        now.forEach((name, peer) -> compare(peers.get(name), peer));
+        Map<NodeName, Peer> now = new LinkedHashMap<>(2 * view.peers().size());
+        int joined = 0;
+        for (Peer peer : view.peers()) {
+            now.put(peer.name(), peer);
+            Peer before = peers.get(peer.name());
+            joined += before == null ? 1 : 0;
+            if (before != null || joined <= MAX_JOINED) {
+                compare(before, peer);
+            }
+        }
+        if (joined > MAX_JOINED) {
+            String more = Integer.toString(joined - MAX_JOINED);
+            history.addAndLog(What.JOINED, "", "and " + more + " more peers joined", Map.of("more", more));
+        }
         peers.forEach((name, peer) -> {
             if (!now.containsKey(name)) {
                 gone(peer, departed.get(name), view);
@@ -87,7 +104,8 @@ public final class HistoryRecorder {
     }
 
     private void carriers(List<Hop> now) {
-        if (now.equals(hops)) {
+        if (hasOneCarrier(hops, now)) {
+            hops = now;
             return;
         }
         Map<List<?>, String> before = new HashMap<>();
@@ -107,6 +125,15 @@ public final class HistoryRecorder {
             }
         }
         hops = now;
+    }
+
+    private static boolean hasOneCarrier(List<Hop> before, List<Hop> now) {
+        Map<Family, String> carriers = new EnumMap<>(Family.class);
+        return Stream.concat(before.stream(), now.stream())
+                .allMatch(hop -> hop.way()
+                        .name()
+                        .equals(carriers.computeIfAbsent(
+                                hop.family(), any -> hop.way().name())));
     }
 
     private void compare(@Nullable Peer before, Peer now) {

@@ -14,6 +14,7 @@ import io.onlink.route.Link;
 import io.onlink.route.ReconcileResult;
 import java.time.InstantSource;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Turns pass reports into metrics. Any thread. */
 public final class PassMetrics implements Source {
@@ -24,7 +25,7 @@ public final class PassMetrics implements Source {
     /** Counters, and gauges that keep their last value while the kernel cannot be read. */
     private final Readings kept = new Readings();
 
-    private Set<NodeName> routed = Set.of();
+    private Supplier<Set<NodeName>> routed = Set::of;
     private Status status = Status.STARTING;
     private PassReport.Members members = new PassReport.Members(0, 0, 0, 0);
 
@@ -59,7 +60,7 @@ public final class PassMetrics implements Source {
             kept.set(Metric.ROUTE_CONFLICTS, conflicts, "foreign_proto");
             kept.set(
                     Metric.TUNNEL_MTU, result.dump().link(tunnel).map(Link::mtu).orElse(0));
-            routed = report.routedPeers();
+            routed = report::routedPeers;
             metrics.peers(result.view().peers());
         }
     }
@@ -86,7 +87,10 @@ public final class PassMetrics implements Source {
         to.set(Metric.MEMBERS, members.left(), "left");
         to.set(Metric.MEMBERS_GUARDED, members.guarded());
         to.set(Metric.MEMBERS_REMEMBERED, status.cachedPeers());
-        to.set(Metric.MEMBERSHIP_VIEW_INFO, 1, String.format("%016x", status.viewHash()));
+        to.set(
+                Metric.MEMBERSHIP_VIEW_INFO,
+                1,
+                String.format("%016x", status.viewHash().getAsLong()));
         to.set(Metric.ROUTES_DESIRED, status.routesDesired());
         to.set(Metric.ROUTES_INSTALLED, status.routesInstalled());
         to.set(Metric.TUNNEL_UP, status.tunnelUp() ? 1 : 0);
@@ -94,10 +98,11 @@ public final class PassMetrics implements Source {
                 .rejections()
                 .forEach(claim ->
                         to.add(Metric.CLAIMS_REJECTED, 1, claim.reason().label()));
+        Set<NodeName> installed = to.peers().isEmpty() ? Set.of() : routed.get();
         for (Peer peer : to.peers()) {
             to.set(
                     Metric.PEER_ROUTE_INSTALLED,
-                    routed.contains(peer.name()) ? 1 : 0,
+                    installed.contains(peer.name()) ? 1 : 0,
                     peer.name().text());
         }
     }

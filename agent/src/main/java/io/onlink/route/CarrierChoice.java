@@ -70,14 +70,15 @@ final class CarrierChoice {
 
     /** Until it is measured again, a reduced MTU stays, corrected for the overhead of another carrier. */
     private static int inheritedMtu(Route installed, Way way, List<Way> ways) {
+        if (installed.mtu() == 0) {
+            return 0;
+        }
         int before = ways.stream()
                 .filter(one -> one.via().link().equals(installed.via().link()))
                 .mapToInt(one -> one.carrier().format().overhead())
                 .findFirst()
                 .orElse(0);
-        return installed.mtu() == 0
-                ? 0
-                : installed.mtu() + before - way.carrier().format().overhead();
+        return installed.mtu() + before - way.carrier().format().overhead();
     }
 
     /** The ways whose links exist as desired, and only the first for each format. */

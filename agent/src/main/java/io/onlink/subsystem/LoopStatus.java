@@ -108,6 +108,12 @@ public final class LoopStatus implements Subsystem {
     }
 
     private Problem refused(Rejection claim) {
+        if (claim.reason() == Rejection.Reason.TOO_MANY) {
+            return (claim.member().equals(name) ? Code.OWN_CLAIM : Code.CLAIM)
+                    .error(claim.member() + " gets no routes, because " + claim.text())
+                    .about(claim.member())
+                    .advise("remove hosts, or split the mesh");
+        }
         if (claim.member().equals(name) && claim.reason() != Rejection.Reason.OWN_NAME) {
             Problem own = Code.OWN_CLAIM.error("the claim of this host is refused: " + claim.text());
             return auto && claim.reason() != Rejection.Reason.NODE_IP

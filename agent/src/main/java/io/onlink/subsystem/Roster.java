@@ -69,12 +69,19 @@ public final class Roster implements Subsystem {
                         node.nodeIp(),
                         Member.of(node, Member.Kind.DEAD).httpPort(),
                         now));
-        Set<Object> used = new HashSet<>(List.of(self.name(), self.nodeIp()));
-        news.known().forEach(node -> Collections.addAll(used, node.name(), node.nodeIp()));
-        return Stream.concat(
+        List<DeadHost> dead = Stream.concat(
                         died,
                         known.dead.stream().filter(host -> !news.departed().containsKey(host.name())))
-                .filter(host -> host.isListed(now) && !used.contains(host.name()) && !used.contains(host.nodeIp()))
+                .toList();
+        Set<Object> unused = new HashSet<>();
+        dead.forEach(host -> Collections.addAll(unused, host.name(), host.nodeIp()));
+        unused.removeAll(List.of(self.name(), self.nodeIp()));
+        for (Advertisement node : news.known()) {
+            unused.remove(node.name());
+            unused.remove(node.nodeIp());
+        }
+        return dead.stream()
+                .filter(host -> host.isListed(now) && unused.contains(host.name()) && unused.contains(host.nodeIp()))
                 .limit(PeerView.MAX_MEMBERS)
                 .toList();
     }

@@ -231,7 +231,7 @@ class AgentTest {
                 Set.of(),
                 Set.of());
         PeerView there = PeerView.of(atB, Claims.of("a 172.16.165.33 10.42.1.0/24\nc 172.16.168.113 10.42.3.0/24"));
-        assertThat(status().viewHash()).isEqualTo(ViewHash.of(b, there, Set.of()));
+        assertThat(status().viewHash().getAsLong()).isEqualTo(ViewHash.of(b, there, Set.of()));
     }
 
     @Test

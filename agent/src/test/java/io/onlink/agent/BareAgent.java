@@ -173,7 +173,7 @@ public final class BareAgent {
     /** Hash of its view; 0 before the first pass. */
     public long viewHash() {
         PassReport report = last;
-        return report == null ? 0 : report.status().viewHash();
+        return report == null ? 0 : report.status().viewHash().getAsLong();
     }
 
     /** Lost peers whose routes stay because this host may be isolated. */

@@ -25,7 +25,7 @@ class StatusTest {
     })
     void readyNeedsTunnelViewAndRoutes(boolean tunnel, boolean view, int desired, int installed, boolean ready) {
         Status status =
-                new Status(tunnel, view, desired, installed, 0, PeerView.EMPTY, 0, List.of(), 0, true, Map.of());
+                new Status(tunnel, view, desired, installed, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
         assertThat(status.ready()).isEqualTo(ready);
     }
 
@@ -40,7 +40,7 @@ class StatusTest {
                 1,
                 0,
                 view,
-                0,
+                () -> 0,
                 List.of(Code.KERNEL.error("ip route add 10.42.2.0/24: EEXIST")),
                 0,
                 true,
@@ -67,7 +67,7 @@ class StatusTest {
                 3,
                 0,
                 view,
-                0,
+                () -> 0,
                 List.of(),
                 0,
                 true,

@@ -22,7 +22,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ControlApiTest {
-    private static final Status GOOD = new Status(true, true, 2, 2, 0, PeerView.EMPTY, 0, List.of(), 0, true, Map.of());
+    private static final Status GOOD =
+            new Status(true, true, 2, 2, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
 
     private final LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(1));
 

@@ -76,7 +76,7 @@ class ExplanationTest {
         ReconcileResult result =
                 new ReconcileResult(view, Plan.EMPTY, null, Table.EMPTY, List.of(), failures, true, hops, 1480);
         NodeStatus.Builder status = new NodeStatus.Builder(Statuses.A, false);
-        Statuses.loop(new Status(true, true, 3, 2, 0, view, 0, List.of(), 0, true, Map.of()), result)
+        Statuses.loop(new Status(true, true, 3, 2, 0, view, () -> 0, List.of(), 0, true, Map.of()), result)
                 .describe(status);
         status.paths(
                 List.of(new PathStatus(

@@ -97,7 +97,7 @@ class MeshPageTest {
                 0,
                 0,
                 new PeerView(others, List.of()),
-                0,
+                () -> 0,
                 List.of(),
                 0,
                 true,

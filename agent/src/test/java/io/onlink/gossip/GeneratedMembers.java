@@ -126,7 +126,7 @@ public final class GeneratedMembers {
                 members.add(member(boot, rarely() ? damaged(said) : said.build().toByteArray()));
             }
         }
-        return SnapshotBuilder.of(members, Set.of(), true);
+        return SnapshotBuilder.of(members, Set.of(), true, List.of());
     }
 
     private static GossipMember member(long boot, byte[] said) {

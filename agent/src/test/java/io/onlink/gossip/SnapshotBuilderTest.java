@@ -37,7 +37,7 @@ class SnapshotBuilderTest {
     }
 
     private static Stream<String> reported(GossipMember... members) {
-        return SnapshotBuilder.of(List.of(members), Set.of(), true).alive().stream()
+        return SnapshotBuilder.of(List.of(members), Set.of(), true, List.of()).alive().stream()
                 .map(run -> run.nodeIp().toString());
     }
 

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -305,20 +304,39 @@ class MemberTableTest {
         assertThat(peers.peers()).extracting(Advertisement::seniority).containsExactly(B.seniority());
     }
 
-    @Test
-    void manyLostHostsAreAskedInTurns() {
-        Advertisement[] many = IntStream.range(0, 600)
+    private static Advertisement[] many() {
+        return IntStream.range(0, 600)
                 .mapToObj(i -> Claims.one("n" + i + " 172.20." + i / 250 + "." + (i % 250 + 1) + " 10.43." + i / 250
                         + "." + i % 250 + "/32"))
                 .toArray(Advertisement[]::new);
-        gossip(0, many);
+    }
+
+    private List<Advertisement> askInRounds(int first, int last, Reachability answer) {
+        return IntStream.rangeClosed(first, last)
+                .mapToObj(round -> ask(10 + round * MemberTable.ROUND.toMillis() / 1e3, answer))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    @Test
+    void manyLostHostsAreAskedInTurns() {
+        gossip(0, many());
         gossip(10);
-        List<Advertisement> first = peers.due(at(10));
-        assertThat(first).hasSize(MemberTable.MAX_ASKED);
+
+        assertThat(ask(10, TUNNEL)).hasSize(MemberTable.MAX_ASKED);
         assertThat(peers.due(at(10.1))).isEmpty();
-        assertThat(peers.untilDue(at(10.1))).hasValue(at(1.9) - 1);
-        List<Advertisement> second = peers.due(at(12));
-        assertThat(second).hasSize(MemberTable.MAX_ASKED).doesNotContainAnyElementsOf(first);
-        assertThat(Arrays.asList(many)).containsAll(second);
+        assertThat(peers.untilDue(at(10))).hasValue(MemberTable.ROUND.toNanos());
+        assertThat(askInRounds(1, 6, TUNNEL)).containsExactlyInAnyOrder(many());
+    }
+
+    @Test
+    void isolatedHostAsksFewUntilOneAnswers() {
+        gossip(0, many());
+        gossip(10);
+        askInRounds(0, 5, Reachability.SILENT_ALONE);
+
+        assertThat(askInRounds(6, 15, Reachability.SILENT_ALONE)).hasSize(10 * MemberTable.MAX_ASKED_ALONE);
+        assertThat(peers.isolated()).isEqualTo(600);
+        assertThat(askInRounds(16, 17, TUNNEL)).hasSize(MemberTable.MAX_ASKED_ALONE + MemberTable.MAX_ASKED);
     }
 }

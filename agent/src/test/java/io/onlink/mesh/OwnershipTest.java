@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,7 @@ class OwnershipTest {
     private static final ClaimPolicy OPEN = ClaimPolicies.of(OVERLAY, 18, Optional.empty());
     private static final int SETS = 400;
 
-    private static Map<NodeName, List<Prefix>> owned(SortedMap<NodeName, Peer> owners) {
+    private static Map<NodeName, List<Prefix>> owned(Map<NodeName, Peer> owners) {
         Map<NodeName, List<Prefix>> owned = new TreeMap<>();
         owners.forEach((name, peer) -> owned.put(name, peer.subnets()));
         return owned;
@@ -113,7 +112,7 @@ class OwnershipTest {
     @Test
     void ownedSubnetsNeverOverlap() {
         for (int seed = 0; seed < SETS; seed++) {
-            SortedMap<NodeName, Peer> owners = Ownership.of(OPEN, conflictingClaims(new Random(seed)), Set.of())
+            Map<NodeName, Peer> owners = Ownership.of(OPEN, conflictingClaims(new Random(seed)), Set.of())
                     .owners();
             List<Prefix> all =
                     owners.values().stream().flatMap(p -> p.subnets().stream()).toList();

@@ -67,7 +67,8 @@ class PassMetricsTest {
             String trigger, PeerView view, @Nullable ReconcileResult result, boolean unexplained) {
         int desired = result == null ? 0 : result.desired().routes().size();
         int installed = result == null ? 0 : result.installed();
-        Status status = new Status(result != null, true, desired, installed, 0, view, 0, List.of(), 0, true, Map.of());
+        Status status =
+                new Status(result != null, true, desired, installed, 0, view, () -> 0, List.of(), 0, true, Map.of());
         List<Change> repairs = result != null && unexplained ? result.applied() : List.of();
         return Reports.of(trigger, 1000, result, status, new PassReport.Members(2, 0, 0, 0), false, repairs);
     }
@@ -112,7 +113,7 @@ class PassMetricsTest {
     void gaugesAreReplacedTogether() {
         assertThat(shown("onlink_membership_view_info")).containsExactly("{hash=\"0000000000000000\"} 1");
         PeerView view = PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.1.0/25"));
-        Status status = new Status(true, true, 5, 4, 0, view, 0xbeefL, List.of(), 0, true, Map.of());
+        Status status = new Status(true, true, 5, 4, 0, view, () -> 0xbeefL, List.of(), 0, true, Map.of());
         passMetrics.count(Reports.of("event", 1, null, status, new PassReport.Members(4, 1, 3, 2), false, List.of()));
         assertThat(Scrapes.lines(metrics))
                 .contains(

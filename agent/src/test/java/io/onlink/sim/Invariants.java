@@ -67,7 +67,7 @@ import java.util.TreeMap;
  * </ul>
  */
 final class Invariants {
-    static final int MAX_MEMBERS = 10_000;
+    static final int MAX_MEMBERS = 12_000;
     private static final int MAX_REPORTED = 10;
     private static final long SECOND = VirtualTime.SECOND;
     private static final long NEVER = Long.MIN_VALUE / 2;

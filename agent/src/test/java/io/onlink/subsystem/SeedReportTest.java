@@ -25,7 +25,7 @@ class SeedReportTest {
     }
 
     private static PassReport pass(boolean viewComplete, int alive) {
-        Status status = new Status(true, viewComplete, 0, 0, 0, PeerView.EMPTY, 0, List.of(), 0, true, Map.of());
+        Status status = new Status(true, viewComplete, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
         return Reports.of("event", 1, null, status, new PassReport.Members(alive, 0, 0, 0), false, List.of());
     }
 

@@ -69,7 +69,7 @@ class WorkloadsTest {
         Dump dump = new Dump(List.of(), Table.EMPTY, Set.of(), false, true);
         ReconcileResult result =
                 new ReconcileResult(view, Plan.EMPTY, dump, Table.EMPTY, List.of(), List.of(), true, List.of(), mtu);
-        Status status = new Status(true, complete, 0, 0, 0, view, 0, List.of(), 0, true, Map.of());
+        Status status = new Status(true, complete, 0, 0, 0, view, () -> 0, List.of(), 0, true, Map.of());
         workloads.afterPass(
                 Reports.of("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
         return await().until(

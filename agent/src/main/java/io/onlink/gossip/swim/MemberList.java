@@ -23,11 +23,11 @@ final class MemberList {
     /** Number of buckets; a set of buckets is a bit mask in a {@code long}. */
     static final int BUCKETS = 64;
 
-    /** Most present members; further ones are ignored. */
-    static final int MAX_MEMBERS = 10_000;
+    /** Most present members; further ones are ignored. It is more than get routes, so that the first ones too many are told why. */
+    static final int MAX_MEMBERS = 12_000;
 
     /** Most bytes of all payloads together; updates beyond it are ignored. */
-    static final int MAX_PAYLOADS = 2 << 20;
+    static final int MAX_PAYLOADS = 4 << 20;
 
     /**
      * With this many runs of an agent known at one address, further ones are not added if they are already suspects. Every
@@ -132,6 +132,10 @@ final class MemberList {
         }
         return payloadBytes + more <= MAX_PAYLOADS
                 && (entry != null || (present.size() < MAX_MEMBERS && !isFormerRun(member)));
+    }
+
+    boolean isFull() {
+        return present.size() >= MAX_MEMBERS || payloadBytes + Member.MAX_PAYLOAD > MAX_PAYLOADS;
     }
 
     private boolean isFormerRun(Member heard) {

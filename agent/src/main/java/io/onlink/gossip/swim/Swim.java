@@ -275,6 +275,11 @@ public final class Swim {
         return membership.version();
     }
 
+    /** Whether the member list may have no room for another member. */
+    public boolean isFull() {
+        return membership.members.isFull();
+    }
+
     /** Numbers of suspicions so far. */
     public SuspicionStats suspicionStats() {
         return membership.suspicionStats();

@@ -91,10 +91,14 @@ final class NftBatch {
     /** Upper limit for the length of {@link #update}, in bytes. The rule of a changed peer is written again. */
     static long estimateBytes(GuardTable target, GuardChange.Update change) {
         Set<Ipv4> changed = changedPeers(change);
-        long pairs = target.pairs().stream()
-                .filter(pair -> changed.contains(pair.outer()))
-                .count();
+        long pairs = pairsOf(changed, target).size();
         return estimateBytes(pairs, changed.size(), change.addOwn()) + estimateBytes(0, 0, change.removeOwn());
+    }
+
+    private static SortedSet<AllowedSource> pairsOf(Set<Ipv4> peers, GuardTable table) {
+        SortedSet<AllowedSource> pairs = new TreeSet<>();
+        table.pairs().stream().filter(pair -> peers.contains(pair.outer())).forEach(pairs::add);
+        return pairs;
     }
 
     /** Upper limit for the length of a table's content, in bytes. */
@@ -270,8 +274,10 @@ final class NftBatch {
 
     /** Changes the peers' chains and the sets. Deletions come first, because a new element may overlap an old one. */
     void update(GuardTable current, GuardTable target, GuardChange.Update change) {
-        SortedSet<Ipv4> before = nodeIps(current.pairs());
-        SortedSet<Ipv4> after = nodeIps(target.pairs());
+        Set<Ipv4> changed = changedPeers(change);
+        SortedSet<AllowedSource> pairs = pairsOf(changed, target);
+        SortedSet<Ipv4> before = nodeIps(pairsOf(changed, current));
+        SortedSet<Ipv4> after = nodeIps(pairs);
         SortedSet<Ipv4> removed = minus(before, after);
         SortedSet<Ipv4> added = minus(after, before);
         elements(NftUapi.NFT_MSG_DELSETELEM, NftLayout.SENDERS, removed, NftElement::writeJump);
@@ -279,8 +285,8 @@ final class NftBatch {
             flush(peer);
             start(NftUapi.NFT_MSG_DELCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, NftLayout.chainOf(peer));
         }
-        Map<Ipv4, List<Prefix>> prefixes = prefixes(target.pairs());
-        for (Ipv4 peer : minus(new TreeSet<>(changedPeers(change)), removed)) {
+        Map<Ipv4, List<Prefix>> prefixes = prefixes(pairs);
+        for (Ipv4 peer : minus(new TreeSet<>(changed), removed)) {
             List<Prefix> inner = Objects.requireNonNull(prefixes.get(peer));
             if (added.contains(peer)) {
                 addChain(peer, inner);

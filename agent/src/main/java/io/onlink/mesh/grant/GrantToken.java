@@ -33,7 +33,7 @@ public record GrantToken(String base64) {
         if (bytes.length > most) {
             throw new IllegalArgumentException("a grant of " + bytes.length + " bytes is longer than " + most);
         }
-        return new GrantToken(Base64.getEncoder().encodeToString(bytes));
+        return bytes.length == 0 ? NONE : new GrantToken(Base64.getEncoder().encodeToString(bytes));
     }
 
     /**
