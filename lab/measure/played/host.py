@@ -105,7 +105,7 @@ class Host:
 
     def answer(self) -> list[str]:
         assert self.played.stdout
-        line = self.played.stdout.readline()
+        line: str = self.played.stdout.readline()
         if not line:
             raise Failure("the process that plays the peers has ended")
         return line.split()

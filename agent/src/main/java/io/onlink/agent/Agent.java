@@ -23,7 +23,6 @@ import io.onlink.route.Link;
 import io.onlink.route.ReconcileResult;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +104,7 @@ public final class Agent {
     private @Nullable Decided decided;
 
     /** Most passes have the same claims as the one before. */
-    private record Decided(LocalConstraints here, Collection<Advertisement> claims, PeerView view) {}
+    private record Decided(LocalConstraints here, List<Advertisement> claims, PeerView view) {}
 
     /** Starts with the advertisement {@code self}. A seeded random generator makes a run repeatable. */
     public Agent(NodeSettings settings, Advertisement self, AgentContext context, RandomGenerator random) {
@@ -247,7 +246,7 @@ public final class Agent {
         members.expire(start);
         Map<NodeName, Departure> departures = members.departures();
         boolean adoptionEnds = adopting && adoptionEnds(start);
-        Collection<Advertisement> claims = updateMembers(departures, start);
+        List<Advertisement> claims = updateMembers(departures, start);
         if (adoptionEnds) {
             adopting = false;
             claimedSubnets.clear();
@@ -310,13 +309,13 @@ public final class Agent {
     }
 
     /** Asks the hosts of lost peers and ranks this node's claim. Returns all claims that count now. */
-    private Collection<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
+    private List<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
         ChangeLog.members(members, departures);
         members.due(now).forEach(context.membership::ask);
         view.peers().stream()
                 .filter(peer -> adopting && departures.containsKey(peer.name()))
                 .forEach(peer -> claimedSubnets.addAll(peer.destinations()));
-        Collection<Advertisement> claims = members.claims(now);
+        List<Advertisement> claims = members.claims(now);
         schedule.wants(claims);
         boolean changed = claim.reconsider(members.peers(), gossip.complete());
         changed |= claim.answer(
@@ -329,7 +328,7 @@ public final class Agent {
     }
 
     /** Decides which claims get routes, given the addresses and links that this host has now. */
-    private PeerView admit(Dump dump, Collection<Advertisement> claims) {
+    private PeerView admit(Dump dump, List<Advertisement> claims) {
         if (claim.attach(settings.attachment(dump))) {
             context.membership.advertise(claim.now());
         }

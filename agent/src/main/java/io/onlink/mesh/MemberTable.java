@@ -520,7 +520,7 @@ public final class MemberTable {
      * All claims, also those of hosts that lost their name and those that the mesh's rules refuse. The claim of a peer that
      * gossip has not heard for {@code hold} ranks last, so a live node can take over the subnet.
      */
-    public Collection<Advertisement> claims(long now) {
+    public List<Advertisement> claims(long now) {
         List<Advertisement> claims = new ArrayList<>(refused);
         claims.addAll(namesakes);
         entries.values().forEach(entry -> claims.add(claim(entry, now)));
