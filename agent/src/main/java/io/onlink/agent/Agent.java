@@ -53,8 +53,13 @@ public final class Agent {
     /** The loop's rest after a pass, for each peer: half a second with 5,000. News of that time shares the next pass. */
     private static final Duration REST = Duration.ofNanos(100_000);
 
-    /** How much longer it is while this host may be isolated. Gossip then loses one peer after the other. */
-    private static final int ISOLATED_REST = 10;
+    /** The same after events that needed no pass. */
+    private static final Duration SHORT_REST = REST.dividedBy(5);
+
+    /** Above this many peers, news that changes no claim waits {@link #UNHURRIED} for its pass. Only the status is late then. */
+    static final int LARGE_MESH = 1000;
+
+    private static final Duration UNHURRIED = Duration.ofSeconds(5);
 
     private final NodeSettings settings;
     private final Set<Ipv4> seedAddresses = new HashSet<>();
@@ -93,6 +98,7 @@ public final class Agent {
     private List<Hop> hops = List.of();
     private OptionalLong linksDueAt = OptionalLong.empty();
     private long restUntil;
+    private OptionalLong newsDueAt = OptionalLong.empty();
     private LongSupplier viewHash = Status.STARTING.viewHash();
     private boolean wasGood;
 
@@ -138,11 +144,11 @@ public final class Agent {
     public boolean run() throws InterruptedException {
         pass("startup", false);
         while (true) {
-            context.events.rest(restUntil - context.clock.getAsLong());
             long now = context.clock.getAsLong();
-            long idle = idle(now);
-            long due = now + idle;
-            EventQueue.Batch batch = context.events.take(idle, pause(now));
+            long due = now + Math.max(idle(now), restUntil - now);
+            context.events.rest(restUntil - now);
+            now = context.clock.getAsLong();
+            EventQueue.Batch batch = context.events.take(due - now, pause(now));
             if (batch.leave() || batch.stop()) {
                 return batch.leave();
             }
@@ -198,11 +204,23 @@ public final class Agent {
         boolean event = batch.gossip() != null || changed || batch.pathsChanged();
         boolean kernel = batch.kernelChanged() || batch.overrun();
         boolean asking = !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0;
-        if (asking && !event && !kernel && untilPass(now) > 0) {
+        boolean unhurried = event && !batch.pathsChanged() && !kernel && changesNoClaim(now);
+        if (unhurried) {
+            newsDueAt = OptionalLong.of(newsDueAt.orElse(now + UNHURRIED.toNanos()));
+        }
+        if ((unhurried || (asking && !event && !kernel)) && untilPass(now) > 0) {
             members.due(now).forEach(context.membership::ask);
+            restUntil = now + SHORT_REST.toNanos() * view.peers().size();
             return;
         }
         pass(event ? "event" : kernel ? "netlink" : "timer", batch.overrun());
+    }
+
+    private boolean changesNoClaim(long now) {
+        return view.peers().size() > LARGE_MESH
+                && status.viewComplete() == gossip.complete()
+                && decided != null
+                && decided.claims.equals(members.claims(now));
     }
 
     private void update(MembershipSnapshot snapshot) {
@@ -229,6 +247,7 @@ public final class Agent {
     private long untilPass(long now) {
         long next = schedule.next() - now;
         next = Math.min(next, members.untilChange(now).orElse(Long.MAX_VALUE));
+        next = newsDueAt.isPresent() ? Math.min(next, newsDueAt.getAsLong() - now) : next;
         next = linksDueAt.isPresent() ? Math.min(next, linksDueAt.getAsLong() - now) : next;
         next = duplicates.until().isPresent()
                 ? Math.min(next, duplicates.until().getAsLong() - now)
@@ -243,6 +262,7 @@ public final class Agent {
 
     private void pass(String trigger, boolean overrun) {
         long start = context.clock.getAsLong();
+        newsDueAt = OptionalLong.empty();
         members.expire(start);
         Map<NodeName, Departure> departures = members.departures();
         boolean adoptionEnds = adopting && adoptionEnds(start);
@@ -273,7 +293,7 @@ public final class Agent {
         }
         linksDueAt = result != null && result.tunnelUp() ? context.reconciler.dueAt() : OptionalLong.empty();
         long end = context.clock.getAsLong();
-        restUntil = end + REST.toNanos() * view.peers().size() * (status.guarded() > 0 ? ISOLATED_REST : 1);
+        restUntil = end + REST.toNanos() * view.peers().size();
         slowDownRepairs(trigger, result, end - start, end);
         PassReport report = new PassReport(
                 trigger,

@@ -18,8 +18,8 @@ public interface EspKernel {
 
     List<EspPolicy> policies() throws KernelException;
 
-    /** Prepares for the policies of this many peers. */
-    default void expect(int peers) throws KernelException {}
+    /** Prepares for the policies of this many peers, if it can. */
+    default void expect(int peers) {}
 
     void add(EspState state, EspKey key) throws KernelException;
 

@@ -28,8 +28,10 @@ public final class EspReconciler {
     /** Longest time between dumps. The volume of each key is checked that often. */
     private static final long RESYNC = TimeUnit.SECONDS.toNanos(30);
 
-    /** Least time between dumps, for each peer: a second with 5,000. An IKE daemon may change its own states all the time. */
+    /** Least time between dumps after {@link #QUICK_DUMPS} in a row, for each peer. An IKE daemon may change its states all the time. */
     private static final long DUMP_PAUSE = TimeUnit.MICROSECONDS.toNanos(200);
+
+    private static final int QUICK_DUMPS = 4;
 
     private static final long RETRY = TimeUnit.SECONDS.toNanos(2);
 
@@ -56,6 +58,7 @@ public final class EspReconciler {
     /** From the last dump to the next. */
     private long dumpAfter;
 
+    private int dumpsInARow;
     private int messages;
     private boolean linger = true;
     private long passes;
@@ -139,7 +142,7 @@ public final class EspReconciler {
 
     /** Another program has changed states or policies. */
     public void changedByOthers() {
-        dumpAfter = Math.min(dumpAfter, (entries.size() - 1) * DUMP_PAUSE);
+        dumpAfter = dumpsInARow < QUICK_DUMPS ? 0 : Math.min(dumpAfter, (entries.size() - 1) * DUMP_PAUSE);
     }
 
     /** Sets whether keys outlast the routes of their peer. */
@@ -199,11 +202,12 @@ public final class EspReconciler {
             entry.dumped = entry.own.dumped(installed.getOrDefault(entry.address, Installed.NOTHING));
             waiting.add(entry);
         }
+        dumpsInARow = now - dumpedAt > 2 * entries.size() * DUMP_PAUSE ? 1 : dumpsInARow + 1;
         dumpedAt = now;
         dumpAfter = RESYNC;
     }
 
-    private void follow(Map<Ipv4, EspPeer> peers) throws KernelException {
+    private void follow(Map<Ipv4, EspPeer> peers) {
         kernel.expect(peers.size());
         peers.keySet().forEach(address -> entries.computeIfAbsent(address, Entry::new));
         for (Entry entry : entries.values()) {

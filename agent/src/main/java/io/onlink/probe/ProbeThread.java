@@ -8,6 +8,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.mesh.NodeName;
+import io.onlink.route.Device;
 import io.onlink.route.KernelException;
 import io.onlink.route.Trial;
 import io.onlink.status.PathStatus;
@@ -54,7 +55,7 @@ public final class ProbeThread implements AutoCloseable {
     private final Thread thread = Worker.thread("onlink-probe", this::run);
     private final Trials trials = new Trials(new SecureRandom(), System.nanoTime());
     private final FallbackWindows fallbacks = new FallbackWindows();
-    /** Packets to each node IP since {@link #takeSent}. */
+    /** Tunnel packets to each node IP since {@link #takeSent}. */
     private final Map<Ipv4, Integer> sent = new HashMap<>();
 
     private LongSupplier overloadDelay = () -> 0;
@@ -363,7 +364,9 @@ public final class ProbeThread implements AutoCloseable {
     }
 
     private void send(TunnelSocket open, Ip to, int port, Packet packet) throws KernelException {
-        count(to);
+        if (!prober.isDirect(to)) {
+            count(to);
+        }
         open.send(to, port, packet.encode(mac, new Packet.Addresses(place.address(), to)), packet.length(to.family()));
     }
 
@@ -372,7 +375,9 @@ public final class ProbeThread implements AutoCloseable {
     }
 
     private void send(TunnelSocket open, Trials.Send trial) {
-        count(trial.to());
+        if (trial.link().isEmpty() || trial.link().startsWith(Device.PREFIX)) {
+            count(trial.to());
+        }
         open.sendThrough(
                 trial.link().isEmpty() ? place.tunnel() : trial.link(),
                 trial.to(),

@@ -7,6 +7,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.Trial;
+import io.onlink.route.Via;
 import io.onlink.status.PathStatus;
 import io.onlink.status.PathVerdict;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import java.util.random.RandomGenerator;
  * Decides which peer to probe next, and what the replies mean.
  *
  * <p>Paths with traffic get full-size probes, first of all those whose traffic has no answer ({@link #traffic}). Besides, all working
- * paths take turns: one probe a second, and at most one in five seconds to the same peer. These are small, except for one in ten
+ * paths take turns: one probe a second, and fewer with less than five peers. These are small, except for one in ten
  * seconds. A peer that does not answer is probed out of turn, and rarely once it counts as silent. All probes share one rate limit.
  *
  * <p>Not thread-safe.
@@ -448,6 +449,12 @@ public final class Prober {
                         .map(Prefix::tunnelAddress)
                         .anyMatch(path.target().addresses()::contains))
                 .map(PathState::address);
+    }
+
+    /** Whether packets to this tunnel address take a direct route. */
+    boolean isDirect(Ip address) {
+        PathState path = byAddress.get(address);
+        return path != null && path.target().hop().way().via().form() == Via.Form.GATEWAY;
     }
 
     Trial inUse(NodeName peer) {

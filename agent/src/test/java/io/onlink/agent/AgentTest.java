@@ -11,6 +11,7 @@ import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.MembershipSnapshot;
+import io.onlink.mesh.NodeName;
 import io.onlink.mesh.PeerView;
 import io.onlink.mesh.Reachability;
 import io.onlink.mesh.ViewHash;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +73,23 @@ class AgentTest {
         assertThat(routes()).isEqualTo(BOTH);
         assertThat(status().ready()).isTrue();
         assertThat(status().routesInstalled()).isEqualTo(2);
+    }
+
+    @Test
+    void lostPeerOfALargeMeshCostsNoPassAtOnce() throws InterruptedException {
+        List<String> all = IntStream.rangeClosed(0, Agent.LARGE_MESH)
+                .mapToObj(i -> "n%d 172.20.%d.%d 10.42.%2$d.%3$d/32".formatted(i, i / 250 + 2, i % 250 + 1))
+                .toList();
+        events.gossip(Claims.alive(String.join("\n", all)));
+        step(0);
+        int passes = reports.size();
+
+        events.gossip(Claims.alive(String.join("\n", all.subList(1, all.size()))));
+        step(1);
+        assertThat(reports).hasSize(passes);
+
+        step(5);
+        assertThat(status().lost()).containsOnlyKeys(new NodeName("n0"));
     }
 
     @Test

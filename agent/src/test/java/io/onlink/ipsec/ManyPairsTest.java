@@ -71,7 +71,7 @@ class ManyPairsTest implements EspReconciler.Network {
         pass(0);
         kernel.flush();
         reconciler.changedByOthers();
-        pass(200);
+        pass(20);
 
         assertThat(kernel.policies).hasSize(8000);
     }

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -95,8 +96,8 @@ final class NftBatch {
         return estimateBytes(pairs, changed.size(), change.addOwn()) + estimateBytes(0, 0, change.removeOwn());
     }
 
-    private static SortedSet<AllowedSource> pairsOf(Set<Ipv4> peers, GuardTable table) {
-        SortedSet<AllowedSource> pairs = new TreeSet<>();
+    private static NavigableSet<AllowedSource> pairsOf(Set<Ipv4> peers, GuardTable table) {
+        NavigableSet<AllowedSource> pairs = new TreeSet<>();
         table.pairs().stream().filter(pair -> peers.contains(pair.outer())).forEach(pairs::add);
         return pairs;
     }

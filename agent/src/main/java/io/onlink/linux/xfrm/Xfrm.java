@@ -20,9 +20,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The real {@link EspKernel}, in the network namespace of the thread that opens it. Not thread-safe. */
 public final class Xfrm implements EspKernel, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Xfrm.class);
     private static final Path STATISTICS = Path.of("/proc/net/xfrm_stat");
     private static final String UNENCRYPTED = "XfrmInTmplMismatch";
 
@@ -41,7 +44,8 @@ public final class Xfrm implements EspKernel, AutoCloseable {
 
     private Xfrm(NetlinkConnection connection) {
         this.connection = connection;
-        this.sender = connection.port();
+        // Other programs write 0 or their process id.
+        this.sender = ~connection.port() | Integer.MIN_VALUE;
         connection.request().sender(sender);
     }
 
@@ -141,14 +145,22 @@ public final class Xfrm implements EspKernel, AutoCloseable {
      * walks all of them to add one (xfrm_policy_insert_inexact_list in net/xfrm/xfrm_policy.c). The thresholds change no match.
      */
     @Override
-    public void expect(int peers) throws KernelException {
+    public void expect(int peers) {
         if (peers >= MANY_PEERS) {
             changeHashing(BY_BOTH, BY_REMOTE);
         }
     }
 
     /** Like {@code ip xfrm policy set hthresh4}. Other thresholds than {@code from} are those of another program, and stay. */
-    private void changeHashing(byte[] from, byte[] to) throws KernelException {
+    private void changeHashing(byte[] from, byte[] to) {
+        try {
+            setThresholds(from, to);
+        } catch (KernelException e) {
+            LOG.debug("{}", e.text()); // only speed depends on it
+        }
+    }
+
+    private void setThresholds(byte[] from, byte[] to) throws KernelException {
         connection.request().start(XfrmUapi.XFRM_MSG_GETSPDINFO, 0).u32(0);
         List<byte[]> present = connection
                 .ask(message -> {
