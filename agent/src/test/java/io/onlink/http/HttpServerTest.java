@@ -43,6 +43,7 @@ class HttpServerTest {
                 throw new NoClassDefFoundError("thrown by the test");
             }),
             new Endpoint("GET", "/v1/unsendable", false, () -> new Response(200, "no\nheader", "")),
+            new Endpoint("GET", "/v1/long", false, () -> Response.text(200, "x".repeat(Limits.UNREAD))),
             Endpoint.below("/v1/explain/", rest -> Response.text(200, "rest=" + rest)),
             Endpoint.later("POST", "/v1/leave", () -> leave)));
 
@@ -90,6 +91,23 @@ class HttpServerTest {
         assertThat(page.statusCode()).isEqualTo(200);
         assertThat(page.headers().firstValue("content-length")).contains("6");
         assertThat(page.body()).isEmpty();
+    }
+
+    @Test
+    void unreadLongResponseHoldsBackOnlyOtherLongOnes() throws IOException {
+        try (RawClient slow = RawClient.unix(unix).send(last("GET /v1/long"));
+                RawClient second = RawClient.unix(unix);
+                RawClient third = RawClient.unix(unix)) {
+            String start = slow.readUntil("x");
+
+            assertThat(second.send(last("GET /v1/long")).readToEnd()).startsWith("HTTP/1.1 503");
+            assertThat(third.send(last("GET /v1/status")).readToEnd()).endsWith("all is well\n");
+            assertThat((start + slow.readToEnd()).split("\r\n\r\n", -1)[1].length())
+                    .isEqualTo(Limits.UNREAD + 1);
+        }
+        try (RawClient later = RawClient.unix(unix).send(last("GET /v1/long"))) {
+            assertThat(later.readUntil("x")).startsWith("HTTP/1.1 200");
+        }
     }
 
     @Test

@@ -177,6 +177,8 @@ class ForgedRecordsTest {
             ordinary.drain();
             large.drain();
         }
+        assertThat(List.of(loneMember().isFull(), ordinary.isFull(), large.isFull()))
+                .containsExactly(false, true, true);
         assertThat(ordinary.members()).hasSize(MemberList.MAX_MEMBERS - 1);
         assertThat(large.members()).hasSize(MemberList.MAX_PAYLOADS / Member.MAX_PAYLOAD - 1);
         Bytes longest = Bytes.of(new byte[Member.MAX_PAYLOAD]);
