@@ -202,7 +202,7 @@ public final class EspReconciler {
             entry.dumped = entry.own.dumped(installed.getOrDefault(entry.address, Installed.NOTHING));
             waiting.add(entry);
         }
-        dumpsInARow = now - dumpedAt > 2 * entries.size() * DUMP_PAUSE ? 1 : dumpsInARow + 1;
+        dumpsInARow = now - dumpedAt > 2 * DUMP_PAUSE * entries.size() ? 1 : dumpsInARow + 1;
         dumpedAt = now;
         dumpAfter = RESYNC;
     }
