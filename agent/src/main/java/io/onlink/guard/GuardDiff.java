@@ -1,5 +1,6 @@
 package io.onlink.guard;
 
+import java.util.NavigableSet;
 import io.onlink.guard.GuardChange.Rewrite;
 import io.onlink.guard.GuardChange.Update;
 import java.util.Iterator;
@@ -67,8 +68,8 @@ public final class GuardDiff {
         return changed(one, Set.of(), minus(other, one));
     }
 
-    private static <T> SortedSet<T> changed(SortedSet<T> all, Set<T> removed, SortedSet<T> added) {
-        SortedSet<T> result = new TreeSet<>(all);
+    private static <T> NavigableSet<T> changed(SortedSet<T> all, Set<T> removed, SortedSet<T> added) {
+        NavigableSet<T> result = new TreeSet<>(all);
         removed.forEach(result::remove);
         result.addAll(added);
         return result;

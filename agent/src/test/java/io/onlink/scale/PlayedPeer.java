@@ -67,7 +67,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
     /** Peer 0 is worker-00000 at 172.20.0.1 with 10.64.0.0/24. Each /24 of node IPs has 250 peers. */
     PlayedPeer(PlayedMesh mesh, int number, Set<Feature> features) {
         this.mesh = mesh;
-        Ipv4 nodeIp = new Ipv4(NODE_IPS + (number / 250 << 8) + number % 250);
+        Ipv4 nodeIp = new Ipv4(NODE_IPS + number / 250 * 256 + number % 250);
         self = new Advertisement(
                 new NodeName(String.format(Locale.ROOT, "worker-%05d", number)),
                 mesh.random.nextLong() | 1,
