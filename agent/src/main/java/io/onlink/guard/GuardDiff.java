@@ -1,9 +1,9 @@
 package io.onlink.guard;
 
-import java.util.NavigableSet;
 import io.onlink.guard.GuardChange.Rewrite;
 import io.onlink.guard.GuardChange.Update;
 import java.util.Iterator;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -81,7 +81,8 @@ class PeerMetricsTest {
 
     @Test
     void withoutAProberItHasNoSeries() {
-        assertThat(Scrapes.lines(new PathProbing(null, null, null, Statuses.history())))
+        assertThat(Scrapes.lines(new PathProbing(
+                        null, null, new PathProbing.Others(null, null, null, null, null), Statuses.history())))
                 .noneMatch(line -> line.startsWith("onlink_probe_up"));
     }
 
