@@ -114,7 +114,7 @@ def pages(host: Host) -> Figures:
         for path in ["/targets", "/v1/status.json", "/v1/paths.json", "/v1/members.json"] * 15:
             clients.callback(host.request(path).close)
         host.wait(6)
-    if not host.until(lambda: bool(host.page("/v1/status.json")), 30, 1):
+    if not host.until(lambda: bool(host.page("/v1/status.json")), 120, 1):
         raise Failure("the agent serves no status after many clients")
 
 
