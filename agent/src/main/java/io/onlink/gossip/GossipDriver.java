@@ -47,6 +47,9 @@ public final class GossipDriver implements Membership {
     /** Least time between two reports, in nanoseconds for each member: half a second with 5,000. */
     private static final long REST = TimeUnit.MICROSECONDS.toNanos(100);
 
+    /** A host that hears nobody rests this many times as long. */
+    private static final int REST_ALONE = 20;
+
     /** Most addresses of the previous run that are tried besides the seeds. */
     static final int MAX_REJOIN = 50;
 
@@ -78,6 +81,10 @@ public final class GossipDriver implements Membership {
     private boolean rejoining;
 
     private GossipIo.@Nullable Timer alarm;
+
+    /** Null from a report until a stranger's packet needs it. */
+    private @Nullable Set<InetAddress> expected;
+
     private long alarmAt;
     private long reportedVersion;
     private boolean reportedComplete;
@@ -86,7 +93,7 @@ public final class GossipDriver implements Membership {
     /** When the first change of the present report came in. */
     private long eventAt;
 
-    private long restUntil;
+    private long reportedAt;
     private volatile boolean full;
     private volatile long overloadDelay;
     private volatile SuspicionStats suspicions = SuspicionStats.NONE;
@@ -114,7 +121,7 @@ public final class GossipDriver implements Membership {
         this.atomix = new AtomixService(self, this::changed);
         this.reportedVersion = swim.version();
         this.eventAt = io.now();
-        this.restUntil = io.now();
+        this.reportedAt = io.now();
     }
 
     @Override
@@ -130,6 +137,7 @@ public final class GossipDriver implements Membership {
     }
 
     private void join() {
+        io.expect(this::expects);
         List<Contact> known = new ArrayList<>(rejoinStore.last());
         if (known.isEmpty()) {
             settings.remembered().forEach(peer -> known.add(new Contact(peer.nodeIp(), peer.gossipPort(), 0)));
@@ -226,7 +234,10 @@ public final class GossipDriver implements Membership {
         // An overloaded host collects changes for longer, because each report causes a pass.
         long collecting = eventAt + 2 * overloadDelay - io.now();
         long wait = Math.max(swim.settling(io.now()), Math.min(collecting, TimeUnit.SECONDS.toNanos(1)));
-        wait = Math.max(wait, restUntil - io.now());
+        long rest = REST * last.alive().size();
+        // A host that is cut off loses members all the time, and no route depends on it.
+        long rested = reportedAt + (hosts.hearsNobody() ? REST_ALONE : 1) * rest - io.now();
+        wait = Math.max(wait, Math.min(rested, rest));
         if (wait > 0) {
             var unused = io.schedule(this::update, wait);
             return;
@@ -238,7 +249,7 @@ public final class GossipDriver implements Membership {
         unansweredPings.keySet().removeIf(boot -> swim.member(boot) == null);
         full = swim.isFull();
         report();
-        restUntil = io.now() + REST * last.alive().size();
+        reportedAt = io.now();
     }
 
     /** A suspected peer may be declared dead soon: its host is asked now. Under overload, most suspicions are wrong. */
@@ -258,7 +269,7 @@ public final class GossipDriver implements Membership {
 
     private void report() {
         rejoinStore.keep(swim.rejoinTargets());
-        io.expect(expectedAddresses());
+        expected = null;
         if (swim.complete() && !rejoin.isEmpty()) {
             rejoin = List.of();
             rejoining = false;
@@ -280,6 +291,13 @@ public final class GossipDriver implements Membership {
     }
 
     /** Where members should be. A run that has just begun has heard none, and its key may differ from theirs. */
+    private boolean expects(InetAddress address) {
+        if (expected == null) {
+            expected = expectedAddresses();
+        }
+        return expected.contains(address);
+    }
+
     private Set<InetAddress> expectedAddresses() {
         Set<InetAddress> addresses = new HashSet<>();
         seeds.endpoints().forEach(seed -> addresses.add(Sockets.address(seed).getAddress()));

@@ -7,10 +7,10 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /**
  * The world outside of a {@link GossipDriver}: sockets, threads and the clock. Production has {@link GossipSockets}, the
@@ -78,7 +78,7 @@ public interface GossipIo {
     }
 
     /** Members should be at these addresses and no others. Packets from there with an unknown key are worth a warning. */
-    default void expect(Set<InetAddress> addresses) {}
+    default void expect(Predicate<InetAddress> addresses) {}
 
     void close();
 

@@ -12,7 +12,6 @@ import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -20,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,7 +164,7 @@ public final class GossipSockets implements GossipIo {
     }
 
     @Override
-    public void expect(Set<InetAddress> addresses) {
+    public void expect(Predicate<InetAddress> addresses) {
         transport.expect(addresses);
     }
 

@@ -78,6 +78,11 @@ final class ReachabilityCache {
         }
     }
 
+    /** Whether no node has been heard for so long that this host is probably cut off. */
+    boolean hearsNobody() {
+        return io.now() - heardAt > TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS);
+    }
+
     private final class Question {
         final Contact place;
         final long began = io.now();
@@ -190,10 +195,10 @@ final class ReachabilityCache {
         return (int) Math.max(LEAST_MILLIS, Math.min(needed, MOST_MILLIS));
     }
 
-    /** Gossip suspects the peer: asks its host now, unless that was done just before. */
+    /** Gossip suspects the peer: asks its host now, unless that was done just before, or this host is cut off. */
     void suspected(Advertisement peer) {
         tidy();
-        if (early.size() < MAX_EARLY) {
+        if (early.size() < MAX_EARLY && !hearsNobody()) {
             early.computeIfAbsent(place(peer), place -> new Question(peer, false));
         }
     }

@@ -36,11 +36,11 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +88,7 @@ final class Transport implements PacketSink {
     private long timerAt;
 
     /** Addresses of seeds and members, including those that have not answered yet. */
-    private Set<InetAddress> expected = Set.of();
+    private Predicate<InetAddress> expected = address -> false;
 
     /** Null unless open. Read by any thread. */
     private volatile @Nullable GossipSocket udp;
@@ -303,13 +303,13 @@ final class Transport implements PacketSink {
     }
 
     /** Replaces the addresses at which seeds and members are expected. Called on the event loop. */
-    void expect(Set<InetAddress> addresses) {
+    void expect(Predicate<InetAddress> addresses) {
         expected = addresses;
     }
 
-    /** Whether a member has used this address or is expected there. Allocates nothing. */
+    /** Whether a member has used this address or is expected there. */
     boolean knows(InetAddress address) {
-        return sessions.knows(address) || expected.contains(address);
+        return sessions.knows(address) || expected.test(address);
     }
 
     @Override

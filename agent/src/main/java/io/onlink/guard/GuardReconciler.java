@@ -125,6 +125,8 @@ public final class GuardReconciler implements Protection {
         if (!installed.table().equals(desired)) {
             change(GuardDiff.narrow(installed.table(), desired));
         }
+        // Both are equal now. With one object, later comparisons read no element.
+        forLastPeers = desired.equals(forLastPeers) ? installed.table() : forLastPeers;
         lastWritten = installed.table();
         CarrierTable carriers = carrierTable(plan);
         if (!carriers.equals(lastCarriers)) {

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the facts about this host that {@link HostCheck} judges. Changes nothing. One thread at a time. */
 public final class HostWatch {
     /** Peers of one group. A check of the agent takes the next group, so that its cost does not grow with the mesh. */
-    static final int GROUP = 32;
+    static final int GROUP = 16;
 
     /** {@code rp_filter}: the route to a packet's source must lead through the same link (RFC 3704 section 2.2). */
     private static final int STRICT = 1;

@@ -8,11 +8,22 @@ import java.util.stream.Stream;
 /**
  * An IPv4 or IPv6 prefix in CIDR form (RFC 4632): a network address whose host bits are all zero, and a length.
  *
- * @param base the network address
- * @param length the number of network bits, 0 to 32 or 0 to 128
+ * <p>It is no record, because it repeats a part of its address: a pass compares thousands of prefixes, and each further object that
+ * it reads is a cache miss.
  */
-public record Prefix(Ip base, int length) implements Comparable<Prefix> {
-    public Prefix {
+public final class Prefix implements Comparable<Prefix> {
+    private final Ip base;
+    private final short length;
+    private final boolean ipv4;
+
+    /** Those of an IPv4 address, or the hash code of another. */
+    private final int bits;
+
+    /**
+     * @param length the number of network bits, 0 to 32 or 0 to 128
+     * @throws IllegalArgumentException if the length is out of range, or host bits are set
+     */
+    public Prefix(Ip base, int length) {
         if (length < 0 || length > base.family().bits()) {
             throw new IllegalArgumentException("a prefix length of " + length + " is not between 0 and "
                     + base.family().bits());
@@ -21,6 +32,20 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
             throw new IllegalArgumentException(
                     base + "/" + length + " has host bits set; did you mean " + of(base, length) + "?");
         }
+        this.base = base;
+        this.length = (short) length;
+        this.ipv4 = base instanceof Ipv4;
+        this.bits = base instanceof Ipv4 address ? address.bits() : base.hashCode();
+    }
+
+    /** The network address. */
+    public Ip base() {
+        return base;
+    }
+
+    /** The number of network bits. */
+    public int length() {
+        return length;
     }
 
     /** The prefix of the given length that contains the address. */
@@ -45,7 +70,7 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
     }
 
     public Family family() {
-        return base.family();
+        return ipv4 ? Family.IPV4 : Family.IPV6;
     }
 
     /** Whether it is a /32 of IPv4 or a /128 of IPv6. */
@@ -55,15 +80,18 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
 
     /** Whether the address is in this prefix. */
     public boolean contains(Ip address) {
-        if (base instanceof Ipv4 own && address instanceof Ipv4 other) {
-            return Integer.numberOfLeadingZeros(own.bits() ^ other.bits()) >= length;
+        if (ipv4 && address instanceof Ipv4 other) {
+            return Integer.numberOfLeadingZeros(bits ^ other.bits()) >= length;
         }
         return address.family() == family() && address.lowest(length).equals(base);
     }
 
     /** Whether all addresses of the other prefix are in this one. A prefix contains itself. */
     public boolean contains(Prefix other) {
-        return other.length >= length && contains(other.base);
+        return other.length >= length
+                && (ipv4 && other.ipv4
+                        ? Integer.numberOfLeadingZeros(bits ^ other.bits) >= length
+                        : contains(other.base));
     }
 
     /** Whether the prefixes have an address in common. */
@@ -107,21 +135,22 @@ public record Prefix(Ip base, int length) implements Comparable<Prefix> {
     /** Mixes the bits: hash tables use the lower ones, which are the same in all /24. */
     @Override
     public int hashCode() {
-        return base.hashCode() * 0x9e3779b9 + length;
+        int mixed = bits * 0x9e3779b9 + length;
+        return mixed * 0x9e3779b9;
     }
 
     @Override
     public int compareTo(Prefix other) {
-        // Most of a pass in a large mesh compares IPv4 prefixes, and calls through Ip are slow.
-        int bases = base instanceof Ipv4 own && other.base instanceof Ipv4 theirs
-                ? Integer.compareUnsigned(own.bits(), theirs.bits())
-                : base.compareTo(other.base);
+        int bases = ipv4 && other.ipv4 ? Integer.compareUnsigned(bits, other.bits) : base.compareTo(other.base);
         return bases != 0 ? bases : Integer.compare(length, other.length);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Prefix prefix && prefix.base.equals(base) && prefix.length == length;
+        return other instanceof Prefix prefix
+                && prefix.bits == bits
+                && prefix.length == length
+                && ((ipv4 && prefix.ipv4) || prefix.base.equals(base));
     }
 
     /** The prefixes for people, separated by commas. */

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ public final class MemberTable {
     static final int MAX_ASKED = 100;
 
     /** The same for hosts that are asked again while this host may be isolated. One answer is enough to end that. */
-    static final int MAX_ASKED_ALONE = 5;
+    static final int MAX_ASKED_ALONE = 2;
 
     static final Duration ROUND = Duration.ofMillis(625);
 
@@ -105,6 +105,9 @@ public final class MemberTable {
     /** Mostly in the order of names, as gossip reports them. That saves sorting. */
     private final Map<NodeName, Entry> entries = new LinkedHashMap<>();
 
+    /** Those that are not {@link PeerState#ALIVE}. */
+    private final Set<Entry> lost = new LinkedHashSet<>();
+
     private final List<Advertisement> refused = new ArrayList<>();
 
     /** Subnets of nodes that are gone or have restarted without any. */
@@ -116,10 +119,10 @@ public final class MemberTable {
     private final List<Change> changes = new ArrayList<>();
     private final Map<NodeName, Departure> departures = new HashMap<>();
 
-    /** Boot ids in the last snapshot. */
-    private Set<Long> previous = Set.of();
+    /** The runs in the last snapshot. */
+    private List<Advertisement> previous = List.of();
 
-    /** Those of them that a leave has ended, although gossip still holds them alive. */
+    /** The boot ids of those that a leave has ended, although gossip still holds them alive. */
     private final Set<Long> ended = new HashSet<>();
 
     private long cachedUntil;
@@ -174,12 +177,15 @@ public final class MemberTable {
         namesakes = names.others();
         alive.values().forEach(this::hear);
         noteEndedSearches(heard);
-        List<Entry> unheard = entries.values().stream()
-                .filter(entry -> !alive.containsKey(entry.advertisement.name()))
-                .toList();
-        Set<Ipv4> places = new HashSet<>();
+        List<Entry> unheard = entries.size() == alive.size()
+                ? List.of()
+                : entries.values().stream()
+                        .filter(entry -> !alive.containsKey(entry.advertisement.name()))
+                        .toList();
+        Set<Ipv4> vacant = new HashSet<>();
+        unheard.forEach(entry -> vacant.add(entry.advertisement.nodeIp()));
         if (!unheard.isEmpty()) {
-            alive.values().forEach(one -> places.add(one.nodeIp()));
+            alive.values().forEach(one -> vacant.remove(one.nodeIp()));
         }
         for (Entry entry : unheard) {
             if (entry.state == PeerState.ALIVE) {
@@ -187,11 +193,11 @@ public final class MemberTable {
             }
             if (ended.contains(entry.advertisement.boot())) {
                 remove(entry, Departure.Cause.LEFT, now);
-            } else if (places.contains(entry.advertisement.nodeIp())) {
+            } else if (!vacant.contains(entry.advertisement.nodeIp())) {
                 remove(entry, Departure.Cause.REPLACED, entry.lostAt);
             }
         }
-        ended.retainAll(previous);
+        ended.removeIf(boot -> !wasHeard(boot));
     }
 
     /**
@@ -199,8 +205,7 @@ public final class MemberTable {
      * killed and restarted just before it left. When gossip loses that run, it has left too.
      */
     private void removeLeavers(MembershipSnapshot snapshot, List<Advertisement> heard, long now) {
-        Set<Long> boots = heard.stream().map(Advertisement::boot).collect(Collectors.toSet());
-        for (Entry entry : List.copyOf(entries.values())) {
+        for (Entry entry : snapshot.left().isEmpty() ? List.<Entry>of() : List.copyOf(entries.values())) {
             Advertisement run = entry.advertisement;
             if (!snapshot.left().contains(run.boot())) {
                 continue;
@@ -208,11 +213,15 @@ public final class MemberTable {
             heard.stream()
                     .filter(one -> one.name().equals(run.name()) && one.nodeIp().equals(run.nodeIp()))
                     .map(Advertisement::boot)
-                    .filter(previous::contains)
+                    .filter(this::wasHeard)
                     .forEach(ended::add);
             remove(entry, Departure.Cause.LEFT, now);
         }
-        previous = boots;
+        previous = heard;
+    }
+
+    private boolean wasHeard(long boot) {
+        return previous.stream().anyMatch(run -> run.boot() == boot);
     }
 
     /** A node that has just started hears of a search and of the run after it at the same time. */
@@ -245,13 +254,17 @@ public final class MemberTable {
         boolean unrankedRestart = heard.seniority() == 0 && before.seniority() != 0 && heard.isRunOf(before);
         entry.advertisement = unrankedRestart ? heard.ranked(heard.generation(), before.seniority()) : heard;
         alone &= entry.state == PeerState.ALIVE;
+        if (entry.state != PeerState.ALIVE) {
+            lost.remove(entry);
+        }
         entry.state = PeerState.ALIVE;
         entry.askedAt = OptionalLong.empty();
         entry.heldSince = OptionalLong.empty();
         entry.cached = false;
     }
 
-    private static void lose(Entry entry, long now) {
+    private void lose(Entry entry, long now) {
+        lost.add(entry);
         entry.state = PeerState.ASKED;
         entry.lostAt = now;
         entry.answeredAt = now;
@@ -267,6 +280,7 @@ public final class MemberTable {
             remember(entry.advertisement);
         }
         entries.remove(name);
+        lost.remove(entry);
         departures.put(name, new Departure(cause, since));
         changes.add(new Change(name, PeerState.GONE));
     }
@@ -327,8 +341,8 @@ public final class MemberTable {
 
     /** The peers whose hosts are to be asked now. Each result comes back by {@link #answered}. */
     public List<Advertisement> due(long now) {
-        List<Entry> due = entries.values().stream()
-                .filter(entry -> entry.state != PeerState.ALIVE && nextAsk(entry) - now <= 0)
+        List<Entry> due = lost.stream()
+                .filter(entry -> nextAsk(entry) - now <= 0)
                 .sorted(Comparator.comparingLong(entry -> entry.turn))
                 .toList();
         if (due.isEmpty()) {
@@ -370,10 +384,7 @@ public final class MemberTable {
         PeerState before = entry.state;
         entry.state = PeerState.after(answer, !keepsRoutesAlone() || othersAnswer);
         // A busy host fails to ask too. It still hears gossip.
-        alone = entry.state == PeerState.ISOLATED
-                && (alone
-                        || answer != Reachability.NOT_ASKED
-                        || entries.values().stream().noneMatch(other -> other.state == PeerState.ALIVE));
+        alone = entry.state == PeerState.ISOLATED && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         entry.askedAt = OptionalLong.empty();
         if (entry.state != PeerState.GONE && !checkKey(entry, now)) {
             remove(entry, Departure.Cause.EXPELLED, now);
@@ -463,7 +474,7 @@ public final class MemberTable {
     /** Removes cached peers that could be neither heard nor asked for too long. */
     public void expire(long now) {
         if (now - cachedUntil >= 0) {
-            List.copyOf(entries.values()).stream()
+            List.copyOf(lost).stream()
                     .filter(entry -> entry.cached)
                     .forEach(entry -> remove(entry, Departure.Cause.EXPIRED, entry.lostAt));
         }
@@ -471,24 +482,20 @@ public final class MemberTable {
 
     /** Nanoseconds until a peer's host is due to be asked. */
     public OptionalLong untilDue(long now) {
-        return lostEntries()
+        return lost.stream()
                 .mapToLong(entry -> Math.max(0, nextAsk(entry) - now))
                 .min();
     }
 
     /** Nanoseconds until time alone changes something: a cached peer expires, or a claim ranks last. */
     public OptionalLong untilChange(long now) {
-        return lostEntries()
+        return lost.stream()
                 .flatMapToLong(entry -> LongStream.of(
                         entry.cached ? Math.max(0, cachedUntil - now) : Long.MAX_VALUE,
                         ranksLast(entry, now)
                                 ? Long.MAX_VALUE
                                 : entry.lostAt + policy.hold().toNanos() - now))
                 .min();
-    }
-
-    private Stream<Entry> lostEntries() {
-        return entries.values().stream().filter(entry -> entry.state != PeerState.ALIVE);
     }
 
     /** What changed since the last call, for the log. */
@@ -540,26 +547,23 @@ public final class MemberTable {
 
     /** The peers that gossip does not hear, with their states. */
     public Map<NodeName, PeerState> lost() {
-        return entries.values().stream()
-                .filter(entry -> entry.state != PeerState.ALIVE)
-                .collect(Collectors.toMap(entry -> entry.advertisement.name(), entry -> entry.state));
+        return lost.stream().collect(Collectors.toMap(entry -> entry.advertisement.name(), entry -> entry.state));
     }
 
     /** Number of peers that gossip hears. */
     public int alive() {
-        return entries.size() - lost().size();
+        return entries.size() - lost.size();
     }
 
     /** Number of peers that stay because this host may be isolated. */
     public int isolated() {
-        return (int) entries.values().stream()
-                .filter(entry -> entry.state == PeerState.ISOLATED)
-                .count();
+        return (int)
+                lost.stream().filter(entry -> entry.state == PeerState.ISOLATED).count();
     }
 
     /** Number of peers known only from the previous run. */
     public int cached() {
-        return (int) entries.values().stream().filter(entry -> entry.cached).count();
+        return (int) lost.stream().filter(entry -> entry.cached).count();
     }
 
     /** Whether a peer is known only from the previous run. */

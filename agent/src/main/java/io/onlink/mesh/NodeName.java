@@ -1,19 +1,31 @@
 package io.onlink.mesh;
 
-/**
- * A node's name. It should be unique in the mesh.
- *
- * @param text 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}, safe in logs and metric labels
- */
-public record NodeName(String text) implements Comparable<NodeName> {
+/** A node's name. It should be unique in the mesh. */
+public final class NodeName implements Comparable<NodeName> {
     /** Longest name, in characters: a DNS label (RFC 1035 section 2.3.4). */
     public static final int MAX_LENGTH = 63;
 
-    public NodeName {
+    private final String text;
+
+    /** Names are hash keys in every pass, and reading the text is a cache miss. */
+    private final int hash;
+
+    /**
+     * @param text 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}, safe in logs and metric labels
+     * @throws IllegalArgumentException with a message for people
+     */
+    public NodeName(String text) {
         if (text.isEmpty() || text.length() > MAX_LENGTH || !text.chars().allMatch(NodeName::allowed)) {
             throw new IllegalArgumentException("a node name has 1 to " + MAX_LENGTH
                     + " characters of A-Z a-z 0-9 . _ - , not '" + printable(text) + "'");
         }
+        this.text = text;
+        // Numbered names would form long runs in Map.copyOf.
+        this.hash = text.hashCode() * 0x9e3779b9;
+    }
+
+    public String text() {
+        return text;
     }
 
     private static boolean allowed(int c) {
@@ -35,15 +47,14 @@ public record NodeName(String text) implements Comparable<NodeName> {
         return text.compareTo(other.text);
     }
 
-    // Explicit because names are hash keys in every pass. Numbered names would form long runs in Map.copyOf.
     @Override
     public int hashCode() {
-        return text.hashCode() * 0x9e3779b9;
+        return hash;
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof NodeName name && name.text.equals(text);
+        return other instanceof NodeName name && name.hash == hash && name.text.equals(text);
     }
 
     @Override

@@ -2,13 +2,14 @@ package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 /**
  * Live hosts that have just begun to use the name of another one. They do not count for {@link #SETTLE}: after a network
@@ -20,31 +21,31 @@ public final class RecentDuplicates {
     /** Longer than gossip needs to notice that a reported run has ended. */
     static final Duration SETTLE = Duration.ofSeconds(10);
 
-    private record Host(NodeName name, Ipv4 nodeIp) {
-        static Host of(Advertisement one) {
-            return new Host(one.name(), one.nodeIp());
-        }
+    private static final class Host {
+        final Ipv4 nodeIp;
+        final long since;
+        boolean counts;
 
-        // Explicit because a record's generated methods are slow, and each snapshot hashes every host.
-        @Override
-        public int hashCode() {
-            return name.hashCode() + nodeIp.hashCode();
-        }
+        /** The number of the last snapshot that had it. */
+        long snapshot;
 
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Host host && host.name.equals(name) && host.nodeIp.equals(nodeIp);
+        Host(Ipv4 nodeIp, long since) {
+            this.nodeIp = nodeIp;
+            this.since = since;
         }
     }
 
-    private final Host self;
-    private Map<Host, Long> since = Map.of();
-    private Set<Host> waiting = Set.of();
+    private final Advertisement self;
+
+    /** The hosts of each name, the one that was heard first at the front. */
+    private final Map<NodeName, List<Host>> hosts = new HashMap<>();
+
+    private long snapshots;
     private long settle = SETTLE.toNanos();
     private OptionalLong until = OptionalLong.empty();
 
     public RecentDuplicates(Advertisement self) {
-        this.self = Host.of(self);
+        this.self = self;
     }
 
     /** Gossip needs this many nanoseconds longer at present. The time does not get shorter while a host waits for it. */
@@ -54,28 +55,42 @@ public final class RecentDuplicates {
 
     /** Those of the live hosts that do not count yet. */
     public List<Advertisement> among(Collection<Advertisement> live, long now) {
-        Map<Host, Long> heard = new HashMap<>();
-        live.forEach(one -> heard.put(Host.of(one), since.getOrDefault(Host.of(one), now)));
-        Set<Host> known = since.keySet();
-        since = heard;
-        Map<NodeName, Long> first = new HashMap<>();
-        heard.forEach((host, at) -> first.merge(host.name, at, (a, b) -> a - b < 0 ? a : b));
-        List<Advertisement> recent = live.stream()
-                .filter(one -> {
-                    Host host = Host.of(one);
-                    long at = heard.getOrDefault(host, now);
-                    boolean second = host.name.equals(self.name)
-                            ? !host.equals(self)
-                            : at - first.getOrDefault(host.name, at) > 0;
-                    boolean counted = known.contains(host) && !waiting.contains(host);
-                    return second && !counted && now - at < settle;
-                })
-                .toList();
-        waiting = recent.stream().map(Host::of).collect(Collectors.toSet());
-        until = recent.stream()
-                .mapToLong(one -> heard.getOrDefault(Host.of(one), now) + settle)
-                .min();
+        snapshots++;
+        List<Advertisement> uncounted = new ArrayList<>();
+        for (Advertisement run : live) {
+            Host host = host(run, now);
+            host.snapshot = snapshots;
+            if (!host.counts) {
+                uncounted.add(run);
+            }
+        }
+        Predicate<Host> gone = host -> host.snapshot != snapshots;
+        hosts.values().removeIf(named -> named.removeIf(gone) && named.isEmpty());
+        List<Advertisement> recent = new ArrayList<>();
+        for (Advertisement run : uncounted) {
+            Host host = host(run, now);
+            boolean second = run.name().equals(self.name())
+                    ? !run.nodeIp().equals(self.nodeIp())
+                    : host.since - Objects.requireNonNull(hosts.get(run.name())).get(0).since > 0;
+            host.counts = !second || now - host.since >= settle;
+            if (!host.counts) {
+                recent.add(run);
+            }
+        }
+        until = recent.stream().mapToLong(run -> host(run, now).since + settle).min();
         return recent;
+    }
+
+    private Host host(Advertisement run, long now) {
+        List<Host> named = hosts.computeIfAbsent(run.name(), name -> new ArrayList<>(1));
+        for (Host host : named) {
+            if (host.nodeIp.equals(run.nodeIp())) {
+                return host;
+            }
+        }
+        Host added = new Host(run.nodeIp(), now);
+        named.add(added);
+        return added;
     }
 
     /** When the next of them counts; empty if there is none. */

@@ -14,6 +14,7 @@ import io.onlink.route.Change;
 import io.onlink.route.Hop;
 import io.onlink.route.LinkPlan;
 import io.onlink.route.Route;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,7 +37,10 @@ public final class HistoryRecorder {
 
     private final History history;
     private final ChangeAttribution attribution;
-    private Map<NodeName, Peer> peers = Map.of();
+
+    /** Ordered by name. */
+    private List<Peer> peers = List.of();
+
     private final Map<NodeName, Departure> departed = new HashMap<>();
     private List<Hop> hops = List.of();
     private Set<Prefix> conflicts = Set.of();
@@ -80,31 +84,35 @@ public final class HistoryRecorder {
     }
 
     private void peers(PeerView view) {
-        Map<NodeName, Peer> now = new LinkedHashMap<>(2 * view.peers().size());
+        List<Peer> gone = new ArrayList<>();
         int joined = 0;
+        int next = 0;
         for (Peer peer : view.peers()) {
-            now.put(peer.name(), peer);
-            Peer before = peers.get(peer.name());
-            joined += before == null ? 1 : 0;
-            if (before != null || joined <= MAX_JOINED) {
-                compare(before, peer);
+            while (next < peers.size() && isBefore(peers.get(next).name(), peer.name())) {
+                gone.add(peers.get(next++));
+            }
+            if (next < peers.size() && peers.get(next).name().equals(peer.name())) {
+                compare(peers.get(next++), peer);
+            } else if (++joined <= MAX_JOINED) {
+                compare(null, peer);
             }
         }
+        gone.addAll(peers.subList(next, peers.size()));
         if (joined > MAX_JOINED) {
             String more = Integer.toString(joined - MAX_JOINED);
             history.addAndLog(What.JOINED, "", "and " + more + " more peers joined", Map.of("more", more));
         }
-        peers.forEach((name, peer) -> {
-            if (!now.containsKey(name)) {
-                gone(peer, departed.get(name), view);
-            }
-        });
-        peers = now;
+        gone.forEach(peer -> gone(peer, departed.get(peer.name()), view));
+        peers = view.peers();
         departed.clear();
     }
 
+    private static boolean isBefore(NodeName one, NodeName other) {
+        return !one.equals(other) && one.compareTo(other) < 0;
+    }
+
     private void carriers(List<Hop> now) {
-        if (hasOneCarrier(hops, now)) {
+        if (now.equals(hops) || hasOneCarrier(hops, now)) {
             hops = now;
             return;
         }
@@ -212,7 +220,7 @@ public final class HistoryRecorder {
             details.put("pid", Long.toString(found.port()));
             details.put("command", found.command());
         });
-        String peer = peers.values().stream()
+        String peer = peers.stream()
                 .filter(one -> change.gateway().filter(one.nodeIp()::equals).isPresent())
                 .findFirst()
                 .map(one -> one.name().text())
@@ -257,7 +265,7 @@ public final class HistoryRecorder {
     }
 
     private void conflict(What what, Prefix dst, String text) {
-        String peer = peers.values().stream()
+        String peer = peers.stream()
                 .filter(one -> one.destinations().contains(dst))
                 .findFirst()
                 .map(one -> one.name().text())

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ public final class Prober {
     private final TokenBucket probeTokens;
     private final TokenBucket replyTokens;
 
-    private final Map<NodeName, PathState> byName = new LinkedHashMap<>();
+    private final Map<NodeName, PathState> byName = new HashMap<>();
     private final Map<Ip, PathState> byAddress = new HashMap<>();
     private final Map<Ipv4, PathState> byEndpoint = new HashMap<>();
     private final List<PathState> all = new ArrayList<>();
@@ -132,40 +132,52 @@ public final class Prober {
      * Replaces the peers, and the tunnel's MTU in bytes. Peers whose addresses did not change keep their measurements.
      */
     public void peers(Collection<Target> targets, int mtu, long now) {
-        Map<NodeName, PathState> before = new HashMap<>(byName);
-
-        byName.clear();
-        byAddress.clear();
-        byEndpoint.clear();
+        List<PathState> before = List.copyOf(all);
+        all.clear();
         int added = 0;
+        int kept = 0;
         for (Target target : targets) {
-            PathState known = before.remove(target.name());
+            PathState known = byName.get(target.name());
             int newMtu =
                     Math.min(target.hop().maxMtu() == 0 ? mtu : target.hop().maxMtu(), MAX_SIZE);
+            if (known != null && target.hasSamePath(known.target())) {
+                known.target(target, now);
+                known.tunnelMtu(newMtu);
+                all.add(known);
+                kept++;
+                continue;
+            }
             if (known != null && !known.target().link().equals(target.link())) {
                 routeMtus.remove(target.name());
             }
-            PathState path;
-            if (known == null || !target.hasSamePath(known.target())) {
-                long firstAt = now + START_DELAY + (long) (START_DELAY * random.nextDouble());
-                path = new PathState(target, newMtu, added++ < MAX_EAGER, firstAt);
-            } else {
-                path = known;
-                path.target(target, now);
-                path.tunnelMtu(newMtu);
-            }
-            byName.put(target.name(), path);
-            byEndpoint.put(target.endpoint(), path);
-            target.addresses().forEach(address -> byAddress.put(address, path));
+            long firstAt = now + START_DELAY + (long) (START_DELAY * random.nextDouble());
+            add(new PathState(target, newMtu, added++ < MAX_EAGER, firstAt));
         }
-        routeMtus.keySet().retainAll(byName.keySet());
-        busy.removeIf(path -> !path.equals(byName.get(path.target().name())));
-        all.clear();
-        all.addAll(byName.values());
+        if (kept < before.size()) {
+            Set<PathState> staying = new HashSet<>(all);
+            before.stream().filter(path -> !staying.contains(path)).forEach(this::remove);
+        }
         for (PathState path : all) {
             update(path, now);
         }
         schedule(now);
+    }
+
+    private void add(PathState path) {
+        all.add(path);
+        byName.put(path.target().name(), path);
+        byEndpoint.put(path.target().endpoint(), path);
+        path.target().addresses().forEach(address -> byAddress.put(address, path));
+    }
+
+    /** Another path may have taken over its name or its addresses. */
+    private void remove(PathState path) {
+        if (byName.remove(path.target().name(), path)) {
+            routeMtus.remove(path.target().name());
+        }
+        byEndpoint.remove(path.target().endpoint(), path);
+        path.target().addresses().forEach(address -> byAddress.remove(address, path));
+        busy.remove(path);
     }
 
     /** The probes to send now. Call {@link #received} first for all packets that have arrived. */

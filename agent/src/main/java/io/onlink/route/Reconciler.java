@@ -27,6 +27,7 @@ public final class Reconciler {
     private boolean largeMesh;
 
     private boolean tunnelUp;
+    private List<Hop> hops = List.of();
 
     /**
      * A reconciler for one kernel.
@@ -100,7 +101,9 @@ public final class Reconciler {
             }
             dump = configureDevices(dump, plan, tunnelMtu, applied, failures);
         }
-        List<Hop> hops = plan.hops(settings, facts, dump);
+        List<Hop> chosen = plan.hops(settings, facts, dump);
+        // Those who compare this pass with the last one then need not read every hop.
+        hops = chosen.equals(hops) ? hops : chosen;
         // Never back to plain routes in the same run: a mesh near the limit would rewrite all its routes repeatedly.
         largeMesh |= view.peers().size() > maxPlainPeers;
         Table desired = DesiredTable.of(hops, dump, largeMesh && dump.nexthopObjects());
@@ -214,9 +217,6 @@ public final class Reconciler {
 
     /** Our routes that are still in the kernel although they are not desired. */
     private static List<Route> remaining(Table before, Table desired, List<Change> applied, List<Failure> failures) {
-        if (before.all().isEmpty()) {
-            return List.of();
-        }
         Set<Route> deleted = new HashSet<>();
         applied.forEach(change -> {
             if (change instanceof Change.DeleteRoute delete) {
@@ -224,13 +224,10 @@ public final class Reconciler {
             }
         });
         // After a failure an old route may still be there in place of the desired one.
-        Set<Prefix> replaced = new HashSet<>();
-        if (failures.isEmpty()) {
-            desired.routes().forEach(route -> replaced.add(route.dst()));
-        }
-        return before.all().stream()
-                .filter(route -> !deleted.contains(route) && !replaced.contains(route.dst()))
-                .toList();
+        List<Route> others = new ArrayList<>(failures.isEmpty() ? desired.besides(before.routes()) : before.routes());
+        others.addAll(failures.isEmpty() ? desired.besides(before.standby()) : before.standby());
+        others.removeAll(deleted);
+        return others;
     }
 
     private void apply(List<Change> changes, List<Change> applied, List<Failure> failures) throws KernelException {

@@ -58,20 +58,25 @@ public final class RouteDiff {
 
     /** Adds the changes for the desired destinations. Returns the installed routes to all other destinations. */
     private static List<Route> addAndReplace(Table installed, Table desired, List<Change> changes) {
-        Map<Prefix, List<Route>> have = new LinkedHashMap<>();
-        installed
-                .routes()
-                .forEach(route -> have.computeIfAbsent(route.dst(), any -> new ArrayList<>(1))
-                        .add(route));
+        List<Route> have = installed.routes();
+        List<Route> others = new ArrayList<>();
+        int next = 0;
         for (Route want : desired.routes()) {
-            List<Route> found = have.remove(want.dst());
-            if (found == null) {
+            while (next < have.size() && have.get(next).compareTo(want) < 0) {
+                others.add(have.get(next++));
+            }
+            int first = next;
+            while (next < have.size() && have.get(next).compareTo(want) == 0) {
+                next++;
+            }
+            if (next == first) {
                 changes.add(new Change.AddRoute(want));
-            } else if (found.size() > 1 || !matches(found.get(0), want)) {
-                replace(found, want, changes);
+            } else if (next > first + 1 || !matches(have.get(first), want)) {
+                replace(have.subList(first, next), want, changes);
             }
         }
-        return have.values().stream().flatMap(List::stream).toList();
+        others.addAll(have.subList(next, have.size()));
+        return others;
     }
 
     /**

@@ -48,4 +48,19 @@ public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> stan
                 ? routes
                 : Stream.concat(routes.stream(), standby.stream()).toList();
     }
+
+    /** Those of the sorted routes whose destination has no route in use here. */
+    List<Route> besides(List<Route> sorted) {
+        List<Route> others = new ArrayList<>();
+        int next = 0;
+        for (Route route : sorted) {
+            while (next < routes.size() && routes.get(next).compareTo(route) < 0) {
+                next++;
+            }
+            if (next == routes.size() || routes.get(next).compareTo(route) != 0) {
+                others.add(route);
+            }
+        }
+        return others;
+    }
 }
