@@ -191,12 +191,22 @@ public final class GossipDriver implements Membership {
             overloadDelay = swim.overloadDelay();
             io.overloaded(overloadDelay);
             for (Send send : swim.drain()) {
-                swim.counts().sent(send.message().kind(), io.send(send.to(), send.message()));
+                if (!hosts.hearsNobody() || !isAboutOthers(send.message())) {
+                    swim.counts().sent(send.message().kind(), io.send(send.to(), send.message()));
+                }
             }
         } finally {
             // The protocol continues after a message that it failed to handle.
             afterStep();
         }
+    }
+
+    /** A host that is cut off has only wrong news about others, and each receiver would need a handshake. */
+    private boolean isAboutOthers(Message message) {
+        return message instanceof Message.News news
+                && news.news().stream()
+                        .noneMatch(
+                                member -> member.boot() == settings.endpoint().boot());
     }
 
     private void afterStep() {

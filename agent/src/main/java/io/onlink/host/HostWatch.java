@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the facts about this host that {@link HostCheck} judges. Changes nothing. One thread at a time. */
 public final class HostWatch {
     /** Peers of one group. A check of the agent takes the next group, so that its cost does not grow with the mesh. */
-    static final int GROUP = 16;
+    static final int GROUP = 32;
 
     /** {@code rp_filter}: the route to a packet's source must lead through the same link (RFC 3704 section 2.2). */
     private static final int STRICT = 1;
@@ -112,12 +112,14 @@ public final class HostWatch {
                 dump.link(settings.tunnel()).map(Link::local).orElse(Ipv4.ANY).equals(Ipv4.ANY);
         Map<Ipv4, String> detours = new HashMap<>();
         Map<Ipv4, Ipv4> sources = new HashMap<>();
+        Map<Integer, String> names = new HashMap<>();
         Set<String> links = new HashSet<>();
         Set<Outer> inUse = new HashSet<>();
+        Map<String, Device> devices = new HashMap<>();
         List<Remote> remotes = new ArrayList<>();
         for (Hop hop : hops) {
             Ipv4 peer = hop.way().endpoint();
-            String link = kernel.linkTo(peer).orElse("");
+            String link = kernel.linkTo(peer, names).orElse("");
             links.add(link);
             if (strict && !underlay.isEmpty() && !link.isEmpty() && !link.equals(underlay)) {
                 detours.put(peer, link);
@@ -129,7 +131,11 @@ public final class HostWatch {
             }
             inUse.addAll(hop.way().outers());
             fallback(hop, paths).forEach(inUse::add);
-            remotes.add(remote(hop, paths));
+            String through = hop.way().via().linkOr(settings.tunnel());
+            if (!devices.containsKey(through)) {
+                devices.put(through, device(through));
+            }
+            remotes.add(remote(hop, devices.get(through), paths));
         }
         if (hops.isEmpty()) {
             links.add(underlay);
@@ -170,7 +176,7 @@ public final class HostWatch {
     }
 
     /** A peer needs the way in use, and would take a better one if that passed. */
-    private Remote remote(Hop hop, PathFacts paths) throws KernelException {
+    private Remote remote(Hop hop, Device link, PathFacts paths) {
         List<Way> wanted = hop.ways().subList(0, hop.ways().indexOf(hop.way()) + 1);
         List<Outer> outers = Stream.concat(wanted.stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
                 .distinct()
@@ -179,7 +185,7 @@ public final class HostWatch {
         return new Remote(
                 Prefix.of(hop.way().endpoint(), 32),
                 hop.peer().subnets().get(0),
-                device(hop.way().via().linkOr(settings.tunnel())),
+                link,
                 outers,
                 hop.way().outers().stream()
                         .filter(outer -> heard && (hop.encrypted() || !outer.equals(Outer.ESP)))
@@ -228,9 +234,10 @@ public final class HostWatch {
     /** Asks the kernel, because all routing tables and rules count. */
     private Map<Prefix, String> shadowed(List<Hop> hops) throws KernelException {
         Map<Prefix, String> suspects = new HashMap<>();
+        Map<Integer, String> names = new HashMap<>();
         for (Hop hop : hops) {
             for (Prefix subnet : hop.peer().subnets()) {
-                kernel.linkTo(subnet.base())
+                kernel.linkTo(subnet.base(), names)
                         .filter(link -> !link.equals(hop.way().via().linkOr(settings.tunnel())))
                         .ifPresent(link -> suspects.put(subnet, link));
             }

@@ -166,6 +166,10 @@ final class FirewallRules {
             return;
         }
         Table table = new Table(message.u8(0), NftUapi.findName(attributes, NftUapi.NFTA_TABLE));
+        // The guard has a chain for each peer.
+        if (table.name().equals(NftGuard.TABLE)) {
+            return;
+        }
         switch (message.type()) {
             case NftUapi.NFT_MSG_NEWCHAIN -> addChain(name(table, attributes, NftUapi.NFTA_CHAIN_NAME), attributes);
             case NftUapi.NFT_MSG_NEWRULE -> addRule(name(table, attributes, NftUapi.NFTA_RULE_CHAIN), attributes);
@@ -189,8 +193,7 @@ final class FirewallRules {
         sizes.merge(of, attributes.findBe32(NftUapi.NFTA_CHAIN_USE, 0), Integer::sum);
         // Chains of type nat translate addresses. Only a changed source matters to the mesh.
         boolean relevant = type.equals("nat") == (hook == NftUapi.NF_INET_POST_ROUTING);
-        boolean isGuard = of.name().equals(NftGuard.TABLE);
-        if (hook >= 0 && (of.filters(Family.IPV4) || of.filters(Family.IPV6)) && relevant && !isGuard) {
+        if (hook >= 0 && (of.filters(Family.IPV4) || of.filters(Family.IPV6)) && relevant) {
             baseChains.add(new BaseChain(name, hook, drops));
         }
     }

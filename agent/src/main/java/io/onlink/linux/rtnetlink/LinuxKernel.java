@@ -19,8 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -164,8 +166,16 @@ public final class LinuxKernel implements Kernel, Links {
 
     /** The name of the link that packets to a destination use. Empty if the host has no route to it. */
     public Optional<String> linkTo(Ip dst) throws KernelException {
-        Optional<RouteMessage> route = route(dst);
-        return route.isEmpty() ? Optional.empty() : links.name(route.get().oif());
+        return linkTo(dst, new HashMap<>());
+    }
+
+    /** The same for a series of look-ups, which keeps the names of links by their index in {@code names}. */
+    public Optional<String> linkTo(Ip dst, Map<Integer, String> names) throws KernelException {
+        RouteMessage route = route(dst).orElse(null);
+        if (route != null && !names.containsKey(route.oif())) {
+            links.name(route.oif()).ifPresent(name -> names.put(route.oif(), name));
+        }
+        return Optional.ofNullable(route == null ? null : names.get(route.oif()));
     }
 
     /** The name of the link on which an address is connected. Empty if it is behind a router, or there is no route. */
