@@ -97,7 +97,7 @@ public final class GossipDriver implements Membership {
     private volatile boolean full;
     private volatile long overloadDelay;
     private volatile SuspicionStats suspicions = SuspicionStats.NONE;
-    private MembershipSnapshot last = MembershipSnapshot.NONE;
+    private volatile MembershipSnapshot last = MembershipSnapshot.NONE;
 
     /**
      * A node that has not joined yet.
@@ -356,6 +356,12 @@ public final class GossipDriver implements Membership {
     @Override
     public long overloadDelay() {
         return overloadDelay;
+    }
+
+    /** Whether gossip knows another member, or knows that there is none. */
+    public boolean hasJoined() {
+        MembershipSnapshot now = last;
+        return now.complete() || !now.alive().isEmpty();
     }
 
     /** Whether gossip ignores new members, because it has no room for them. */

@@ -49,7 +49,7 @@ public final class MemberTable {
     static final int MAX_ASKED = 100;
 
     /** The same for hosts that are asked again while this host may be isolated. One answer is enough to end that. */
-    static final int MAX_ASKED_ALONE = 2;
+    static final int MAX_ASKED_ALONE = 3;
 
     static final Duration ROUND = Duration.ofMillis(625);
 

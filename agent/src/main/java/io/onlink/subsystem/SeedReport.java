@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -28,6 +29,7 @@ public final class SeedReport implements Subsystem {
 
     private final Job warning = new Job("onlink-seeds", this::warn);
     private final List<Seed> seeds;
+    private final BooleanSupplier joined;
     private final LongSupplier clock;
     private final ProblemLog log;
     private final long startedAt;
@@ -37,12 +39,14 @@ public final class SeedReport implements Subsystem {
      * Starts to count the time.
      *
      * @param self this node's IP, which may be among the seeds
+     * @param joined asks gossip. The loop's first pass can take long in a large mesh
      * @param clock monotonic, in nanoseconds
      */
-    public SeedReport(List<Seed> seeds, Ipv4 self, LongSupplier clock, History history) {
+    public SeedReport(List<Seed> seeds, Ipv4 self, BooleanSupplier joined, LongSupplier clock, History history) {
         this.seeds = seeds.stream()
                 .filter(seed -> seed.address().filter(self::equals).isEmpty())
                 .toList();
+        this.joined = joined;
         this.clock = clock;
         this.log = new ProblemLog(history);
         this.startedAt = clock.getAsLong();
@@ -67,7 +71,7 @@ public final class SeedReport implements Subsystem {
     }
 
     private Optional<Problem> problem() {
-        if (answered || seeds.isEmpty()) {
+        if (answered || joined.getAsBoolean() || seeds.isEmpty()) {
             return Optional.empty();
         }
 

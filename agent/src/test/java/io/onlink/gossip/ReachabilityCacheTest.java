@@ -240,4 +240,15 @@ class ReachabilityCacheTest {
         var unused = hosts.ask(B);
         assertThat(asked(0).patience().getAsInt()).isEqualTo(1500);
     }
+
+    @Test
+    void hostThatHearsNobodyAsksNoSuspect() {
+        io.at(5.1);
+        hosts.suspected(B);
+        assertThat(io.asked).isEmpty();
+
+        hosts.heard(contact(C));
+        hosts.suspected(B);
+        assertThat(asked(0).to()).isEqualTo(contact(B));
+    }
 }

@@ -107,4 +107,14 @@ class PrefixTest {
     void subnetsAreNumberedFromZero(String prefix, int length, long index, String subnet) {
         assertThat(Prefix.parse(prefix).subnet(length, index)).hasToString(subnet);
     }
+
+    @Test
+    void familiesWithTheSameBitsDiffer() {
+        Prefix ipv4 = Prefix.parse("0.0.0.0/0");
+        Prefix ipv6 = Prefix.parse("::/0");
+
+        assertThat(ipv4).isNotEqualTo(ipv6).isLessThan(ipv6).isEqualTo(Prefix.parse("0.0.0.0/0"));
+        assertThat(ipv6).isNotEqualTo(ipv4).isEqualTo(Prefix.parse("::/0"));
+        assertThat(ipv4.overlaps(ipv6)).isFalse();
+    }
 }

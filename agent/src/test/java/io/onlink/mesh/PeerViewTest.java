@@ -198,6 +198,7 @@ class PeerViewTest {
                 claims);
         assertThat(view.rejections())
                 .filteredOn(rejection -> rejection.reason() == Rejection.Reason.TOO_MANY)
+                .allMatch(rejection -> rejection.text().equals("the mesh is full: a host can have 10000 peers"))
                 .extracting(Rejection::member)
                 .containsExactly("a", "n10001");
         assertThat(view.peers()).hasSize(256);

@@ -209,4 +209,15 @@ class HistoryRecorderTest {
         assertThat(step(0.1)).singleElement().asString().startsWith("guarded: this host may be isolated");
         assertThat(gossip(three)).singleElement().asString().startsWith("released: this host is connected again");
     }
+
+    @Test
+    void manyJoinsAreSummarised() throws InterruptedException {
+        step(0);
+
+        List<String> entries = gossip(IntStream.rangeClosed(2, 131)
+                .mapToObj(i -> "n" + i + " 172.16.168." + i + " 10.42." + i + ".0/24")
+                .collect(Collectors.joining("\n")));
+
+        assertThat(entries).hasSize(101).endsWith("joined: and 30 more peers joined");
+    }
 }

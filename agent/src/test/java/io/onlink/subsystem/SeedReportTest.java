@@ -19,9 +19,11 @@ class SeedReportTest {
     private static final Ipv4 SELF = Ipv4.parse("172.31.7.2");
 
     private long now;
+    private boolean joined;
 
     private SeedReport report(String... seeds) {
-        return new SeedReport(List.of(seeds).stream().map(Seed::parse).toList(), SELF, () -> now, Statuses.history());
+        return new SeedReport(
+                List.of(seeds).stream().map(Seed::parse).toList(), SELF, () -> joined, () -> now, Statuses.history());
     }
 
     private static PassReport pass(boolean viewComplete, int alive) {
@@ -56,5 +58,13 @@ class SeedReportTest {
     void theFirstHostHasNoSeedToReport() {
         assertThat(Statuses.text(report())).isEmpty();
         assertThat(Statuses.text(report("172.31.7.2"))).isEmpty();
+    }
+
+    @Test
+    void slowPassIsNoSilentSeed() {
+        SeedReport report = report("172.31.7.1");
+        joined = true;
+
+        assertThat(Statuses.text(report)).isEmpty();
     }
 }
