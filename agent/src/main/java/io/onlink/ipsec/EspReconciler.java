@@ -5,6 +5,8 @@ import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.route.KernelException;
 import io.onlink.status.PairStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -178,7 +180,11 @@ public final class EspReconciler {
                 waiting.add(entry);
             }
         }
-        for (Entry entry : List.copyOf(waiting)) {
+        // Exchanges that have begun go first. Otherwise all would end at the same late time, and all peers would retry
+        // until then.
+        List<Entry> due = new ArrayList<>(waiting);
+        due.sort(Comparator.comparing(entry -> entry.pair == null || !entry.pair.hasBegun()));
+        for (Entry entry : due) {
             if (messages < MAX_MESSAGES || entry.dumped != null) {
                 visit(entry, now);
             }

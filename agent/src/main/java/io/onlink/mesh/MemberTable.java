@@ -352,7 +352,8 @@ public final class MemberTable {
         List<Entry> asked = new ArrayList<>();
         for (Iterator<Entry> next = due.iterator(); next.hasNext() && used < ROUND.toNanos(); ) {
             Entry entry = next.next();
-            used += ROUND.toNanos() / (alone && entry.state == PeerState.ISOLATED ? MAX_ASKED_ALONE : MAX_ASKED);
+            int most = alone && entry.state == PeerState.ISOLATED ? MAX_ASKED_ALONE : MAX_ASKED;
+            used += (ROUND.toNanos() + most - 1) / most;
             entry.askedAt = OptionalLong.of(now);
             entry.askAt = now + PERIOD.toNanos();
             entry.turn = ++turns;
