@@ -69,7 +69,8 @@ class Host:
         ipip = "tunl0" in self.ip("link show")
         if not ipip:
             same = "address 02:00:00:00:00:01"
-            self.ip(f"link add tunl0 {same} type veth peer name far {same} netns {self.far}\nlink set tunl0 arp off")
+            self.ip(f"link add tunl0 {same} type veth peer name far {same} netns {self.far}")
+            self.ip("link set tunl0 arp off addrgenmode none")
             self.ip("link set far up arp off\nroute add 10.42.1.0/24 dev far", self.far)
         return ipip
 
