@@ -245,7 +245,7 @@ public final class GossipDriver implements Membership {
         long collecting = eventAt + 2 * overloadDelay - io.now();
         long wait = Math.max(swim.settling(io.now()), Math.min(collecting, TimeUnit.SECONDS.toNanos(1)));
         long rest = REST * last.alive().size();
-        // A host that is cut off loses members all the time, and no route depends on it.
+        // A host that is cut off loses members all the time, and by default keeps their routes.
         long rested = reportedAt + (hosts.hearsNobody() ? REST_ALONE : 1) * rest - io.now();
         wait = Math.max(wait, Math.min(rested, rest));
         if (wait > 0) {
@@ -300,7 +300,6 @@ public final class GossipDriver implements Membership {
         }
     }
 
-    /** Where members should be. A run that has just begun has heard none, and its key may differ from theirs. */
     private boolean expects(InetAddress address) {
         if (expected == null) {
             expected = expectedAddresses();
@@ -308,6 +307,7 @@ public final class GossipDriver implements Membership {
         return expected.contains(address);
     }
 
+    /** Where members should be. A run that has just begun has heard none, and its key may differ from theirs. */
     private Set<InetAddress> expectedAddresses() {
         Set<InetAddress> addresses = new HashSet<>();
         seeds.endpoints().forEach(seed -> addresses.add(Sockets.address(seed).getAddress()));

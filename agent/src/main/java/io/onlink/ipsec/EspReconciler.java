@@ -5,8 +5,6 @@ import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.route.KernelException;
 import io.onlink.status.PairStatus;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -180,11 +178,7 @@ public final class EspReconciler {
                 waiting.add(entry);
             }
         }
-        // Exchanges that have begun go first. Otherwise all would end at the same late time, and all peers would retry
-        // until then.
-        List<Entry> due = new ArrayList<>(waiting);
-        due.sort(Comparator.comparing(entry -> entry.pair == null || !entry.pair.hasBegun()));
-        for (Entry entry : due) {
+        for (Entry entry : List.copyOf(waiting)) {
             if (messages < MAX_MESSAGES || entry.dumped != null) {
                 visit(entry, now);
             }

@@ -54,10 +54,6 @@ final class KeyChannel {
         return ours.equals(sent) && received != null && received.acknowledged() >= awaited;
     }
 
-    boolean hasSent() {
-        return sent != null;
-    }
-
     /** How many polls the peer has answered since our state last changed. */
     int answeredPolls() {
         return answeredPolls;

@@ -296,11 +296,6 @@ final class Pair {
         return message.isPresent();
     }
 
-    /** Whether anything was sent to the present run of the peer. */
-    boolean hasBegun() {
-        return channel.hasSent();
-    }
-
     private Side side() {
         return new Side(
                 epoch,
