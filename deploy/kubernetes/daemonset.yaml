@@ -2,12 +2,14 @@ apiVersion: apps/v1
 kind: DaemonSet
 metadata:
   name: onlink
+  namespace: kube-system
   labels:
     app.kubernetes.io/name: onlink
 spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: onlink
+  minReadySeconds: 5
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
@@ -26,29 +28,67 @@ spec:
       # A node is not ready until this pod has written its CNI configuration.
       tolerations:
         - operator: Exists
-      automountServiceAccountToken: false
+      serviceAccountName: onlink
       # A Service named onlink would add variables such as ONLINK_PORT, which the agent rejects as unknown settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 20
       initContainers:
-        # After a boot, pods must wait for the agent: another node may have taken the subnet.
-        - name: prepare
+        # Modules, sysctls and CNI plugins.
+        - name: node
           image: localhost/onlink
-          command: [sh, -c, "echo 'r! /etc/cni/net.d/10-onlink.conflist' >/host/etc/tmpfiles.d/onlink.conf || true"]
+          command: [onlink-prepare-node]
+          env:
+            - {name: CNI_DIRECTORY, value: /etc/cni/net.d}
           securityContext:
             runAsUser: 0
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+              add: [NET_ADMIN, SYS_CHROOT, SYS_MODULE]
+            seLinuxOptions: {type: spc_t}
             seccompProfile:
               type: RuntimeDefault
           volumeMounts:
+            - {name: root, mountPath: /node, readOnly: true}
+            - {name: sysctls, mountPath: /host/proc/sys/net}
+            - {name: plugins, mountPath: /host/opt/cni/bin}
             - {name: tmpfiles, mountPath: /host/etc/tmpfiles.d}
+        # The mesh key, the subnet and the pod network.
+        - name: cluster
+          image: localhost/onlink
+          args: [kubernetes]
+          envFrom:
+            - configMapRef:
+                name: onlink
+          env:
+            - name: POD_UID
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.uid
+            - name: ONLINK_NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+            - name: ONLINK_SEED
+              valueFrom:
+                configMapKeyRef: {name: onlink-seeds, key: seeds, optional: true}
+          securityContext:
+            runAsUser: 0
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+            seLinuxOptions: {type: spc_t}
+            seccompProfile:
+              type: RuntimeDefault
+          volumeMounts:
+            - {name: key, mountPath: /etc/onlink, readOnly: true}
+            - {name: state, mountPath: /var/lib/onlink}
       containers:
         - name: onlink
           image: localhost/onlink
-          args: [agent, --cni=/etc/cni/net.d]
+          args: [agent]
           envFrom:
             - configMapRef:
                 name: onlink
@@ -61,13 +101,15 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.hostIP
+            # Only for hosts outside the cluster. The Nodes are seeds anyway.
             - name: ONLINK_SEED
               valueFrom:
-                configMapKeyRef:
-                  name: onlink-seeds
-                  key: seeds
+                configMapKeyRef: {name: onlink-seeds, key: seeds, optional: true}
             - name: ONLINK_HTTP
               value: $(ONLINK_NODE_IP):5115
+            - {name: ONLINK_CONFIG, value: /var/lib/onlink/kubernetes.yaml}
+            - {name: ONLINK_KUBERNETES, value: "true"}
+            - {name: ONLINK_CNI, value: /etc/cni/net.d}
           ports:
             - name: http
               containerPort: 5115
@@ -75,12 +117,12 @@ spec:
             httpGet: {path: /livez, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
-            failureThreshold: 60
+            failureThreshold: 150
           livenessProbe:
             httpGet: {path: /livez, port: http}
             timeoutSeconds: 5
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: "/readyz?strict", port: http}
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
@@ -94,10 +136,12 @@ spec:
             capabilities:
               drop: [ALL]
               add: [NET_ADMIN]
+            seLinuxOptions: {type: spc_t}
             seccompProfile:
               type: RuntimeDefault
           volumeMounts:
             - {name: key, mountPath: /etc/onlink, readOnly: true}
+            - {name: settings, mountPath: /etc/onlink-settings, readOnly: true}
             # For forwarding and the sysctls of the bridge: /proc/sys is read-only in a container.
             - {name: sysctls, mountPath: /host/proc/sys/net}
             - {name: cni, mountPath: /etc/cni/net.d}
@@ -106,9 +150,22 @@ spec:
             - {name: state, mountPath: /var/lib/onlink}
       volumes:
         - name: key
-          secret:
-            secretName: onlink-key
+          projected:
             defaultMode: 256 # 0400
+            sources:
+              - secret: {name: onlink-cluster}
+              # A key of your own has priority.
+              - secret: {name: onlink-key, optional: true}
+        # The kubelet keeps only mounted ConfigMaps in its cache. It needs them to restart the agent while the API server is down.
+        - name: settings
+          projected:
+            sources:
+              - configMap: {name: onlink}
+              - configMap: {name: onlink-seeds, optional: true}
+        - name: root
+          hostPath: {path: /, type: Directory}
+        - name: plugins
+          hostPath: {path: /opt/cni/bin, type: DirectoryOrCreate}
         - name: sysctls
           hostPath: {path: /proc/sys/net, type: Directory}
         - name: tmpfiles

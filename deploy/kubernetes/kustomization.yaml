@@ -3,7 +3,9 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: kube-system
 resources:
+  - access.yaml
   - daemonset.yaml
+  # - network-policy.yaml
 images:
   # The registry to which you have pushed the image.
   - name: localhost/onlink
@@ -12,11 +14,9 @@ images:
 configMapGenerator:
   # Any setting can be added as a variable. After a change, "kubectl apply -k" restarts the agents one by one.
   - name: onlink
+    namespace: kube-system
     literals:
-      # The pod network of the cluster: podSubnet in kubeadm, clusterCIDR in kube-proxy.
-      - ONLINK_OVERLAY_CIDR=10.244.0.0/16
       - ONLINK_OVERLAY_UNREACHABLE=true
-      - ONLINK_SUBNET=auto
       - ONLINK_BRIDGE=onlink0
       - ONLINK_MASQUERADE=true
       - ONLINK_FORWARD_RULES=true

@@ -44,6 +44,7 @@
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>deploy/kubernetes/monitoring</include>
+        <include>deploy/kubernetes/remove</include>
         <include>grafana/configmap</include>
       </includes>
       <fileMode>0755</fileMode>

@@ -47,6 +47,7 @@ class ArchitectureTest {
             "daemon",
             "cli",
             "control",
+            "kubernetes",
             "subsystem",
             "observe",
             "agent",
@@ -275,11 +276,11 @@ class ArchitectureTest {
                 .anyMatch(caught -> caught.getSimpleName().matches(unexpected));
     }
 
-    /** Three wait for another process, and encryption limits the rate of its passes. All others wait for events. */
+    /** Five wait for another process, and encryption limits the rate of its passes. All others wait for events. */
     @Test
     void onlyListedClassesSleep() {
         assertThat(users(target -> target.getFullName().matches("java\\..*\\.(sleep|park\\w*)\\(.*")))
-                .containsExactly("AgentWait", "Doctor", "EncryptionThread", "NamespaceLock");
+                .containsExactly("AgentWait", "Cluster", "Doctor", "EncryptionThread", "NamespaceLock", "Preparation");
     }
 
     /** No decision may depend on the wall clock, because it can jump. These classes only display it, and Roster lists dead hosts by it for monitoring. */
@@ -289,7 +290,7 @@ class ArchitectureTest {
                 "java\\.(lang\\.System\\.currentTimeMillis|time\\.\\w+\\.now|time\\.(Clock|InstantSource)\\.(instant|millis)"
                         + "|util\\.(Date|\\w*Calendar)\\.(<init>|getInstance))\\(.*";
         assertThat(users(target -> target.getFullName().matches(reads)))
-                .containsExactly("History", "KeyReloader", "PassMetrics", "Roster");
+                .containsExactly("Cluster", "History", "KeyReloader", "PassMetrics", "Roster");
     }
 
     /** The source files that call such a method or constructor, in alphabetical order. */
@@ -326,5 +327,16 @@ class ArchitectureTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Test
+    void onlyOnePackageTalksToKubernetes() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.onlink.kubernetes")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("com.fasterxml..", "java.net.http..", "javax.net.ssl..")
+                .check(MAIN);
     }
 }

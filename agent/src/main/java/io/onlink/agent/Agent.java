@@ -201,6 +201,9 @@ public final class Agent {
         for (EventQueue.Answer answer : batch.answers()) {
             changed |= members.answered(answer.name(), answer.boot(), answer.reachability(), now);
         }
+        for (Advertisement peer : batch.deleted()) {
+            changed |= members.deleted(peer, now);
+        }
         boolean event = batch.gossip() != null || changed || batch.pathsChanged();
         boolean kernel = batch.kernelChanged() || batch.overrun();
         boolean asking = !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0;

@@ -73,6 +73,7 @@ final class ChangeLog {
             case SILENT -> LOG.info("{}: neither its agent nor its host answers; removing its routes", name);
             case EXPIRED -> LOG.warn("{}: not heard for too long; removing its routes", name);
             case EXPELLED -> LOG.warn("{}: does not answer under a remaining mesh key; removing its routes", name);
+            case DELETED -> LOG.info("{}: its agent is silent, and its Node was deleted; removing its routes", name);
             case REPLACED -> LOG.info("{}: another node has its address; removing its routes", name);
         }
     }

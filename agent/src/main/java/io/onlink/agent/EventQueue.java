@@ -1,5 +1,6 @@
 package io.onlink.agent;
 
+import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
@@ -23,6 +24,7 @@ public final class EventQueue {
     record Batch(
             @Nullable MembershipSnapshot gossip,
             List<Answer> answers,
+            List<Advertisement> deleted,
             boolean pathsChanged,
             boolean kernelChanged,
             boolean overrun,
@@ -45,6 +47,7 @@ public final class EventQueue {
 
     private @Nullable MembershipSnapshot gossip;
     private List<Answer> answers = new ArrayList<>();
+    private final List<Advertisement> deleted = new ArrayList<>();
     private boolean pathsChanged;
     private boolean kernelChanged;
     private boolean overrun;
@@ -75,6 +78,11 @@ public final class EventQueue {
                 answers.add(new Answer(name, boot, reachability));
             }
         });
+    }
+
+    /** The Kubernetes Node of this silent peer no longer exists. */
+    public void deleted(Advertisement peer) {
+        add(() -> deleted.add(peer));
     }
 
     /** Links, addresses, routes or the packet guard changed. */
@@ -138,9 +146,11 @@ public final class EventQueue {
             }
             TimeUnit.NANOSECONDS.timedWait(this, limit - waited);
         }
-        Batch batch = new Batch(gossip, answers, pathsChanged, kernelChanged, overrun, stop, leave, times);
+        Batch batch = new Batch(
+                gossip, answers, List.copyOf(deleted), pathsChanged, kernelChanged, overrun, stop, leave, times);
         // Stop and leave stay set: they end the loop.
         forgetGossip();
+        deleted.clear();
         pathsChanged = false;
         kernelChanged = false;
         overrun = false;
@@ -148,6 +158,6 @@ public final class EventQueue {
     }
 
     private boolean urgent() {
-        return gossip != null || !answers.isEmpty() || pathsChanged || stop || leave;
+        return gossip != null || !answers.isEmpty() || !deleted.isEmpty() || pathsChanged || stop || leave;
     }
 }

@@ -33,6 +33,7 @@ import java.util.Set;
  * @param version shown to other nodes
  * @param features advertised to other nodes, besides those of the carriers
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not
+ * @param cluster as in {@link Attachment}
  */
 public record NodeSettings(
         NodeName name,
@@ -53,7 +54,8 @@ public record NodeSettings(
         boolean nexthops,
         String version,
         Set<Feature> features,
-        int httpPort) {
+        int httpPort,
+        int cluster) {
     /**
      * What this node tells about its links. IPv4 needs no MTU: its probes find a smaller one at the peer. Those of IPv6 do not,
      * because routers may fragment their outer packets.
@@ -63,6 +65,7 @@ public record NodeSettings(
                 .flatMap(any -> dump.link(links.tunnel()))
                 .map(Link::mtu)
                 .orElse(0);
-        return new Attachment(lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535), httpPort);
+        return new Attachment(
+                lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535), httpPort, cluster);
     }
 }

@@ -192,6 +192,11 @@ final class CommandTable {
                         To change the key of a mesh, append the new key to the key file on every host; then move it \
                         to the first line on every host; then remove the old key.
                         $ (umask 077; onlink keygen > /etc/onlink/key)    # the first key of a mesh"""),
+                new Command("kubernetes", BY_HAND, List.of(), HostCommands::kubernetes, """
+                        Prepare the agent's start in a Kubernetes pod. The manifests run it.
+                        Creates the mesh key of a new cluster, and writes subnet and pod network to kubernetes.yaml in the state directory. \
+                        Reads the agent's settings from the environment.
+                        $ onlink kubernetes"""),
                 new Command("authority", BY_HAND, AUTHORITY, """
                         Create and check grants, which say what a node may claim.
                         $ onlink authority init /srv/mesh"""));

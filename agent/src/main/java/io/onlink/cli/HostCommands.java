@@ -9,6 +9,7 @@ import io.onlink.crypto.Key;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
+import io.onlink.kubernetes.Preparation;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Feature;
@@ -34,6 +35,12 @@ final class HostCommands {
         new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
         call.out().println(Key.newText(new SecureRandom()));
         return call.written(0);
+    }
+
+    static int kubernetes(Invocation call) throws ConfigException, StartupException {
+        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
+        Preparation.run(call.environment(), call.out());
+        return 0;
     }
 
     static int config(Invocation call) throws ConfigException, StartupException {

@@ -71,6 +71,7 @@ public record Config(
         boolean masquerade,
         boolean forwardRules,
         Optional<Path> cni,
+        boolean kubernetes,
         Encrypt encrypt,
         CarrierSettings carriers,
         Nexthops nexthops,

@@ -194,6 +194,7 @@ public final class ConfigReader {
                 values.one(Setting.MASQUERADE, ValueParser::bool, false),
                 values.one(Setting.FORWARD_RULES, ValueParser::bool, false),
                 values.oneUnless("none", Setting.CNI, ValueParser::absolute),
+                values.one(Setting.KUBERNETES, ValueParser::bool, false),
                 values.one(Setting.ENCRYPT, text -> ValueParser.choice(Config.Encrypt.class, text), Config.Encrypt.OFF),
                 CarrierSettings.read(values),
                 values.one(Setting.NEXTHOPS, text -> ValueParser.choice(Nexthops.class, text), Nexthops.AUTO),

@@ -125,6 +125,10 @@ public enum Setting {
             "A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none."
                     + " Needs bridge.",
             "/etc/cni/net.d for Kubernetes and containerd."),
+    KUBERNETES(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether the agent runs in a pod and uses the API server: for seeds, to clear NetworkUnavailable, and to remove deleted Nodes.",
+            "The Kubernetes manifests set it. The node-name must be that of the Node."),
     ENCRYPT(
             Form.one("WHEN", "", "off"),
             "Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require"

@@ -50,6 +50,7 @@ public final class ControlApi implements AutoCloseable {
     private final HttpServer server;
     private final Job job = new Job("onlink-listen", this::check);
 
+    private final StrictReadiness strict = new StrictReadiness(StrictReadiness::forwards);
     private boolean listening;
 
     /** What the pages need from the agent itself. Any thread. */
@@ -79,6 +80,7 @@ public final class ControlApi implements AutoCloseable {
         this.problems = new ProblemLog(history);
         List<Endpoint> own = List.of(
                 new Endpoint("GET", "/livez", true, this::live),
+                new Endpoint("GET", "/readyz?strict", true, this::strictlyReady),
                 new Endpoint("GET", "/readyz", true, this::ready),
                 Endpoint.negotiated(
                         "/metrics",
@@ -148,6 +150,21 @@ public final class ControlApi implements AutoCloseable {
     Response ready() {
         NodeStatus status = status(false);
         return status.ready() ? Response.text(200, "ready") : Response.lines(503, StatusPage.notReady(status));
+    }
+
+    private Response strictlyReady() {
+        NodeStatus status = status(false);
+        if (!status.ready()) {
+            return Response.lines(503, StatusPage.notReady(status));
+        }
+        return strict.objection(status)
+                .map(text -> Response.lines(503, "not ready\n" + text + "\n"))
+                .orElse(Response.text(200, "ready"));
+    }
+
+    /** As {@code /readyz?strict} answers. Any thread. */
+    public boolean isReady() {
+        return strictlyReady().status() == 200;
     }
 
     private Optional<WorkloadPage> workloads() {

@@ -20,6 +20,7 @@ import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.kubernetes.Cluster;
 import io.onlink.linux.netlink.NetlinkCounts;
 import io.onlink.linux.rtnetlink.KernelMonitor;
 import io.onlink.linux.rtnetlink.ProcFiles;
@@ -151,10 +152,16 @@ public final class Daemon implements ControlApi.Agent {
         try (resources) {
             subsystems.add(new LoopStatus(
                     given.nodeName(), given.tunnel(), given.autoSubnet().isPresent(), history));
+            if (given.kubernetes()) {
+                Cluster.awaitKey(given);
+            }
             Startup loaded = Startup.load(given, platform, shared);
             nodeIp = loaded.links().nodeIp();
             metrics.add(passMetrics);
             ControlApi api = resources.add(new ControlApi(given, this, subsystems, watchdog, metrics, history));
+            if (given.kubernetes()) {
+                subsystems.add(Cluster.ofPod(given, new Cluster.Loop(api::isReady, events::deleted), history));
+            }
             api.open();
             loaded.unreachable().install(loaded.kernel());
             Startup startup = chooseSubnet(loaded).orElse(null);
@@ -328,6 +335,9 @@ public final class Daemon implements ControlApi.Agent {
     private void start(Startup startup, GossipSockets sockets, GossipDriver driver)
             throws KernelException, MembershipException {
         startup.keepSeedsReachable(driver::seeds);
+        if (given.kubernetes()) {
+            driver.awaitDiscovery();
+        }
         driver.start();
         for (Subsystem subsystem : subsystems.all()) {
             subsystem.start(sockets, driver);

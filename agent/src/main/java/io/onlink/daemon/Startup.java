@@ -15,6 +15,7 @@ import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.kubernetes.ServiceAccount;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Feature;
@@ -176,7 +177,8 @@ public record Startup(
                 version,
                 Stream.concat(encryption.features().stream(), Stream.of(Feature.REPORTS))
                         .collect(Collectors.toSet()),
-                config.httpPortAt(links.nodeIp()));
+                config.httpPortAt(links.nodeIp()),
+                config.kubernetes() ? ServiceAccount.POD.cluster() : 0);
         return new Node(
                 settings,
                 through,

@@ -44,7 +44,8 @@ public final class AdvertisementCodec {
         Family.IPV6.among(advertisement.subnets()).forEach(subnet -> message.addIpv6Subnets(prefix(subnet)));
         advertisement.attachment().lans().forEach(lan -> message.addLans(prefix(lan)));
         message.setMtu(advertisement.attachment().mtu())
-                .setHttpPort(advertisement.attachment().httpPort());
+                .setHttpPort(advertisement.attachment().httpPort())
+                .setCluster(advertisement.attachment().cluster());
         Reservations reservations = advertisement.reservations();
         reservations.wanted().ifPresent(subnet -> message.setWanted(prefix(subnet)));
         reservations
@@ -130,7 +131,8 @@ public final class AdvertisementCodec {
                                 .map(AdvertisementCodec::prefix)
                                 .toList(),
                         message.getMtu(),
-                        message.getHttpPort()));
+                        message.getHttpPort(),
+                        message.getCluster()));
     }
 
     private static List<Prefix> subnets(Family family, List<io.onlink.proto.v1.Prefix> prefixes) {

@@ -358,7 +358,26 @@ public final class GossipDriver implements Membership {
         return overloadDelay;
     }
 
-    /** Whether gossip knows another member, or knows that there is none. */
+    /** Keeps this node from starting a mesh of its own before {@link #discovered}. Call it before {@link #start}. */
+    public void awaitDiscovery() {
+        seeds.awaitDiscovery();
+    }
+
+    @Override
+    public void discovered(Set<Ipv4> addresses) {
+        io.execute(() -> {
+            seeds.discovered(addresses);
+            contactSeeds();
+            report();
+        });
+    }
+
+    @Override
+    public boolean isAlone() {
+        return last.alive().isEmpty();
+    }
+
+    @Override
     public boolean hasJoined() {
         MembershipSnapshot now = last;
         return now.complete() || !now.alive().isEmpty();

@@ -31,6 +31,19 @@ public interface Membership extends AutoCloseable {
      */
     Set<Ipv4> seeds();
 
+    /** Replaces the seeds that were found at run time. They count besides the configured ones, and may include this node. Any thread. */
+    default void discovered(Set<Ipv4> seeds) {}
+
+    /** Whether gossip knows another member, or knows that there is none. Any thread. */
+    default boolean hasJoined() {
+        return true;
+    }
+
+    /** Whether gossip holds no other member alive. Any thread. */
+    default boolean isAlone() {
+        return false;
+    }
+
     /** How much longer each step of gossip takes because this host is overloaded, in nanoseconds: 0 to 4 s. Any thread. */
     default long overloadDelay() {
         return 0;

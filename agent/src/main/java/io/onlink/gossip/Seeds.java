@@ -19,6 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +61,11 @@ final class Seeds {
 
     private volatile boolean allResolved;
 
+    /** Seeds that were found at run time, without this node. */
+    private volatile Set<Contact> discovered = Set.of();
+
+    private volatile boolean awaitsDiscovery;
+
     /** When the next lookup is due. Used by the event loop only, like {@link #backoff}. */
     private long nextLookupAt;
 
@@ -86,7 +92,22 @@ final class Seeds {
 
     /** The known addresses of all seeds except this node. */
     Set<Contact> endpoints() {
-        return endpoints;
+        return discovered.isEmpty()
+                ? endpoints
+                : Stream.concat(endpoints.stream(), discovered.stream()).collect(Collectors.toSet());
+    }
+
+    void awaitDiscovery() {
+        awaitsDiscovery = true;
+    }
+
+    /** They have this node's port. */
+    void discovered(Set<Ipv4> addresses) {
+        discovered = addresses.stream()
+                .map(address -> new Contact(address, self.port(), 0))
+                .filter(seed -> !isSelf(seed))
+                .collect(Collectors.toSet());
+        awaitsDiscovery = false;
     }
 
     /** The known IP addresses of all seeds, including this node if it is one. */
@@ -100,7 +121,7 @@ final class Seeds {
 
     /** Whether there is no other seed to wait for. */
     boolean onlySelf() {
-        return allResolved && endpoints.isEmpty();
+        return allResolved && !awaitsDiscovery && endpoints().isEmpty();
     }
 
     /** Whether any seed is given as a DNS name. */

@@ -4,12 +4,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * A method and path with the function that answers it. The query part and the body of a request are ignored.
+ * A method and path with the function that answers it. The body of a request is ignored.
  *
  * @param method GET, which also serves HEAD, or POST
- * @param path with a leading slash, matched exactly; if it ends with a slash, it stands for all paths below it
+ * @param path with a leading slash, matched exactly; if it ends with a slash, it stands for all paths below it. With {@code ?NAME},
+ *     it needs that query parameter; others are ignored
  * @param overTcp whether TCP clients may use it too, not only those of the unix socket; only for GET
  * @param respond called on the event loop thread with the Accept header, which may be empty, or with what follows a
  *     path that ends with a slash
@@ -52,7 +54,12 @@ public record Endpoint(
         return path.endsWith("/");
     }
 
-    boolean isAt(String requestPath) {
+    /** The query is without its question mark. */
+    boolean isAt(String requestPath, String query) {
+        if (path.contains("?")) {
+            return Stream.of(query.split("&"))
+                    .anyMatch(one -> path.equals(requestPath + "?" + one.replaceFirst("=.*", "")));
+        }
         return hasPathsBelow() ? requestPath.startsWith(path) : requestPath.equals(path);
     }
 

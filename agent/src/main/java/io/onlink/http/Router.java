@@ -39,7 +39,7 @@ final class Router {
     CompletionStage<Response> answer(String method, String uri, String accept) {
         String path = path(uri);
         for (Endpoint endpoint : endpoints) {
-            if (endpoint.isAt(path) && endpoint.serves(method)) {
+            if (endpoint.isAt(path, query(uri)) && endpoint.serves(method)) {
                 return respond(endpoint, path, accept);
             }
         }
@@ -71,7 +71,7 @@ final class Router {
     String allowed(String uri) {
         String path = path(uri);
         return endpoints.stream()
-                .filter(endpoint -> endpoint.isAt(path))
+                .filter(endpoint -> endpoint.isAt(path, ""))
                 .flatMap(endpoint ->
                         endpoint.method().equals("GET") ? Stream.of("GET", "HEAD") : Stream.of(endpoint.method()))
                 .collect(Collectors.joining(", "));
@@ -80,6 +80,10 @@ final class Router {
     private static String path(String uri) {
         int query = uri.indexOf('?');
         return query < 0 ? uri : uri.substring(0, query);
+    }
+
+    private static String query(String uri) {
+        return uri.substring(Math.min(uri.length(), path(uri).length() + 1));
     }
 
     private String list() {

@@ -9,8 +9,9 @@ import java.util.List;
  * @param lans the existing networks that it offers and has a link to, ascending, at most {@value #MAX_LANS}
  * @param mtu of its tunnel, up to 65,535 bytes; 0 if it does not tell
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not, or does not tell
+ * @param cluster identifies the Kubernetes cluster of which it is a Node; 0 for none
  */
-public record Attachment(List<Prefix> lans, int mtu, int httpPort) {
+public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster) {
     /** Most LANs of one node. */
     public static final int MAX_LANS = 8;
 
@@ -27,5 +28,10 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort) {
             throw new IllegalArgumentException("the HTTP port is not 0 to 65535");
         }
         lans = lans.stream().sorted().distinct().toList();
+    }
+
+    /** Of a host outside Kubernetes. */
+    public Attachment(List<Prefix> lans, int mtu, int httpPort) {
+        this(lans, mtu, httpPort, 0);
     }
 }

@@ -17,6 +17,8 @@ public record Departure(Cause cause, long lostAt) {
         /** A live node has its node IP. */
         REPLACED,
         /** A mesh key was deleted, and it has not answered under a remaining one. */
-        EXPELLED
+        EXPELLED,
+        /** Its agent is silent, and its Kubernetes Node was deleted. */
+        DELETED
     }
 }

@@ -274,7 +274,7 @@ public final class MemberTable {
 
     private void remove(Entry entry, Departure.Cause cause, long since) {
         ended.remove(entry.advertisement.boot());
-        left += cause == Departure.Cause.LEFT ? 1 : 0;
+        left += cause == Departure.Cause.LEFT || cause == Departure.Cause.DELETED ? 1 : 0;
         NodeName name = entry.advertisement.name();
         if (cause != Departure.Cause.LEFT) {
             remember(entry.advertisement);
@@ -418,6 +418,16 @@ public final class MemberTable {
             return false;
         }
         changes.add(new Change(name, entry.state));
+        return true;
+    }
+
+    /** Removes the peer if gossip still does not hear this run of it. Returns whether it did. */
+    public boolean deleted(Advertisement run, long now) {
+        Entry entry = entries.get(run.name());
+        if (entry == null || entry.state == PeerState.ALIVE || entry.advertisement.boot() != run.boot()) {
+            return false;
+        }
+        remove(entry, Departure.Cause.DELETED, now);
         return true;
     }
 

@@ -12,6 +12,7 @@ package io.onlink.mesh;
  * no answer, and no other peer is heard                  ISOLATED    stay
  * no answer, while other peers are heard                 GONE        removed
  * the agent announced that it leaves                     GONE        removed
+ * the agent is silent, and its Node was deleted          GONE        removed
  * a live node has the peer's node IP                     GONE        removed
  * a key was deleted, and the peer shows no other one     GONE        removed
  * </pre>

@@ -40,6 +40,7 @@ public enum Code {
     UNJUDGED("", "a check of this host was skipped"),
     HTTP_PORT("http", "health, metrics or the control socket cannot be served"),
     // The cause of these may be on another host.
+    KUBERNETES("", "the API server cannot be used, or the Node has other prefixes than its agent"),
     NO_SEED("seeds", "no seed answers", FIREWALL_GOSSIP, RP_FILTER),
     NO_SUBNET("", "this host cannot choose a subnet yet"),
     CHOOSING("", "this host waits for objections to the subnet that it has chosen"),

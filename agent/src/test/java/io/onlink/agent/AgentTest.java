@@ -408,4 +408,23 @@ class AgentTest {
         assertThat(Statuses.text(status()))
                 .contains("refused   b: 10.42.2.0/24 overlaps 10.42.2.8/30, which this host is connected to");
     }
+
+    @Test
+    void deletedNodeLosesItsRoutesOnlyWhileSilent() throws InterruptedException {
+        Advertisement b = Claims.of(B_AND_C).get(0);
+        events.gossip(Claims.alive(B_AND_C));
+        events.deleted(b);
+        step(0.1);
+        assertThat(routes()).isEqualTo(BOTH);
+
+        events.gossip(Claims.alive("c 172.16.168.113 10.42.3.0/24"));
+        step(1);
+        events.answered(b.name(), b.boot(), Reachability.TUNNEL);
+        step(1);
+        assertThat(routes()).isEqualTo(BOTH);
+
+        events.deleted(b);
+        step(0.1);
+        assertThat(routes()).isEqualTo(ONLY_C);
+    }
 }

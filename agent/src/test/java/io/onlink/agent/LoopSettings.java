@@ -43,6 +43,7 @@ public final class LoopSettings {
                 true,
                 self.version(),
                 self.features(),
+                0,
                 0);
     }
 }

@@ -156,6 +156,7 @@ class ConfigReaderTest {
                         false,
                         false,
                         Optional.empty(),
+                        false,
                         Config.Encrypt.OFF,
                         CarrierSettings.DEFAULT,
                         Config.Nexthops.AUTO,
@@ -225,6 +226,7 @@ class ConfigReaderTest {
                         true,
                         true,
                         Optional.of(Path.of("/etc/CNI")),
+                        false,
                         Config.Encrypt.PREFER,
                         new CarrierSettings(
                                 CarrierSettings.Direct.OFF,

@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.Version;
+import io.onlink.kubernetes.Preparation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ class KubernetesTest {
     }
 
     private static Map<String, String> environment() throws IOException {
-        Map<String, String> variables = new HashMap<>(Map.of("ONLINK_CONFIG", "/dev/null"));
+        Map<String, String> variables = new HashMap<>();
         for (JsonNode literal : yaml("kustomization.yaml").at("/configMapGenerator/0/literals")) {
             String[] parts = literal.asText().split("=", 2);
             variables.put(parts[0], parts[1]);
@@ -81,6 +82,9 @@ class KubernetesTest {
                                     : source.getFieldRef().getFieldPath());
             variables.put(variable.getName(), value);
         }
+        // In place of the file that the init container writes.
+        variables.putAll(
+                Map.of("ONLINK_CONFIG", "/dev/null", "ONLINK_SUBNET", "auto", "ONLINK_OVERLAY_CIDR", "10.244.0.0/16"));
         return variables;
     }
 
@@ -97,6 +101,10 @@ class KubernetesTest {
         assertThat(arguments).startsWith("agent");
         assertThat(environment().keySet()).allMatch(name -> name.startsWith("ONLINK_"));
         Config config = new ConfigReader().read(arguments.subList(1, arguments.size()), environment());
+        assertThat(agent.getEnv())
+                .map(EnvVar::getValue)
+                .contains(config.stateDir().resolve(Preparation.FILE).toString());
+        assertThat(config.kubernetes()).isTrue();
         assertThat(config.masquerade()).isTrue();
         assertThat(config.forwardRules()).isTrue();
         assertThat(config.http().orElseThrow())
@@ -108,9 +116,10 @@ class KubernetesTest {
                         config.runDir(),
                         config.stateDir(),
                         config.cni().orElseThrow());
-        assertThat(Stream.concat(
-                        agent.getVolumeMounts().stream(), pod.getInitContainers().get(0).getVolumeMounts().stream()))
-                .map(VolumeMount::getName)
+        assertThat(Stream.concat(Stream.of(agent), pod.getInitContainers().stream())
+                        .flatMap(container -> container.getVolumeMounts().stream())
+                        .map(VolumeMount::getName)
+                        .distinct())
                 .containsExactlyInAnyOrderElementsOf(
                         pod.getVolumes().stream().map(Volume::getName).toList());
     }
@@ -122,7 +131,6 @@ class KubernetesTest {
         assertThat(security.getCapabilities().getAdd()).containsExactly("NET_ADMIN");
         assertThat(security.getPrivileged()).isNull();
         assertThat(security.getReadOnlyRootFilesystem()).isTrue();
-        assertThat(pod.getAutomountServiceAccountToken()).isFalse();
     }
 
     @Test

@@ -80,7 +80,7 @@ class AdvertisementCodecTest {
         assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(largest(ipv6, grant))))
                 .isEqualTo(largest(ipv6, grant));
         Advertisement gateway =
-                largest(ipv6.subList(0, 8), grant).attached(new Attachment(ipv6.subList(8, 16), 65_535, 65_535));
+                largest(ipv6.subList(0, 8), grant).attached(new Attachment(ipv6.subList(8, 16), 65_535, 65_535, -1));
         assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(gateway)))
                 .isEqualTo(gateway);
         assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(largest(ipv4, grant))))
@@ -101,7 +101,7 @@ class AdvertisementCodecTest {
                 true,
                 Reservations.NONE,
                 EnumSet.allOf(Feature.class),
-                new Attachment(List.of(), 0, 65_535));
+                new Attachment(List.of(), 0, 65_535, -1));
     }
 
     @Test

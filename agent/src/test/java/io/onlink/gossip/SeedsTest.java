@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -108,5 +109,20 @@ class SeedsTest {
         });
         assertThat(one.addresses()).containsExactly(SELF.ip());
         one.close();
+    }
+
+    @Test
+    void nodeIsAloneOnlyAfterTheDiscovery() {
+        Seeds none = new Seeds(List.of(), SELF, this::lookUp);
+        none.awaitDiscovery();
+        assertThat(none.onlySelf()).isFalse();
+
+        none.discovered(Set.of(SELF.ip()));
+        assertThat(none.onlySelf()).isTrue();
+
+        none.discovered(Set.of(SELF.ip(), Ipv4.parse("172.16.168.113")));
+        assertThat(none.onlySelf()).isFalse();
+        assertThat(none.endpoints()).containsExactly(new Contact(Ipv4.parse("172.16.168.113"), 5114, 0));
+        none.close();
     }
 }

@@ -335,6 +335,7 @@ final class SimHost {
                 true,
                 "sim",
                 setup.features(),
+                0,
                 0);
     }
 

@@ -126,10 +126,12 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                 .map(port -> port.name() + " has " + port.mtu())
                 .toList();
         return named(large)
-                .map(names -> Code.WORKLOAD
-                        .note("the MTU for workloads is " + network.mtu() + ", but " + names
-                                + ", so large packets depend on path MTU discovery")
-                        .advise("update their network ('onlink network RUNTIME --apply') and restart them"));
+                .map(
+                        names -> Code.WORKLOAD
+                                .note("the MTU for workloads is " + network.mtu() + ", but " + names
+                                        + ", so large packets depend on path MTU discovery")
+                                .advise(
+                                        "restart the pods, or update the containers' network ('onlink network RUNTIME --apply') and restart them"));
     }
 
     private Stream<Prefix> otherNetworksOfBridge() {

@@ -17,7 +17,7 @@ public final class Ipv6Forwarding {
 
     private Ipv6Forwarding() {}
 
-    static boolean isOn() {
+    public static boolean isOn() {
         return ProcFiles.read(ALL).orElse(0) != 0;
     }
 

@@ -1,0 +1,59 @@
+package io.onlink.kubernetes;
+
+import io.onlink.inet.Ipv4;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Takes seeds from the Nodes. Times are in nanoseconds of a monotonic clock. One thread. */
+final class SeedSearch {
+    private static final int SEEDS = 8;
+
+    /** The first Nodes may run no agent, so a node that stays alone for {@link #PATIENCE} takes this many. */
+    private static final int MORE_SEEDS = 32;
+
+    private static final long PATIENCE = TimeUnit.SECONDS.toNanos(30);
+    private static final long FIRST_PAUSE = TimeUnit.SECONDS.toNanos(2);
+
+    /** Lists are this much rarer than other requests once the agent has peers. They then only reunite a split mesh. */
+    private static final int PERIODS = 10;
+
+    private final Nodes nodes;
+    private final boolean choosesSubnet;
+    private int wanted = SEEDS;
+    private long askedAt;
+
+    /** Doubles while the agent is alone. */
+    private long pause;
+
+    private Set<Ipv4> seeds = Set.of();
+
+    /** A node that chooses its subnet must hear the others first, even if their kubelets do not report. */
+    SeedSearch(Nodes nodes, boolean choosesSubnet) {
+        this.nodes = nodes;
+        this.choosesSubnet = choosesSubnet;
+    }
+
+    /** Lists the Nodes if that is due. An empty list changes nothing. */
+    void step(boolean alone, long period, long now) throws ApiException {
+        pause = alone ? pause : 0;
+        if (!seeds.isEmpty() && now - askedAt < (alone ? pause : PERIODS * period)) {
+            return;
+        }
+        wanted = pause >= PATIENCE ? MORE_SEEDS : wanted;
+        List<ClusterNode> found = nodes.linux(ClusterNode::live, wanted);
+        found = found.size() == 1 && choosesSubnet ? nodes.linux(any -> true, wanted) : found;
+        if (found.isEmpty()) {
+            throw new ApiException("the API server lists no live Node with an IPv4 address");
+        }
+        seeds = found.stream().flatMap(node -> node.address().stream()).collect(Collectors.toSet());
+        askedAt = now;
+        pause = Math.min(PERIODS * period, Math.max(FIRST_PAUSE, 2 * pause));
+    }
+
+    /** May include this node. Empty before the first list. */
+    Set<Ipv4> seeds() {
+        return seeds;
+    }
+}
