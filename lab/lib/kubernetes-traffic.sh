@@ -114,6 +114,8 @@ claim_family() {
   answer 'TCP, 3 MB each way, NodePort' 'b *' outside tcp "$near" 30020 3000000
   answer "UDP, a full packet of $mtu bytes" 'b *' a udp "$b" 80 $((mtu - headers))
   answer 'UDP, 20,000 bytes, ClusterIP' 'b *' a udp "${service}20" 80 20000
+  # No router fragments IPv6. The sender learns the tunnel's MTU from its first datagram (RFC 8201).
+  ((FAMILY == 4)) || outside "$ECHO" udp "$near" 30020 20000 &>/dev/null || true
   answer 'UDP, 20,000 bytes, NodePort' 'b *' outside udp "$near" 30020 20000
 }
 

@@ -77,7 +77,7 @@ make_test_image() {
   cp "$TOOLS"/{root/bin/busybox,conda/bin/coredns} "$root/bin/"
   for command in sleep nslookup; do ln -s busybox "$root/bin/$command"; done
   gcc -O -Wall -Wextra -Werror -static -o "$ECHO" "$LAB/lib/net-echo.c"
-  { ldd "$root/bin/coredns" | grep -oE '/\S+' || true; } | xargs -r cp -L --parents -t "$root"
+  { ldd "$root/bin/coredns" 2>&1 | grep -oE '/\S+' || true; } | xargs -r cp -L --parents -t "$root"
   make_image test:1 "$root" '{"Env": ["PATH=/bin"], "Cmd": ["sleep", "9999999"]}'
 }
 
@@ -122,7 +122,7 @@ YAML
 
 # The audit log has the requests of the agents.
 start_api() {
-  say '{apiVersion: audit.k8s.io/v1, kind: Policy, omitStages: [RequestReceived],
+  say '--- {apiVersion: audit.k8s.io/v1, kind: Policy, omitStages: [RequestReceived],
     rules: [{level: Metadata, users: ["system:serviceaccount:kube-system:onlink"]}]}' >"$STATE/audit.yaml"
   start api kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address 192.0.2.1 --allow-privileged \
     --tls-cert-file "$STATE/api.crt" --tls-private-key-file "$STATE/api.key" --token-auth-file "$STATE/tokens" --authorization-mode RBAC \
