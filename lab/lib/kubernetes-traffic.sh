@@ -82,8 +82,8 @@ answer() {
 claim_family() {
   local FAMILY=$1 nodes=192.0.2.1 service=10.96.0. headers=28 mtu
   ((FAMILY == 4)) || nodes=2001:db8::1 service=fd00:96:: headers=48
-  local a=${POD_IP[a$FAMILY]} b=${POD_IP[b$FAMILY]} b2=${POD_IP[b2$FAMILY]} near=$nodes${POD_NODE[a]} far=$nodes${POD_NODE[b]}
-  local host=n${POD_NODE[a]}
+  local host=n${POD_NODE[a]} near=$nodes${POD_NODE[a]} far=$nodes${POD_NODE[b]}
+  local a=${POD_IP[a$FAMILY]} b=${POD_IP[b$FAMILY]} b2=${POD_IP[b2$FAMILY]}
   mtu=$(pod a 'ip -j link show eth0' | jq '.[0].mtu')
   answer 'pod to remote pod' "b $a" a tcp "$b" 80
   answer 'pod to remote pod, UDP, other direction' "a $b" b udp "$a" 80

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An IPv4 or IPv6 prefix in CIDR form (RFC 4632): a network address whose host bits are all zero, and a length.
@@ -89,7 +90,7 @@ public final class Prefix implements Comparable<Prefix> {
     /** Whether all addresses of the other prefix are in this one. A prefix contains itself. */
     public boolean contains(Prefix other) {
         return other.length >= length
-                && (ipv4 && other.ipv4
+                && ((ipv4 && other.ipv4)
                         ? Integer.numberOfLeadingZeros(bits ^ other.bits) >= length
                         : contains(other.base));
     }
@@ -141,12 +142,12 @@ public final class Prefix implements Comparable<Prefix> {
 
     @Override
     public int compareTo(Prefix other) {
-        int bases = ipv4 && other.ipv4 ? Integer.compareUnsigned(bits, other.bits) : base.compareTo(other.base);
+        int bases = (ipv4 && other.ipv4) ? Integer.compareUnsigned(bits, other.bits) : base.compareTo(other.base);
         return bases != 0 ? bases : Integer.compare(length, other.length);
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof Prefix prefix
                 && prefix.bits == bits
                 && prefix.length == length

@@ -1,5 +1,7 @@
 package io.onlink.mesh;
 
+import org.jspecify.annotations.Nullable;
+
 /** A node's name. It should be unique in the mesh. */
 public final class NodeName implements Comparable<NodeName> {
     /** Longest name, in characters: a DNS label (RFC 1035 section 2.3.4). */
@@ -53,7 +55,7 @@ public final class NodeName implements Comparable<NodeName> {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof NodeName name && name.hash == hash && name.text.equals(text);
     }
 
