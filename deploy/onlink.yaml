@@ -85,6 +85,10 @@ seed: seed.example.net
 # bridge.
 #cni: none
 
+# Whether the agent runs in a pod and uses the API server: for seeds, to clear NetworkUnavailable, and to
+# remove deleted Nodes.
+#kubernetes: false
+
 # Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require (no
 # traffic with other peers).
 #encrypt: off

@@ -349,11 +349,12 @@ public final class MemberTable {
             return List.of();
         }
         long used = Math.max(0, usedUntil.orElse(now) - now);
+        long full = ROUND.toNanos() - ROUND.toNanos() / MAX_ASKED;
         List<Entry> asked = new ArrayList<>();
-        for (Iterator<Entry> next = due.iterator(); next.hasNext() && used < ROUND.toNanos(); ) {
+        for (Iterator<Entry> next = due.iterator(); next.hasNext() && used <= full; ) {
             Entry entry = next.next();
             int most = alone && entry.state == PeerState.ISOLATED ? MAX_ASKED_ALONE : MAX_ASKED;
-            used += (ROUND.toNanos() + most - 1) / most;
+            used += ROUND.toNanos() / most;
             entry.askedAt = OptionalLong.of(now);
             entry.askAt = now + PERIOD.toNanos();
             entry.turn = ++turns;

@@ -101,6 +101,7 @@ class ConfigReaderTest {
                         "masquerade: false  # default",
                         "forward-rules: false  # default",
                         "cni: none  # default",
+                        "kubernetes: false  # default",
                         "encrypt: off  # default",
                         "direct: off  # default",
                         "udp: auto  # default",
