@@ -42,7 +42,7 @@ final class StrictReadiness {
                 && !live.isEmpty()
                 && live.stream().allMatch(peer -> isRefused(peer, status.self().encrypt()))) {
             return Optional.of(
-                    "the setting encrypt allows traffic with no peer; use prefer on all nodes between off and require");
+                    "the setting encrypt refuses all running peers; use prefer on all nodes between off and require");
         }
         wasReady = true;
         return Optional.empty();

@@ -140,9 +140,10 @@ public final class Preparation {
                     + "; 'kubectl describe node' shows why it has none");
         }
         List<Prefix> network = podNetwork();
-        checkInside(auto ? state.subnets() : own.podCidrs(), network);
-        if (auto && !Files.exists(file)) {
-            checkUpgrade(network);
+        if (auto) {
+            checkKeepsSubnets(network);
+        } else {
+            checkInside(own.podCidrs(), network);
         }
         if (!own.subnetLabel().equals(auto ? AUTO : POD_CIDRS)) {
             nodes.label(config.nodeName(), auto ? AUTO : POD_CIDRS);
@@ -164,8 +165,9 @@ public final class Preparation {
         boolean needsKey = !hasKey() && secret.text("data", "key").isEmpty();
         if (needsKey && earlier.isPresent()) {
             throw new NotYet(
-                    "there is no mesh key, but a mesh has existed here, or seeds are set. Store its key, or a new one of"
-                            + " 'onlink keygen' if no agent runs: kubectl -n " + api.account.namespace()
+                    "there is no mesh key, but a mesh has existed here, or seeds are set. Store its key, or else a new one of"
+                            + " 'onlink keygen', which interrupts traffic until all nodes have it: kubectl -n "
+                            + api.account.namespace()
                             + " create secret generic onlink-key --from-file=key=FILE");
         }
         if (stored(secret).isPresent()) {
@@ -244,10 +246,11 @@ public final class Preparation {
         }
     }
 
-    /** The manifests of 0.2.0 had both settings. Without them, the agent must not drop peers or choose another subnet. */
-    private void checkUpgrade(List<Prefix> network) throws NotYet {
+    /** The manifests of 0.2.0 had both settings. Only a setting may make the agent drop peers or choose another subnet, not a default. */
+    private void checkKeepsSubnets(List<Prefix> network) throws NotYet {
         List<Prefix> own = state.subnets();
         if (!isSet(Setting.OVERLAY_CIDR)) {
+            checkInside(own, network);
             checkInside(
                     PeerCacheFile.read(config.stateDir()).stream()
                             .flatMap(peer -> peer.subnets().stream())
@@ -261,7 +264,7 @@ public final class Preparation {
                 && own.stream().anyMatch(subnet -> subnet.length() != (subnet.family() == Family.IPV4 ? 24 : 64));
         if (!own.isEmpty() && (otherFamily || otherLength)) {
             throw new NotYet("this node would not keep its subnet " + Prefix.joined(own)
-                    + "; set ONLINK_SUBNET and ONLINK_OVERLAY_CIDR as before the upgrade");
+                    + "; set ONLINK_SUBNET and ONLINK_OVERLAY_CIDR as before, or to the new values");
         }
     }
 

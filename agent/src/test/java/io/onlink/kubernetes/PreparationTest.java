@@ -221,4 +221,15 @@ class PreparationTest {
 
         assertThat(settings("a")).isEqualTo("10.42.0.0/24,2001:db8:42::/64 in 10.42.0.0/16,2001:db8:42::/56");
     }
+
+    @Test
+    void onlyASettingRenumbersANode() throws Exception {
+        mountKey();
+        ranBefore("a", "10.244.7.0/26");
+        variables.putAll(Map.of("ONLINK_SUBNET", "auto/26", "ONLINK_OVERLAY_CIDR", "10.50.0.0/16"));
+        assertThat(prepare("a")).isTrue();
+
+        variables.remove("ONLINK_SUBNET");
+        assertThat(prepare("a")).isFalse();
+    }
 }
