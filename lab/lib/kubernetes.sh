@@ -24,7 +24,7 @@ download_kubernetes() {
   rm -rf "$TOOLS" && mkdir -p "$TOOLS" && cd "$TOOLS" &&
     micromamba create -q -y -p "$TOOLS/conda" --override-channels -c conda-forge kubernetes-{server,node,client}=1.34 etcd coredns kubernetes-helm &&
     flock /var/lib/apt/lists apt-get -qq update && apt-get -qq -o APT::Sandbox::User=root download containerd runc busybox-static conntrack &&
-    printf '%s\n' ./*.deb | xargs -I{} dpkg-deb -x {} root && touch complete
+    printf '%s\n' ./*.deb | xargs -I{} dpkg-deb -x {} debian && touch complete
 }
 
 outside() { nsenter --net="/run/netns/$NAMESPACE" "$@"; }
@@ -74,7 +74,7 @@ make_image() {
 make_test_image() {
   local root=$STATE/test command
   mkdir -p "$root/bin"
-  cp "$TOOLS"/{root/bin/busybox,conda/bin/coredns} "$root/bin/"
+  cp "$TOOLS"/{debian/bin/busybox,conda/bin/coredns} "$root/bin/"
   for command in sleep nslookup; do ln -s busybox "$root/bin/$command"; done
   gcc -O -Wall -Wextra -Werror -static -o "$ECHO" "$LAB/lib/net-echo.c"
   { ldd "$root/bin/coredns" 2>&1 | grep -oE '/\S+' || true; } | xargs -r cp -L --parents -t "$root"

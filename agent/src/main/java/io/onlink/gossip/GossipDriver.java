@@ -47,7 +47,7 @@ public final class GossipDriver implements Membership {
     /** Least time between two reports, in nanoseconds for each member: half a second with 5,000. */
     private static final long REST = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** A host that hears nobody rests this many times as long. */
+    /** Multiplies {@link #REST} while no other member is heard. */
     private static final int REST_ALONE = 20;
 
     /** Most addresses of the previous run that are tried besides the seeds. */

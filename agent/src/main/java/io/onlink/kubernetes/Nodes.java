@@ -50,7 +50,7 @@ record Nodes(Api api) {
                 .findFirst();
     }
 
-    /** A page can be empty although more follow. If the list expires meanwhile (410), this fails, and the next call begins anew. */
+    /** A page can be empty although more follow. If the list expires meanwhile (410), this fails, and the next call starts at the first page. */
     private List<ClusterNode> first(String selector, Predicate<ClusterNode> wanted, int most) throws ApiException {
         List<ClusterNode> found = new ArrayList<>();
         String next = "";
