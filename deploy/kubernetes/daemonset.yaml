@@ -84,6 +84,7 @@ spec:
               type: RuntimeDefault
           volumeMounts:
             - {name: key, mountPath: /etc/onlink, readOnly: true}
+            - {name: run, mountPath: /run/onlink}
             - {name: state, mountPath: /var/lib/onlink}
       containers:
         - name: onlink
@@ -156,6 +157,9 @@ spec:
               - secret: {name: onlink-cluster}
               # A key of your own has priority.
               - secret: {name: onlink-key, optional: true}
+              # So that the agent sees which of them have a key.
+              - secret: {name: onlink-cluster, optional: true, items: [{key: key, path: onlink-cluster}]}
+              - secret: {name: onlink-key, optional: true, items: [{key: key, path: onlink-key}]}
         # The kubelet keeps only mounted ConfigMaps in its cache. It needs them to restart the agent while the API server is down.
         - name: settings
           projected:

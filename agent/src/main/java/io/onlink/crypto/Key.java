@@ -26,6 +26,7 @@ public final class Key {
     private static final byte[] PACKET = ascii("onlink pair");
 
     private final int id;
+    private final byte[] secret;
     private final byte[] extracted;
 
     /** Has {@link #extracted} as its key. Each handshake derives several keys with it. */
@@ -38,6 +39,7 @@ public final class Key {
 
     private Key(byte[] bytes) {
         id = ByteBuffer.wrap(sha256(bytes)).getInt();
+        secret = bytes.clone();
         extracted = Hkdf.extract(SALT, bytes);
         expander = Hkdf.hmac(extracted);
         byte[] mac = expand(MAC);
@@ -77,6 +79,11 @@ public final class Key {
     /** A key that is not secret: the SHA-256 of a text. */
     static Key ofText(String text) {
         return new Key(sha256(ascii(text)));
+    }
+
+    /** The key itself, in the format of a key file. */
+    public String text() {
+        return Base64.getEncoder().encodeToString(secret);
     }
 
     /** The fingerprint as a number. Each packet carries it, so that the receiver finds the key. */

@@ -1,6 +1,7 @@
 package io.onlink.crypto;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The mesh keys of an agent. It encrypts with the first and decrypts with all of them. Immutable. */
@@ -47,6 +48,11 @@ public final class Keyring {
     /** The fingerprints of all keys, in the same order. */
     public List<String> fingerprints() {
         return keys().stream().map(Key::fingerprint).toList();
+    }
+
+    /** The keys themselves, as a key file has them. */
+    public String text() {
+        return keys().stream().map(key -> key.text() + "\n").collect(Collectors.joining());
     }
 
     Key sealing() {

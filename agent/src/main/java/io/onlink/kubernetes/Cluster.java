@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a running agent to its cluster: takes seeds from the Nodes, clears NetworkUnavailable, and reports peers whose Node was deleted.
- * It has a thread of its own, and nothing waits for it.
+ * Connects a running agent to its cluster: takes seeds from the Nodes, clears NetworkUnavailable, reports peers whose Node was deleted,
+ * and repairs the Secret. It has a thread of its own, and nothing waits for it.
  */
 public final class Cluster implements Subsystem {
     private static final Duration STEP = Duration.ofSeconds(1);
@@ -62,6 +62,7 @@ public final class Cluster implements Subsystem {
     private final LongSupplier clock;
     private final int id;
     private final Nodes nodes;
+    private final ClusterSecret secret;
     private final SeedSearch search;
     private final DeletedNodes deletions;
     private final Backoff backoff;
@@ -75,6 +76,7 @@ public final class Cluster implements Subsystem {
     private Set<Ipv4> seeds = Set.of();
     private long retryAt;
     private long ownNodeAt;
+    private long repairAt;
     private Optional<ApiException> failure = Optional.empty();
     private volatile List<Prefix> podCidrs = List.of();
 
@@ -95,6 +97,8 @@ public final class Cluster implements Subsystem {
         this.startedAt = clock.getAsLong();
         this.retryAt = startedAt;
         this.ownNodeAt = startedAt;
+        this.repairAt = startedAt;
+        this.secret = new ClusterSecret(config, api);
         this.search = new SeedSearch(nodes, config.autoSubnet().isPresent());
         this.deletions = new DeletedNodes(nodes, config.nodeName(), random, startedAt);
         this.backoff = new Backoff(random);
@@ -142,6 +146,7 @@ public final class Cluster implements Subsystem {
     void step() {
         Membership membership = Objects.requireNonNull(gossip);
         long now = clock.getAsLong();
+        secret.remember();
         if (now - retryAt >= 0) {
             try {
                 ask(membership, now);
@@ -180,6 +185,10 @@ public final class Cluster implements Subsystem {
                 LOG.info("cleared the condition NetworkUnavailable of the Node {}", config.nodeName());
             }
             ownNodeAt = now + period;
+        }
+        if (now - repairAt >= 0 && secret.needsRepair()) {
+            repairAt = now + PERIOD.toNanos();
+            secret.repair().ifPresent(done -> LOG.info("{}", done));
         }
     }
 

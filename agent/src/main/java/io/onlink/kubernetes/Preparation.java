@@ -42,9 +42,6 @@ public final class Preparation {
     /** The settings file in the state directory. */
     public static final String FILE = "kubernetes.yaml";
 
-    /** Has the first key and the kind of subnets. The manifests bring it empty, so that no pod needs the right to create a Secret. */
-    private static final String SECRET = "onlink-cluster";
-
     private static final String AUTO = "auto";
     private static final String POD_CIDRS = "pod-cidrs";
 
@@ -57,6 +54,7 @@ public final class Preparation {
     private final Map<String, String> environment;
     private final Api api;
     private final Nodes nodes;
+    private final ClusterSecret shared;
     private final Path file;
     private final NodeStateFile state;
     private final PrintStream out;
@@ -75,7 +73,12 @@ public final class Preparation {
         Map<String, String> needed = new HashMap<>(environment);
         needed.keySet()
                 .retainAll(Stream.of(
-                                Setting.NODE_NAME, Setting.SEED, Setting.KEY_FILE, Setting.INSECURE, Setting.STATE_DIR)
+                                Setting.NODE_NAME,
+                                Setting.SEED,
+                                Setting.KEY_FILE,
+                                Setting.INSECURE,
+                                Setting.STATE_DIR,
+                                Setting.RUN_DIR)
                         .map(Setting::variable)
                         .toList());
         this.config = new ConfigReader()
@@ -83,6 +86,7 @@ public final class Preparation {
         this.environment = environment;
         this.api = api;
         this.nodes = new Nodes(api);
+        this.shared = new ClusterSecret(config, api);
         this.file = config.stateDir().resolve(FILE);
         this.state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()));
         this.out = out;
@@ -157,11 +161,13 @@ public final class Preparation {
 
     /** Completes the Secret. Of several writers, the first wins. */
     private String agreedSubnets(ClusterNode own) throws ApiException, NotYet, IOException {
-        String path = "namespaces/" + api.account.namespace() + "/secrets/" + SECRET;
-        Tree secret = api.get(path);
+        if (shared.needsRepair()) {
+            shared.repair().ifPresent(out::println);
+        }
+        Tree secret = shared.get();
         Optional<String> earlier = stored(secret).isPresent() ? stored(secret) : traces(own);
         // Another agent may have written the Secret and its label meanwhile.
-        secret = stored(secret).isPresent() ? secret : api.get(path);
+        secret = stored(secret).isPresent() ? secret : shared.get();
         boolean needsKey = !hasKey() && secret.text("data", "key").isEmpty();
         if (needsKey && earlier.isPresent()) {
             throw new NotYet(
@@ -176,17 +182,13 @@ public final class Preparation {
         String subnets = earlier.isPresent()
                 ? earlier.get()
                 : !isSet(Setting.SUBNET) && allocatesPodCidrs(own) ? POD_CIDRS : AUTO;
-        api.patch(
-                path,
-                Map.of(
-                        "metadata",
-                        Map.of("resourceVersion", secret.text("metadata", "resourceVersion")),
-                        "stringData",
-                        needsKey
-                                ? Map.of("subnets", subnets, "key", Key.newText(new SecureRandom()) + "\n")
-                                : Map.of("subnets", subnets)));
+        shared.add(
+                secret,
+                needsKey
+                        ? Map.of("subnets", subnets, "key", Key.newText(new SecureRandom()) + "\n")
+                        : Map.of("subnets", subnets));
         if (needsKey) {
-            out.println("created the mesh key in the Secret " + SECRET);
+            out.println("created the mesh key in the Secret " + ClusterSecret.NAME);
         }
         return subnets;
     }

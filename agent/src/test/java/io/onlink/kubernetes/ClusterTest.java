@@ -8,6 +8,7 @@ import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.control.Statuses;
+import io.onlink.crypto.Key;
 import io.onlink.gossip.Membership;
 import io.onlink.inet.Ipv4;
 import io.onlink.kubernetes.FakeApi.Reply;
@@ -16,10 +17,13 @@ import io.onlink.mesh.Attachment;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerState;
 import io.onlink.mesh.PeerView;
+import io.onlink.state.AtomicFiles;
 import io.onlink.status.Problem;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterTest {
     private final Gossip gossip = new Gossip();
     private final List<String> deleted = new ArrayList<>();
+    private Path directory;
     private FakeApi api;
     private Cluster cluster;
     private long now;
@@ -86,7 +91,8 @@ class ClusterTest {
     }
 
     @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
         api = new FakeApi(directory);
         api.add("a", "192.0.2.11", "10.244.1.0/24");
         api.add("b", "192.0.2.12", "10.244.2.0/24");
@@ -94,6 +100,8 @@ class ClusterTest {
                 .read(
                         List.of(
                                 "--node-name=a",
+                                "--key-file=" + directory.resolve("key"),
+                                "--run-dir=" + directory,
                                 "--node-ip=192.0.2.11",
                                 "--subnet=10.244.1.0/24",
                                 "--config=/dev/null"),
@@ -324,5 +332,69 @@ class ClusterTest {
 
         assertThat(search.seeds()).hasSize(2);
         assertThat(seeds()).containsExactly("192.0.2.11");
+    }
+
+    private String mount(String key, String... names) throws IOException {
+        for (String name : names) {
+            AtomicFiles.replace(directory.resolve(name), StandardCharsets.UTF_8.encode(key));
+        }
+        return key;
+    }
+
+    private void unmount(String... names) throws IOException {
+        for (String name : names) {
+            Files.delete(directory.resolve(name));
+        }
+    }
+
+    private static String newKey() {
+        return Key.newText(new SecureRandom()) + "\n";
+    }
+
+    @Test
+    void emptiedSecretGetsTheLatestKeysBack() throws IOException {
+        String first = mount(newKey(), "key", "onlink-cluster");
+        run(1);
+        String both = mount(first + newKey(), "key", "onlink-cluster");
+        run(1);
+        unmount("key", "onlink-cluster");
+        run(1);
+
+        assertThat(api.key).isEqualTo(both);
+    }
+
+    @Test
+    void keyThatTheVolumeDoesNotShowYetStays() throws IOException {
+        mount(newKey(), "key", "onlink-cluster");
+        run(1);
+        unmount("key", "onlink-cluster");
+        api.store("of the administrator", "auto");
+        run(60);
+
+        assertThat(api.key).isEqualTo("of the administrator");
+        assertThat(api.requests).containsOnlyOnce("GET namespaces/kube-system/secrets/onlink-cluster");
+    }
+
+    @Test
+    void generatedKeyDoesNotReturnAfterTheOwnOne() throws IOException {
+        api.store(mount(newKey(), "onlink-cluster"), "auto");
+        String own = mount(newKey(), "key", "onlink-key");
+        run(1);
+        assertThat(api.key).isEmpty();
+
+        unmount("key", "onlink-key", "onlink-cluster");
+        run(60);
+        assertThat(api.key).isEqualTo(own);
+        assertThat(api.subnets).isEqualTo("auto");
+    }
+
+    @Test
+    void invalidOwnKeyDeletesNothing() throws IOException {
+        String generated = mount(newKey(), "onlink-cluster");
+        api.store(generated, "auto");
+        mount("a typing error", "key", "onlink-key");
+        run(60);
+
+        assertThat(api.key).isEqualTo(generated);
     }
 }

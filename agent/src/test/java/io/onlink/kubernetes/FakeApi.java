@@ -168,12 +168,13 @@ final class FakeApi implements AutoCloseable {
     }
 
     private Reply secret(Tree patch) {
-        if (patch.at("stringData").value() != null) {
+        if (patch.at("metadata").value() != null) {
             String version = patch.text("metadata", "resourceVersion");
             if (!version.isEmpty() && !version.equals(Integer.toString(secretVersion))) {
                 return Reply.failure(409, "Conflict", "secrets");
             }
-            store(patch.text("stringData", "key"), patch.text("stringData", "subnets"));
+            boolean deletesKey = patch.at("data").value() instanceof Map<?, ?> data && data.containsKey("key");
+            store(deletesKey ? "" : patched(patch, "key", key), patched(patch, "subnets", subnets));
         }
         Map<String, String> data = Map.of("key", base64(key), "subnets", base64(subnets));
         return Reply.of(
@@ -185,6 +186,10 @@ final class FakeApi implements AutoCloseable {
                         Map.of("resourceVersion", Integer.toString(secretVersion)),
                         "data",
                         data));
+    }
+
+    private static String patched(Tree patch, String entry, String before) {
+        return patch.at("stringData", entry).value() instanceof String text ? text : before;
     }
 
     private static String base64(String text) {

@@ -8,6 +8,7 @@ import io.onlink.config.Setting;
 import io.onlink.crypto.Key;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
+import io.onlink.state.AtomicFiles;
 import io.onlink.state.NodeStateFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,7 @@ class PreparationTest {
         all.put("ONLINK_NODE_NAME", node);
         all.put("ONLINK_STATE_DIR", directory.resolve(node).toString());
         all.put("ONLINK_KEY_FILE", directory.resolve("key").toString());
+        all.put("ONLINK_RUN_DIR", directory.toString());
         printed.reset();
         return new Preparation(
                         all, api.client(System::nanoTime), new PrintStream(printed, true, StandardCharsets.UTF_8))
@@ -91,6 +94,16 @@ class PreparationTest {
         assertThat(Key.parse(key.strip())).isNotNull();
         assertThat(api.key).isEqualTo(key);
         assertThat(api.nodes.get("b").label).isEqualTo("pod-cidrs");
+    }
+
+    @Test
+    void newPodRestoresTheKeyOfThePodBefore() throws Exception {
+        String key = Key.newText(new SecureRandom()) + "\n";
+        AtomicFiles.replace(directory.resolve("cluster.key"), StandardCharsets.UTF_8.encode(key));
+        api.nodes.get("a").label = "pod-cidrs";
+
+        assertThat(settings("a")).isEqualTo("10.244.1.0/24 in 10.244.0.0/16");
+        assertThat(api.key).isEqualTo(key);
     }
 
     @Test
