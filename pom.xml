@@ -67,6 +67,7 @@
     <protobuf.version>4.36.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <fabric8.version>7.3.1</fabric8.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jackson.version>2.22.3</jackson.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
   </properties>

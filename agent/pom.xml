@@ -180,6 +180,11 @@
       <version>${picocli.version}</version>
     </dependency>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.jr</groupId>
       <artifactId>jackson-jr-objects</artifactId>
       <version>${jackson.version}</version>
@@ -472,6 +477,24 @@
             <configuration>
               <target>
                 <delete dir="${layout}"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The JVM checks a signed jar at each start, and leaves its classes out of the class archive. -->
+            <id>unsigned</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${project.build.directory}/unsigned"/>
+                <zip destfile="${project.build.directory}/unsigned/bcprov-jdk18on-${bouncycastle.version}.jar" filesonly="true"
+                     modificationtime="2026-01-01T00:00:00">
+                  <zipfileset src="${org.bouncycastle:bcprov-jdk18on:jar}"
+                              includes="META-INF/LICENSE.md,org/bouncycastle/crypto/,org/bouncycastle/math/,org/bouncycastle/util/,org/bouncycastle/asn1/*,org/bouncycastle/asn1/x9/"/>
+                </zip>
               </target>
             </configuration>
           </execution>

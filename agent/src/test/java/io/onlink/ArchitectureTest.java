@@ -49,6 +49,7 @@ class ArchitectureTest {
             "control",
             "kubernetes",
             "subsystem",
+            "keys",
             "observe",
             "agent",
             "probe",
@@ -189,7 +190,8 @@ class ArchitectureTest {
     @CsvSource({
         "jnr..,              io.onlink.linux..",
         "io.atomix..,        io.onlink.gossip",
-        "io.onlink.proto..,  io.onlink.gossip",
+        "io.onlink.proto..,  io.onlink.[gossip|keys]",
+        "org.bouncycastle.., io.onlink.[crypto|mesh.key]",
         "io.micrometer..,    io.onlink.observe.metrics",
         "io.prometheus..,    io.onlink.observe.metrics",
         "picocli..,          io.onlink.cli",
@@ -280,7 +282,14 @@ class ArchitectureTest {
     @Test
     void onlyListedClassesSleep() {
         assertThat(users(target -> target.getFullName().matches("java\\..*\\.(sleep|park\\w*)\\(.*")))
-                .containsExactly("AgentWait", "Cluster", "Doctor", "EncryptionThread", "NamespaceLock", "Preparation");
+                .containsExactly(
+                        "AgentWait",
+                        "Cluster",
+                        "Doctor",
+                        "EncryptionThread",
+                        "KeyCommands",
+                        "NamespaceLock",
+                        "Preparation");
     }
 
     /** No decision may depend on the wall clock, because it can jump. These classes only display it, and Roster lists dead hosts by it for monitoring. */
@@ -290,7 +299,7 @@ class ArchitectureTest {
                 "java\\.(lang\\.System\\.currentTimeMillis|time\\.\\w+\\.now|time\\.(Clock|InstantSource)\\.(instant|millis)"
                         + "|util\\.(Date|\\w*Calendar)\\.(<init>|getInstance))\\(.*";
         assertThat(users(target -> target.getFullName().matches(reads)))
-                .containsExactly("Cluster", "History", "KeyReloader", "PassMetrics", "Roster");
+                .containsExactly("Cluster", "History", "KeyReloader", "MeshKeys", "PassMetrics", "Roster");
     }
 
     /** The source files that call such a method or constructor, in alphabetical order. */

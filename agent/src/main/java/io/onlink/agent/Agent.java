@@ -10,6 +10,7 @@ import io.onlink.mesh.LocalClaim;
 import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.MemberTable;
 import io.onlink.mesh.MembershipSnapshot;
+import io.onlink.mesh.NodeKeyCheck;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.PeerView;
 import io.onlink.mesh.RecentDuplicates;
@@ -31,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,14 +68,18 @@ public final class Agent {
     private final AgentContext context;
     private final MemberTable members;
     private final LocalClaim claim;
+    private final NodeKeyCheck keyCheck;
     private final RecentDuplicates duplicates;
     private final RetrySchedule schedule;
     private final RepairBackoff backoff = new RepairBackoff();
     private final ChangeLog changeLog = new ChangeLog();
     private final LoopProblems problems = new LoopProblems();
     private final Lag lag = new Lag();
+    private final long startedAt;
 
-    /** What gossip reported last, and the part of it that counts. */
+    /** What gossip reported last, the part of it that node keys allow, and the part of that which counts. */
+    private MembershipSnapshot reported = MembershipSnapshot.NONE;
+
     private MembershipSnapshot heard = MembershipSnapshot.NONE;
 
     private MembershipSnapshot gossip = MembershipSnapshot.NONE;
@@ -118,14 +124,17 @@ public final class Agent {
         this.context = context;
         settings.seeds().forEach(seed -> seed.address().ifPresent(seedAddresses::add));
         long now = context.clock.getAsLong();
+        this.startedAt = now;
         this.claim = new LocalClaim(self, settings.rules());
         this.duplicates = new RecentDuplicates(self);
         this.members = new MemberTable(
                 new MemberTable.Policy(
                         settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible),
                 context.keyProofs);
+        this.keyCheck = new NodeKeyCheck(members, settings.rules(), context.exclusions, context.membership::confirm);
         List<Advertisement> cached = context.cachedPeers.stream()
-                .filter(peer -> !peer.name().equals(self.name()) && isCredible(peer))
+                .filter(peer ->
+                        !peer.name().equals(self.name()) && isCredible(peer) && !context.exclusions.isRemoved(peer))
                 .toList();
         members.restore(cached, settings.cachedPeersMaxAge(), now);
         this.schedule = new RetrySchedule(settings.resync(), random, now);
@@ -192,12 +201,15 @@ public final class Agent {
     void handle(EventQueue.Batch batch) {
         gossipAt = batch.times().gossipAt();
         long now = context.clock.getAsLong();
-        if (batch.gossip() != null) {
-            update(batch.gossip());
-        } else if (duplicates.until().isPresent() && now - duplicates.until().getAsLong() >= 0) {
-            update(heard);
+        boolean changed = !batch.confirmed().isEmpty();
+        boolean updated = batch.gossip() != null || changed || untilUpdate(now) <= 0;
+        if (updated) {
+            reported = batch.gossip() != null ? batch.gossip() : reported;
+            MembershipSnapshot before = gossip;
+            List<Rejection> doubted = keyCheck.rejections();
+            update(keyCheck.filter(reported, batch.confirmed(), now));
+            changed |= batch.gossip() == null && !(gossip.equals(before) && doubted.equals(keyCheck.rejections()));
         }
-        boolean changed = false;
         for (EventQueue.Answer answer : batch.answers()) {
             changed |= members.answered(answer.name(), answer.boot(), answer.reachability(), now);
         }
@@ -206,7 +218,8 @@ public final class Agent {
         }
         boolean event = batch.gossip() != null || changed || batch.pathsChanged();
         boolean kernel = batch.kernelChanged() || batch.overrun();
-        boolean asking = !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0;
+        boolean asking =
+                updated || !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0;
         boolean unhurried = event && !batch.pathsChanged() && !kernel && changesNoClaim(now);
         if (unhurried) {
             newsDueAt = OptionalLong.of(newsDueAt.orElse(now + UNHURRIED.toNanos()));
@@ -243,7 +256,17 @@ public final class Agent {
 
     /** How long the loop may wait for events, in nanoseconds. The clock may start anywhere, also below 0. */
     long idle(long now) {
-        return Math.min(untilPass(now), members.untilDue(now).orElse(Long.MAX_VALUE));
+        return Math.min(
+                Math.min(untilPass(now), untilUpdate(now)),
+                members.untilDue(now).orElse(Long.MAX_VALUE));
+    }
+
+    /** Nanoseconds until the last snapshot of gossip has to be judged again. */
+    private long untilUpdate(long now) {
+        return LongStream.concat(duplicates.until().stream(), keyCheck.dueAt(now).stream())
+                .map(at -> at - now)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Nanoseconds until a pass is due without any event. */
@@ -252,9 +275,6 @@ public final class Agent {
         next = Math.min(next, members.untilChange(now).orElse(Long.MAX_VALUE));
         next = newsDueAt.isPresent() ? Math.min(next, newsDueAt.getAsLong() - now) : next;
         next = linksDueAt.isPresent() ? Math.min(next, linksDueAt.getAsLong() - now) : next;
-        next = duplicates.until().isPresent()
-                ? Math.min(next, duplicates.until().getAsLong() - now)
-                : next;
         return adopting && adoptingUntil != Long.MAX_VALUE ? Math.min(next, adoptingUntil - now) : next;
     }
 
@@ -340,6 +360,9 @@ public final class Agent {
                 .forEach(peer -> claimedSubnets.addAll(peer.destinations()));
         List<Advertisement> claims = members.claims(now);
         schedule.wants(claims);
+        if (now - startedAt > LocalClaim.TRIAL.toNanos()) {
+            claim.keepName();
+        }
         boolean changed = claim.reconsider(members.peers(), gossip.complete());
         changed |= claim.answer(
                 members.held(view.peers(), claim.now().reservations().held()));
@@ -376,6 +399,7 @@ public final class Agent {
 
         List<Rejection> rejections = new ArrayList<>();
         admitted.rejections().forEach(rejection -> rejections.add(withAdvice(rejection)));
+        rejections.addAll(keyCheck.rejections());
         gossip.malformed()
                 .forEach(m -> rejections.add(new Rejection(m.member(), Rejection.Reason.MALFORMED, m.reason())));
         return new PeerView(admitted.peers(), rejections, admitted.lans());

@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import io.onlink.gossip.Membership;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Exclusions;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.route.PathFacts;
 import io.onlink.route.Reconciler;
@@ -27,6 +28,7 @@ public final class AgentContext {
     Consumer<List<Advertisement>> peerStore = peers -> {};
     PathFacts paths = PathFacts.NONE;
     KeyProofs keyProofs = KeyProofs.none();
+    Exclusions exclusions = Exclusions.none();
     String subnetAdvice = "choose another --subnet";
 
     /** The clock is monotonic and counts nanoseconds. */
@@ -76,6 +78,12 @@ public final class AgentContext {
     /** What decides about the carrier and the MTU of each peer. */
     public AgentContext paths(PathFacts facts) {
         paths = facts;
+        return this;
+    }
+
+    /** Sets the hosts that commands take out of the mesh. */
+    public AgentContext exclusions(Exclusions hosts) {
+        exclusions = hosts;
         return this;
     }
 }

@@ -25,6 +25,7 @@ public final class EventQueue {
             @Nullable MembershipSnapshot gossip,
             List<Answer> answers,
             List<Advertisement> deleted,
+            List<Advertisement> confirmed,
             boolean pathsChanged,
             boolean kernelChanged,
             boolean overrun,
@@ -48,6 +49,7 @@ public final class EventQueue {
     private @Nullable MembershipSnapshot gossip;
     private List<Answer> answers = new ArrayList<>();
     private final List<Advertisement> deleted = new ArrayList<>();
+    private final List<Advertisement> confirmed = new ArrayList<>();
     private boolean pathsChanged;
     private boolean kernelChanged;
     private boolean overrun;
@@ -83,6 +85,11 @@ public final class EventQueue {
     /** The Kubernetes Node of this silent peer no longer exists. */
     public void deleted(Advertisement peer) {
         add(() -> deleted.add(peer));
+    }
+
+    /** The agent at the claim's address has confirmed it. */
+    public void confirmed(Advertisement claim) {
+        add(() -> confirmed.add(claim));
     }
 
     /** Links, addresses, routes or the packet guard changed. */
@@ -147,10 +154,20 @@ public final class EventQueue {
             TimeUnit.NANOSECONDS.timedWait(this, limit - waited);
         }
         Batch batch = new Batch(
-                gossip, answers, List.copyOf(deleted), pathsChanged, kernelChanged, overrun, stop, leave, times);
+                gossip,
+                answers,
+                List.copyOf(deleted),
+                List.copyOf(confirmed),
+                pathsChanged,
+                kernelChanged,
+                overrun,
+                stop,
+                leave,
+                times);
         // Stop and leave stay set: they end the loop.
         forgetGossip();
         deleted.clear();
+        confirmed.clear();
         pathsChanged = false;
         kernelChanged = false;
         overrun = false;
@@ -158,6 +175,12 @@ public final class EventQueue {
     }
 
     private boolean urgent() {
-        return gossip != null || !answers.isEmpty() || !deleted.isEmpty() || pathsChanged || stop || leave;
+        return gossip != null
+                || !answers.isEmpty()
+                || !deleted.isEmpty()
+                || !confirmed.isEmpty()
+                || pathsChanged
+                || stop
+                || leave;
     }
 }

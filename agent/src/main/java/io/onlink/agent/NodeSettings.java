@@ -10,11 +10,13 @@ import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.route.Dump;
 import io.onlink.route.Link;
 import io.onlink.route.TunnelSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -33,6 +35,7 @@ import java.util.Set;
  * @param version shown to other nodes
  * @param features advertised to other nodes, besides those of the carriers
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not
+ * @param nodeKey empty only in tests of agents without one
  * @param cluster as in {@link Attachment}
  */
 public record NodeSettings(
@@ -55,7 +58,8 @@ public record NodeSettings(
         String version,
         Set<Feature> features,
         int httpPort,
-        int cluster) {
+        int cluster,
+        Optional<NodeKeyPair> nodeKey) {
     /**
      * What this node tells about its links. IPv4 needs no MTU: its probes find a smaller one at the peer. Those of IPv6 do not,
      * because routers may fragment their outer packets.

@@ -25,6 +25,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -74,7 +75,7 @@ final class AuthorityCommand {
         throw StartupException.config(problem);
     }
 
-    /** All options are required. An unknown one is reported first: a misspelt one is also missing. */
+    /** An unknown option is reported first: a misspelt one is also missing. */
     private static void checkUsage(Invocation call) throws StartupException {
         List<Option> options = call.command().options();
         if (!call.flags().isEmpty()) {
@@ -84,7 +85,7 @@ final class AuthorityCommand {
         }
         for (Option option : options) {
             List<String> values = call.values(option);
-            if (values.isEmpty() || values.contains("")) {
+            if ((values.isEmpty() && option.required()) || values.contains("")) {
                 throw misuse(call, (option.name() + " " + option.label()).strip() + " is missing");
             }
             if (values.size() > 1
@@ -132,7 +133,10 @@ final class AuthorityCommand {
         Grant grant = new Grant(
                 call.value(CommandTable.NAME, ""),
                 values(call.values(CommandTable.IPS)).map(Ipv4::parse).toList(),
-                values(call.values(CommandTable.SUBNETS)).map(Prefix::parse).toList());
+                values(call.values(CommandTable.SUBNETS)).map(Prefix::parse).toList(),
+                call.values(CommandTable.NODE_KEY).stream()
+                        .map(key -> key.toLowerCase(Locale.ROOT))
+                        .findFirst());
         GrantToken token = sign(directory, grant);
         call.out().println("# " + grant);
         call.out().println(token.base64());
@@ -144,6 +148,11 @@ final class AuthorityCommand {
      * @throws IllegalArgumentException if its key cannot be used, with a message for people
      */
     static GrantToken sign(Path directory, Grant grant) throws IOException {
+        return key(directory).sign(grant);
+    }
+
+    /** Throws as {@link #sign(Path, Grant)} does. */
+    static AuthorityKey key(Path directory) throws IOException {
         Path file = directory.resolve(PRIVATE_KEY);
         Set<PosixFilePermission> others = new HashSet<>(Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS));
         others.removeAll(PosixFilePermissions.fromString("rwx------"));
@@ -151,8 +160,7 @@ final class AuthorityCommand {
             throw new IllegalArgumentException(file + " is accessible to other users: chmod 600 " + file
                     + ", or create a new authority if it was read");
         }
-        AuthorityKey key = parse(file, () -> AuthorityKey.parse(InputText.read(file, MAX_KEY_FILE)));
-        return key.sign(grant);
+        return parse(file, () -> AuthorityKey.parse(InputText.read(file, MAX_KEY_FILE)));
     }
 
     private static Stream<String> values(List<String> texts) {
@@ -170,6 +178,7 @@ final class AuthorityCommand {
         out.println("node    " + grant.node());
         grant.nodeIps().forEach(ip -> out.println("node-ip " + ip));
         grant.subnets().forEach(subnet -> out.println("subnet  " + subnet));
+        grant.nodeKey().ifPresent(key -> out.println("node-key " + key));
         out.println("signed by authority " + signer.fingerprints());
     }
 

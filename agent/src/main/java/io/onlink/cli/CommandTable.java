@@ -46,6 +46,13 @@ final class CommandTable {
     static final Option NAME = required("--name", "NAME", "The node's name.");
     static final Option IPS = required("--node-ip", "ADDRESS", "A node IP that it may use." + Option.REPEATABLE);
     static final Option SUBNETS = required("--subnet", "PREFIX", "A prefix for its subnets." + Option.REPEATABLE);
+    static final Option NODE_KEY =
+            optional("--node-key", "FINGERPRINT", "The only node key that may use it, as 'onlink key list' shows it.");
+    static final Option APPROVER =
+            optional("--authority", "DIR", "Sign with the key in this directory. A mesh with an authority needs it.");
+    static final Option FORCE = optional("--force", "", "Leave hosts behind that cannot get the new key.");
+    static final Option KEEP_KEY = optional("--keep-key", "", "Do not change the mesh key: the host is merely gone.");
+    static final Option MEMBER = required("", "NAME", "The name of the host.");
     static final Option GRANT = required("", "FILE", "The grant file.");
     static final Option VERIFIER = required("--authority", "FILE", "The authority.pub to verify it with.");
 
@@ -79,12 +86,26 @@ final class CommandTable {
             new Command("init", "Commands", List.of(DIR), AuthorityCommand::init, """
                     Create a key pair: authority.key, which is secret, and authority.pub for every node.
                     $ onlink authority init /srv/mesh"""),
-            new Command("sign", "Commands", List.of(DIR, NAME, IPS, SUBNETS), AuthorityCommand::sign, """
+            new Command("sign", "Commands", List.of(DIR, NAME, IPS, SUBNETS, NODE_KEY), AuthorityCommand::sign, """
                     Print a grant for one node, signed with the key in DIR.
                     $ onlink authority sign /srv/mesh --name b --node-ip 172.16.0.7 --subnet 10.42.2.0/24 > b.grant"""),
             new Command("show", "Commands", List.of(GRANT, VERIFIER), AuthorityCommand::show, """
                     Verify a grant and print its contents.
                     $ onlink authority show b.grant --authority /srv/mesh/authority.pub"""));
+
+    private static final List<Command> KEY = List.of(
+            new Command("list", "Commands", PAGE, KeyCommands::list, """
+                    Show the node key and the mesh keys of each host.
+                    The age of a node key counts from when this host first saw it. Keys of the last 7 days are marked.
+                    $ onlink key list"""),
+            new Command("rotate", "Commands", with(PLACE, FORCE, APPROVER), KeyCommands::rotate, """
+                    Give all hosts a new mesh key, without loss of a packet.
+                    All hosts need accept-keys: true. After an interruption, run it again. Stored invitations end.
+                    $ onlink key rotate"""),
+            new Command("save", "Commands", ALL, KeyCommands::save, """
+                    Write the mesh keys that count to the key file.
+                    After a rotation they are in the state directory only. Version 0.2.0 and other tools read the key file.
+                    $ onlink key save"""));
 
     private CommandTable() {}
 
@@ -163,9 +184,22 @@ final class CommandTable {
                         Choose another subnet, if another host has this one's.
                         Needs subnet: auto. This host's workloads then need new addresses.
                         $ onlink renumber"""),
+                new Command("key", CHANGE, KEY, """
+                        Show or change the keys of the whole mesh.
+                        $ onlink key rotate"""),
+                new Command(
+                        "remove",
+                        CHANGE,
+                        with(PLACE, MEMBER, KEEP_KEY, FORCE, YES, APPROVER),
+                        KeyCommands::remove,
+                        """
+                        Take another host out of the mesh, and change the mesh key.
+                        All hosts drop it at once. You then confirm the hosts that get the new key. Can be repeated.
+                        $ onlink remove c
+                        $ onlink remove c --keep-key"""),
                 new Command("rekey", CHANGE, PLACE, AgentCommands::request, """
                         Replace this host's IPsec keys now. Does not change the mesh key.
-                        No packet is lost, and no host is expelled. To change the mesh key, see 'onlink keygen --help'.
+                        No packet is lost, and no host is expelled. To change the mesh key, run 'onlink key rotate'.
                         $ onlink rekey"""),
                 new Command("leave", CHANGE, PLACE, AgentCommands::leave, """
                         Leave the mesh: notify all peers, remove this host's Onlink routes and stop the agent.
@@ -189,7 +223,7 @@ final class CommandTable {
                         $ onlink config --config new.yaml"""),
                 new Command("keygen", BY_HAND, List.of(), HostCommands::keygen, """
                         Print a new mesh key.
-                        To change the key of a mesh, append the new key to the key file on every host; then move it \
+                        'onlink key rotate' changes the key of a mesh. To do that by hand, append the new key to the key file on every host; then move it \
                         to the first line on every host; then remove the old key.
                         $ (umask 077; onlink keygen > /etc/onlink/key)    # the first key of a mesh"""),
                 new Command("kubernetes", BY_HAND, List.of(), HostCommands::kubernetes, """

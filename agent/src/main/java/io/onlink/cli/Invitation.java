@@ -1,6 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.Setting;
+import io.onlink.mesh.key.NodeKeyPair;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
@@ -20,7 +22,7 @@ import java.util.zip.CRC32;
  * @param settings such as {@code seed=172.16.165.33}; a list has one element for each value
  * @param files the contents of the files that {@link #FILES} name
  */
-record Invitation(List<String> settings, Map<Setting, String> files) {
+record Invitation(List<String> settings, Map<Setting, String> files, Extras extras) {
     /** What every invitation begins with, followed by the number of its format. */
     static final String START = "onlink-secret-invitation-";
 
@@ -37,6 +39,69 @@ record Invitation(List<String> settings, Map<Setting, String> files) {
     /** The input that is searched for an invitation. One with a grant and four authority keys has about 2,000 bytes. */
     private static final int MAX_BYTES = 64 * 1024;
 
+    private static final String EXTRAS = "onlink-keys-1";
+    private static final String CHECK = ",check=";
+
+    /**
+     * A part before the invitation proper, where version 0.2.0 ignores it.
+     *
+     * @param retired the fingerprints of the mesh's earlier keys
+     * @param nodeKey for the new host
+     * @param grant the content of a grant file that names this key, or empty
+     */
+    record Extras(List<String> retired, Optional<NodeKeyPair> nodeKey, String grant) {
+        static final Extras NONE = new Extras(List.of(), Optional.empty(), "");
+
+        private String text() {
+            StringBuilder text = new StringBuilder(EXTRAS);
+            retired.forEach(key -> text.append(",retired=").append(key));
+            nodeKey.ifPresent(key -> text.append(",node-key=")
+                    .append(key.text())
+                    .append(",grant=")
+                    .append(grant.strip()));
+            return equals(NONE) ? "" : text + CHECK + sum(text.toString()) + ",";
+        }
+
+        private static Extras parse(String before) {
+            if (!before.contains(CHECK)) {
+                return NONE;
+            }
+            String text = before.substring(Math.max(0, before.indexOf(EXTRAS)), before.lastIndexOf(CHECK));
+            if (!before.endsWith(CHECK + sum(text) + ",")) {
+                throw new IllegalArgumentException("the invitation was damaged on its way; copy it again");
+            }
+            return new Extras(
+                    values(text, "retired=").toList(),
+                    values(text, "node-key=").map(NodeKeyPair::parse).findFirst(),
+                    values(text, "grant=")
+                            .map(grant -> grant + "\n")
+                            .findFirst()
+                            .orElse(""));
+        }
+
+        private static Stream<String> values(String text, String start) {
+            return Stream.of(text.split(",", -1))
+                    .filter(part -> part.startsWith(start))
+                    .map(part -> part.substring(start.length()));
+        }
+    }
+
+    Invitation(List<String> settings, Map<Setting, String> files) {
+        this(settings, files, Extras.NONE);
+    }
+
+    /** The content of the grant file for the new host. */
+    Optional<String> grant() {
+        return Optional.of(extras.grant)
+                .filter(text -> !text.isEmpty())
+                .or(() -> Optional.ofNullable(files.get(Setting.GRANT)));
+    }
+
+    /** The content of one of {@link #FILES}. */
+    Optional<String> content(Setting file) {
+        return file == Setting.GRANT ? grant() : Optional.ofNullable(files.get(file));
+    }
+
     Invitation {
         settings = List.copyOf(settings);
         files = Map.copyOf(files);
@@ -51,7 +116,7 @@ record Invitation(List<String> settings, Map<Setting, String> files) {
                         .append(setting.key())
                         .append('=')
                         .append(Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8))));
-        return text + SUM + sum(text.toString());
+        return extras.text() + text + SUM + sum(text.toString());
     }
 
     /**
@@ -110,7 +175,7 @@ record Invitation(List<String> settings, Map<Setting, String> files) {
                 settings.add(part);
             }
         }
-        return new Invitation(settings, files);
+        return new Invitation(settings, files, Extras.parse(given.substring(0, start)));
     }
 
     /** The setting among {@link #FILES} that {@code KEY=VALUE} sets. */

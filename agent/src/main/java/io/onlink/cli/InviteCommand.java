@@ -10,9 +10,11 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.status.Code;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -22,6 +24,8 @@ import java.util.stream.Stream;
 
 /** {@code onlink invite}: prints an {@link Invitation} to the mesh of this host. */
 final class InviteCommand {
+    private static final int MAX_RETIRED = 32;
+
     private InviteCommand() {}
 
     static int run(Invocation call) throws ConfigException, StartupException {
@@ -39,19 +43,37 @@ final class InviteCommand {
 
         List<String> settings = new ArrayList<>();
         Map<Setting, String> files = new EnumMap<>(Setting.class);
+        List<String> retired = List.of();
         for (String line : askForMesh(call).lines().toList()) {
             Optional<Setting> file = Invitation.file(line);
-            if (file.isPresent()) {
+            if (file.equals(Optional.of(Setting.KEY_FILE))) {
+                HostKeys keys = HostKeys.read(Path.of(line.substring(line.indexOf('=') + 1)), stateDir(call));
+                files.put(Setting.KEY_FILE, keys.current().text());
+                // A terminal takes lines of 4,095 characters.
+                retired = keys.retired()
+                        .subList(
+                                Math.max(0, keys.retired().size() - MAX_RETIRED),
+                                keys.retired().size());
+            } else if (file.isPresent()) {
                 files.put(file.get(), HostFiles.read(Path.of(line.substring(line.indexOf('=') + 1))));
             } else {
                 settings.add(line);
             }
         }
-        files.computeIfPresent(Setting.KEY_FILE, (any, text) -> String.join("\n", HostFiles.keys(text)) + "\n");
+        Invitation.Extras extras = new Invitation.Extras(retired, Optional.empty(), "");
         if (!authority.isEmpty()) {
-            files.put(
-                    Setting.GRANT,
-                    grant(Path.of(authority), host, settings, files).base64() + "\n");
+            NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
+            extras = new Invitation.Extras(
+                    retired,
+                    Optional.of(key),
+                    grant(
+                            Path.of(authority),
+                            host,
+                            settings,
+                            files,
+                            Optional.of(key.key().fingerprint())));
+            // Only a host with version 0.2.0 uses this one.
+            files.put(Setting.GRANT, grant(Path.of(authority), host, settings, files, Optional.empty()));
         } else if (files.containsKey(Setting.AUTHORITY)) {
             throw StartupException.config(
                     "hosts need a grant in this mesh; give the authority's directory and the new host:"
@@ -66,7 +88,7 @@ final class InviteCommand {
         warnOfFirewall(call);
         call.out().println("# This is as secret as the mesh key: whoever has it can join the mesh.");
         call.out().println("# On the new host, run 'onlink join' and paste it.");
-        call.out().println(new Invitation(settings, files).text());
+        call.out().println(new Invitation(settings, files, extras).text());
         return call.written(0);
     }
 
@@ -77,6 +99,14 @@ final class InviteCommand {
             throw StartupException.unavailable(AgentCommands.refusal(reply));
         }
         return reply.body();
+    }
+
+    /** An agent of version 0.2.0 has no such page, and no keys there. */
+    private static Path stateDir(Invocation call) throws ConfigException, StartupException {
+        ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/state-dir");
+        return reply.status() == AgentCommands.OK
+                ? Path.of(reply.body())
+                : call.location().stateDir();
     }
 
     /** The new host could only say that this one does not answer. */
@@ -90,8 +120,12 @@ final class InviteCommand {
     }
 
     /** A grant for the new host. Without a subnet of its own it may have any in the overlay. */
-    private static GrantToken grant(
-            Path directory, Map<Setting, String> host, List<String> settings, Map<Setting, String> files)
+    private static String grant(
+            Path directory,
+            Map<Setting, String> host,
+            List<String> settings,
+            Map<Setting, String> files,
+            Optional<String> nodeKey)
             throws StartupException {
         String overlay = Setting.OVERLAY_CIDR.key() + "=";
         List<String> subnets = host.containsKey(Setting.SUBNET)
@@ -114,12 +148,13 @@ final class InviteCommand {
                                             subnets.stream(),
                                             InputText.values(host.getOrDefault(Setting.LAN, "")).stream())
                                     .map(Prefix::parse)
-                                    .toList()));
+                                    .toList(),
+                            nodeKey));
             String signers = files.getOrDefault(Setting.AUTHORITY, "");
             if (!signers.isEmpty() && Authority.parse(signers).verify(grant).grant() == null) {
                 throw new IllegalArgumentException(directory + " is not the authority of this mesh");
             }
-            return grant;
+            return grant.base64() + "\n";
         } catch (IOException e) {
             throw StartupException.config(directory + ": " + IoErrors.text(e));
         } catch (IllegalArgumentException e) {

@@ -48,17 +48,28 @@ final class JoinCommand {
             }
         }
         Config config = settings.check();
-        boolean member = isMember(config.keyFile(), invitation, settings);
+        JoinKeys keys = new JoinKeys(invitation, settings.exist() ? storedOr(config, settings) : config);
+        JoinKeys.Relation relation = relation(keys, settings);
         if (!settings.exist()) {
             checkSeeds(config);
             checkOverlay(config);
             checkFiles(invitation, settings);
             host.check(config);
+            if (relation == JoinKeys.Relation.FORMER) {
+                keys.replace(out);
+            } else if (relation == JoinKeys.Relation.NEW
+                    || invitation.extras().nodeKey().isPresent()) {
+                keys.writeState();
+            }
             write(invitation, settings, config);
             unacceptedLans(config)
                     .forEach(lan ->
                             out.println("other hosts reach " + lan + " once they have it in the setting accept-lans"));
-        } else if (member || (config.insecure() && settings.existing().insecure())) {
+        } else if (relation == JoinKeys.Relation.FORMER) {
+            config = settings.existing();
+            comeBack(keys);
+        } else if (relation == JoinKeys.Relation.MEMBER
+                || (config.insecure() && settings.existing().insecure())) {
             config = settings.existing();
             out.println("this host already has settings for this mesh; " + settings.file() + " was not changed");
             host.offerFirewall(config, false);
@@ -68,6 +79,14 @@ final class JoinCommand {
         // A playbook may also run this on the first host.
         host.start(config, !config.seeds().isEmpty());
         return call.written(0);
+    }
+
+    private static Config storedOr(Config given, HostSettings settings) {
+        try {
+            return settings.stored();
+        } catch (ConfigException e) {
+            return given;
+        }
     }
 
     /** The LANs of this host that the inviting host does not accept. */
@@ -120,21 +139,30 @@ final class JoinCommand {
         }
     }
 
-    /** Whether the host has a key of the invitation's mesh. Refuses a host with a key of another mesh. */
-    private static boolean isMember(Path keyFile, Invitation invitation, HostSettings settings)
-            throws StartupException {
-        List<String> present = HostFiles.keys(keyFile);
-        List<String> invited = HostFiles.keys(invitation.files().getOrDefault(Setting.KEY_FILE, ""));
-        if (present.isEmpty() || invited.isEmpty()) {
-            return false;
-        }
-        if (present.stream().noneMatch(invited::contains)) {
+    /** Refuses a host with a key of another mesh. */
+    private static JoinKeys.Relation relation(JoinKeys keys, HostSettings settings) throws StartupException {
+        JoinKeys.Relation relation = keys.relation();
+        if (relation == JoinKeys.Relation.STRANGER) {
+            Path keyFile = keys.config().keyFile();
+            List<String> invited =
+                    HostFiles.keys(keys.invitation().content(Setting.KEY_FILE).orElseThrow());
             throw occupied(
                     "the invitation has the key " + fingerprint(invited.get(0)) + ", but this host has settings for"
-                            + " another mesh, with the key " + fingerprint(present.get(0)) + " in " + keyFile,
+                            + " another mesh, with the key "
+                            + fingerprint(HostFiles.keys(keyFile).get(0)) + " in " + keyFile,
                     settings);
         }
-        return true;
+        return relation;
+    }
+
+    /** An agent that runs reads its keys and its grant again. */
+    private void comeBack(JoinKeys keys) throws StartupException {
+        keys.replace(out);
+        try {
+            var unused =
+                    new ControlClient(keys.config().runDir().resolve("onlink.sock")).request("POST", "/v1/restart");
+        } catch (IOException e) { // None runs, or it has ended before its answer.
+        }
     }
 
     private static String fingerprint(String key) {
@@ -153,7 +181,7 @@ final class JoinCommand {
 
     private static void checkFiles(Invitation invitation, HostSettings settings) throws StartupException {
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
-            String text = invitation.files().get(file);
+            String text = invitation.content(file).orElse(null);
             Path path = settings.fileOf(file);
             if (text != null && Files.exists(path) && !HostFiles.read(path).equals(text)) {
                 throw occupied("this host already has " + path, settings);
@@ -164,7 +192,7 @@ final class JoinCommand {
     /** Writes the settings file last, so that an interrupted command can be repeated. */
     private void write(Invitation invitation, HostSettings settings, Config config) throws StartupException {
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
-            String text = invitation.files().get(file);
+            String text = invitation.content(file).orElse(null);
             Path path = settings.fileOf(file);
             if (text != null) {
                 HostFiles.writePublic(path, text);

@@ -34,6 +34,7 @@ final class NewHost {
     void addDefaults() {
         settings.add(Setting.SUBNET, "auto");
         settings.add(Setting.FORWARD_RULES, "true");
+        settings.add(Setting.ACCEPT_KEYS, "true");
         if (settings.has(Setting.OVERLAY_CIDR)) {
             settings.add(Setting.OVERLAY_UNREACHABLE, "true");
             settings.add(Setting.MASQUERADE, "true");

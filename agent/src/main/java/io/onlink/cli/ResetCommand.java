@@ -6,6 +6,8 @@ import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
+import io.onlink.state.NodeKeyFile;
+import io.onlink.state.StoredKeys;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -23,6 +25,10 @@ final class ResetCommand {
             "subnets",
             "fingerprints",
             "dead",
+            "nodes",
+            "removed",
+            StoredKeys.FILE,
+            NodeKeyFile.FILE,
             "generation",
             "seniority",
             "seniority6",

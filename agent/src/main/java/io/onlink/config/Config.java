@@ -63,6 +63,7 @@ public record Config(
         int gossipPort,
         Path keyFile,
         boolean insecure,
+        boolean acceptKeys,
         Optional<Listen> http,
         int metricsPeerSeries,
         String tunnel,

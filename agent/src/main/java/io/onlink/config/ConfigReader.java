@@ -186,6 +186,7 @@ public final class ConfigReader {
                 values.one(Setting.GOSSIP_PORT, ValueParser::port, 0),
                 values.one(Setting.KEY_FILE, ValueParser::absolute, Path.of("/")),
                 values.one(Setting.INSECURE, ValueParser::bool, false),
+                values.one(Setting.ACCEPT_KEYS, ValueParser::bool, false),
                 values.oneUnless("off", Setting.HTTP, Listen::parse),
                 values.one(Setting.METRICS_PEER_SERIES, ValueParser::peerSeries, 0),
                 values.one(Setting.TUNNEL, ValueParser::linkName, ""),

@@ -224,6 +224,11 @@ final class CrossChecks {
     }
 
     private void checkKeys() {
+        if (config.acceptKeys() && config.kubernetes()) {
+            values.problem(
+                    Setting.ACCEPT_KEYS,
+                    "cannot be used with kubernetes: new nodes would get the old key from the Secret; change the key there");
+        }
         if (config.insecure() && !values.origin(Setting.KEY_FILE).equals(RawSettings.DEFAULT)) {
             values.problem(Setting.INSECURE, "and key-file are both set; remove one of them");
         }

@@ -88,6 +88,10 @@ public enum Setting {
             "Whether to run without a key file. Any host that reaches the gossip port can then change this host's"
                     + " routes.",
             "Leave it at false. Use true only for a trial on a network where you trust every host."),
+    ACCEPT_KEYS(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether 'onlink key rotate' and 'onlink remove' on any host may change this host's mesh key.",
+            "true, unless Kubernetes, Ansible or another tool writes the key file. Without an authority, every member can then change the key."),
     HTTP(
             Form.one("ADDRESS:PORT", "TCP port", "127.0.0.1:5115"),
             "The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.",

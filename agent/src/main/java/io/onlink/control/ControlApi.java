@@ -15,6 +15,7 @@ import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.Problem;
 import io.onlink.subsystem.Encryption;
+import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.WorkloadPage;
 import io.onlink.subsystem.Workloads;
@@ -59,6 +60,9 @@ public final class ControlApi implements AutoCloseable {
 
         /** Asks it to leave the mesh; completes when it has left. */
         CompletionStage<Response> requestLeave();
+
+        /** Ends this run and starts the next one, which reads keys and grant again. */
+        void restart();
 
         /** Asks it for another subnet. */
         CompletionStage<Response> requestRenumber(NodeStatus status);
@@ -111,10 +115,22 @@ public final class ControlApi implements AutoCloseable {
                 Endpoint.below("/v1/explain.json/", address -> explain(address, true)),
                 Endpoint.below("/v1/network/", this::network),
                 new Endpoint("POST", "/v1/rekey", false, this::rekey),
+                new Endpoint(
+                        "GET",
+                        "/v1/state-dir",
+                        false,
+                        () -> Response.lines(200, config.stateDir().toString())),
+                new Endpoint("POST", "/v1/restart", false, () -> {
+                    agent.restart();
+                    return Response.text(200, "restarting");
+                }),
                 Endpoint.later("POST", "/v1/leave", agent::requestLeave),
                 Endpoint.later("POST", "/v1/renumber", () -> agent.requestRenumber(status(false))));
-        this.server = new HttpServer(Stream.concat(
-                        own.stream(), MeshApi.endpoints(() -> subsystems.find(MeshApi.class)).stream())
+        this.server = new HttpServer(Stream.of(
+                        own,
+                        MeshApi.endpoints(() -> subsystems.find(MeshApi.class)),
+                        new KeysApi(() -> subsystems.find(MeshKeys.class)).endpoints())
+                .flatMap(List::stream)
                 .toList());
     }
 

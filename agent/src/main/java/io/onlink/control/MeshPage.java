@@ -76,7 +76,7 @@ public final class MeshPage {
         }
         config.sharedHttp().ifPresent(listen -> add(lines, Setting.HTTP, listen));
         // Only false is sent: join sets true by itself, and version 0.2.0 does not know these settings.
-        Stream.of(Setting.OVERLAY_UNREACHABLE, Setting.FORWARD_RULES)
+        Stream.of(Setting.OVERLAY_UNREACHABLE, Setting.FORWARD_RULES, Setting.ACCEPT_KEYS)
                 .filter(setting -> config.isSet(setting) && config.text(setting).equals("false"))
                 .forEach(setting -> add(lines, setting, false));
         if (!config.insecure()) {

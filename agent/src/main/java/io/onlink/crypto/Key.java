@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.random.RandomGenerator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +47,8 @@ public final class Key {
         mac1 = SipHash.little(mac, 8, 8);
     }
 
-    /** A new random key in the format of a key file. */
-    public static String newText(SecureRandom random) {
+    /** A new key in the format of a key file. Outside of tests, the generator must be a secure one. */
+    public static String newText(RandomGenerator random) {
         byte[] bytes = new byte[BYTES];
         random.nextBytes(bytes);
         return Base64.getEncoder().encodeToString(bytes);

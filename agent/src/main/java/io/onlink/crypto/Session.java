@@ -24,7 +24,7 @@ public final class Session {
 
     /** A message that was sent before the peer had confirmed the session. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Sent(long sequence, byte[] text, long at) {}
+    record Sent(long sequence, byte[] text, long at, InetSocketAddress to) {}
 
     private final long boot;
     final ReplayWindow window;
@@ -109,7 +109,7 @@ public final class Session {
     /** Removes all unconfirmed messages. Returns the recent ones from this sequence number on, to be sent again. */
     List<Sent> takeUnconfirmed(long from, long now) {
         List<Sent> resend = unconfirmed.stream()
-                .filter(sent -> sent.sequence >= from && now - sent.at <= UNCONFIRMED_NANOS)
+                .filter(sent -> sent.sequence >= from && sent.to.equals(address) && now - sent.at <= UNCONFIRMED_NANOS)
                 .toList();
         unconfirmed.clear();
         return resend;

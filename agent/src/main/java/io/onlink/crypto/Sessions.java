@@ -133,7 +133,7 @@ public final class Sessions {
     public void send(Session session, byte[] text, long now) {
         byte[] packet = seal(session, text);
         if (!session.confirmed) {
-            session.addUnconfirmed(new Session.Sent(sequence, text, now));
+            session.addUnconfirmed(new Session.Sent(sequence, text, now, session.address));
         }
         sink.datagram(session.address, packet);
     }

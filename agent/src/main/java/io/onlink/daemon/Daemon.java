@@ -20,12 +20,15 @@ import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.keys.Host;
+import io.onlink.keys.Self;
 import io.onlink.kubernetes.Cluster;
 import io.onlink.linux.netlink.NetlinkCounts;
 import io.onlink.linux.rtnetlink.KernelMonitor;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.log.Logging;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.Rejection;
 import io.onlink.observe.ConvergenceTimer;
 import io.onlink.observe.GossipMetrics;
@@ -46,6 +49,7 @@ import io.onlink.state.RejoinFile;
 import io.onlink.status.NodeStatus;
 import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.LoopStatus;
+import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.Roster;
 import io.onlink.subsystem.SeedReport;
 import io.onlink.subsystem.SizeReport;
@@ -105,7 +109,7 @@ public final class Daemon implements ControlApi.Agent {
     /** Whether the agent leaves because of {@code onlink renumber}. */
     private volatile boolean renumbering;
 
-    private boolean startAgain;
+    private volatile boolean startAgain;
     private boolean nodeIpChanged;
 
     /** What all phases use. */
@@ -280,6 +284,7 @@ public final class Daemon implements ControlApi.Agent {
                 () -> MeshWide.of(
                         given, startup.keys().keyring(), startup.grants().authority()),
                 driver::send));
+        subsystems.add(meshKeys(startup, host.node.self()));
         HistoryRecorder recorder = new HistoryRecorder(history, attribution);
         Consumer<PassReport> nodeIpWatch = watchNodeIp(startup);
 
@@ -288,6 +293,7 @@ public final class Daemon implements ControlApi.Agent {
                 .paths(host.routing.paths())
                 .storePeers(peerCache::keep)
                 .keyProofs(startup.keyProofs())
+                .exclusions(startup.exclusions())
                 .reportTo(report -> {
                     monitor.watch(report.conflicts());
                     monitor.watchRoutesTo(host.routing
@@ -330,6 +336,21 @@ public final class Daemon implements ControlApi.Agent {
                 given.seeds().size());
         stopOnSignal();
         return mesh;
+    }
+
+    private MeshKeys meshKeys(Startup startup, Advertisement run) {
+        Self self = new Self(
+                new Host(KnownNode.of(run, 0), Host.State.ALIVE, run.boot()),
+                startup.nodeKey(),
+                given.acceptKeys() && !given.insecure(),
+                startup.grants().authority());
+        return new MeshKeys(
+                self,
+                startup.keys(),
+                startup.exclusions(),
+                given.stateDir(),
+                new MeshKeys.Loop(events::pathsChanged, events::leave),
+                history);
     }
 
     private void start(Startup startup, GossipSockets sockets, GossipDriver driver)
@@ -403,8 +424,9 @@ public final class Daemon implements ControlApi.Agent {
         return Response.text(202, text);
     }
 
-    /** Ends this run after the pass, and starts the next one in the same process. For the loop's thread. */
-    private void restart() {
+    /** Ends this run after the pass, and starts the next one in the same process. Any thread. */
+    @Override
+    public void restart() {
         startAgain = true;
         events.stop();
     }

@@ -5,6 +5,7 @@ import io.onlink.gossip.Membership;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.KernelMonitor;
+import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
@@ -28,6 +29,11 @@ record EventRouter(EventQueue events, ConvergenceTimer convergence, ChangeAttrib
     @Override
     public void answered(NodeName name, long boot, Reachability reachability) {
         events.answered(name, boot, reachability);
+    }
+
+    @Override
+    public void confirmed(Advertisement claim) {
+        events.confirmed(claim);
     }
 
     @Override

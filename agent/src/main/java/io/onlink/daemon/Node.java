@@ -9,8 +9,11 @@ import io.onlink.gossip.GossipIo;
 import io.onlink.gossip.GossipSettings;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.RejoinStore;
+import io.onlink.gossip.RunKeys;
+import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Identity;
 import io.onlink.mesh.Reservations;
 import io.onlink.route.Carriers;
 import io.onlink.route.Dump;
@@ -19,6 +22,7 @@ import io.onlink.route.Protection;
 import io.onlink.route.Reconciler;
 import io.onlink.state.NodeStateFile;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -35,6 +39,7 @@ public final class Node {
     private final NodeStateFile state;
     private final List<Advertisement> cachedPeers;
     private final RandomGenerator random;
+    private final Optional<RunKeys> keys;
     private Advertisement self;
     private final Reconciler reconciler;
 
@@ -67,9 +72,10 @@ public final class Node {
         long generation = state.nextGeneration();
         long seniority = state.seniority(subnets);
         state.keep(generation, seniority, subnets);
-        this.self = new Advertisement(
+        this.keys = settings.nodeKey().map(pair -> RunKeys.of(pair, random));
+        Advertisement first = new Advertisement(
                 settings.name(),
-                random.nextLong() | 1,
+                keys.map(RunKeys::boot).orElseGet(() -> random.nextLong() | 1),
                 generation,
                 settings.links().nodeIp(),
                 settings.gossipPort(),
@@ -81,6 +87,8 @@ public final class Node {
                 Reservations.NONE,
                 Stream.concat(settings.features().stream(), carriers.features().stream())
                         .collect(Collectors.toSet()));
+        this.self = keys.map(run -> first.identified(new Identity(run.node().key(), 0, Ipv4.ANY)))
+                .orElse(first);
     }
 
     /** Completes the first advertisement, so that a restart does not withdraw its LANs for a moment. */
@@ -100,7 +108,7 @@ public final class Node {
     /** Settings for the gossip sockets. */
     public GossipSettings gossipSettings() {
         return new GossipSettings(
-                settings.bind(), settings.gossipPort(), settings.seeds(), self, settings.keyring(), cachedPeers);
+                settings.bind(), settings.gossipPort(), settings.seeds(), self, settings.keyring(), cachedPeers, keys);
     }
 
     /** Gossip on these sockets. It joins when it is started. */

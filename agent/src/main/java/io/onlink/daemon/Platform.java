@@ -59,7 +59,9 @@ public interface Platform {
         guard.onChange(shared.events()::kernelChanged);
         Carriers carriers = startup.host().carriers(links, guard.coversCarriers());
         Encryption.Loop loop = new Encryption.Loop(
-                passSoon, () -> shared.watchdog().passed("the encryption thread"), startup.keyProofs()::isPending);
+                passSoon,
+                () -> shared.watchdog().passed("the encryption thread"),
+                () -> startup.keyProofs().isPending() || startup.exclusions().hasRemovedLately(System.nanoTime()));
         Encryption encryption = list.add(new Encryption(config, links, startup.encryption(), loop, history));
         PathProbing.Others others = new PathProbing.Others(
                 startup.keys()::keyring,

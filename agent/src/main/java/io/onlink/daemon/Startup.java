@@ -2,6 +2,7 @@ package io.onlink.daemon;
 
 import io.onlink.agent.NodeSettings;
 import io.onlink.config.Config;
+import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.BadKeyFile;
@@ -18,22 +19,30 @@ import io.onlink.inet.Prefix;
 import io.onlink.kubernetes.ServiceAccount;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.Exclusions;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.KeyProofs;
+import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Removal;
 import io.onlink.mesh.grant.Grant;
+import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.TunnelSettings;
 import io.onlink.state.DiskWriter;
 import io.onlink.state.ListFile;
+import io.onlink.state.NodeKeyFile;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
+import io.onlink.state.StoredKeys;
 import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.KeyReloader;
 import io.onlink.subsystem.UnreachablePrefixes;
 import io.onlink.thread.Resources;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -59,6 +68,8 @@ public record Startup(
         HostSetup host,
         KeyReloader keys,
         KeyProofs keyProofs,
+        NodeKeyPair nodeKey,
+        Exclusions exclusions,
         GrantFiles grants,
         NodeStateFile state,
         Optional<AutoSubnet> autoSubnet,
@@ -81,7 +92,18 @@ public record Startup(
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
         KeyReloader keys = shared.subsystems().add(keys(config, proofs, shared));
         Ipv4 nodeIp = host.nodeIp();
-        GrantFiles grants = GrantFiles.read(config, nodeIp);
+        NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(config.stateDir(), disk);
+        GrantFiles grants = GrantFiles.read(config, nodeIp, nodeKey.key());
+        ListFile<Removal> removals = resources.add(ListFile.removed(config.stateDir()));
+        Exclusions exclusions = new Exclusions(removals.last(), removals::keepNow);
+        if (exclusions.isRemoved(new KnownNode(
+                new NodeName(config.nodeName()), nodeIp, Optional.of(nodeKey.key()), KnownNode.NONE, 0))) {
+            // The status of a leave, so that the service is not started again and again.
+            throw new StartupException(
+                    0,
+                    "this host was removed from the mesh. It returns with an invitation, or if you delete "
+                            + config.stateDir().resolve(NodeKeyFile.FILE) + " and give it the present mesh key");
+        }
         NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()), disk);
         AutoSubnet auto = null;
         if (config.autoSubnet().isPresent()) {
@@ -104,6 +126,8 @@ public record Startup(
                 host,
                 keys,
                 proofs,
+                nodeKey,
+                exclusions,
                 grants,
                 state,
                 Optional.ofNullable(auto),
@@ -121,9 +145,25 @@ public record Startup(
                     : new KeyFile(
                             config.keyFile(), ConfigFileCheck.credentials().orElse(null));
             return new KeyReloader(
-                    file, proofs, shared.subsystems().all(), shared.events()::pathsChanged, shared.history());
+                    file,
+                    new KeyReloader.Directory(config.stateDir(), storedKeys(config)),
+                    proofs,
+                    shared.subsystems().all(),
+                    shared.events()::pathsChanged,
+                    shared.history());
         } catch (BadKeyFile e) {
             throw StartupException.config(e.getMessage() + " (key-file), or use --insecure for a test without a key");
+        }
+    }
+
+    /** Without them, a retired key would count again. */
+    private static StoredKeys storedKeys(Config config) throws StartupException {
+        Path file = config.stateDir().resolve(StoredKeys.FILE);
+        try {
+            return config.insecure() || !Files.exists(file) ? StoredKeys.NONE : StoredKeys.read(config.stateDir());
+        } catch (IOException e) {
+            throw StartupException.config("cannot read " + file + ", which has the mesh key: " + IoErrors.text(e)
+                    + ". Delete it, and run 'onlink join' with a new invitation");
         }
     }
 
@@ -138,6 +178,8 @@ public record Startup(
                 host,
                 keys,
                 keyProofs,
+                nodeKey,
+                exclusions,
                 grants,
                 state,
                 autoSubnet,
@@ -178,7 +220,8 @@ public record Startup(
                 Stream.concat(encryption.features().stream(), Stream.of(Feature.REPORTS))
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),
-                config.kubernetes() ? ServiceAccount.POD.cluster() : 0);
+                config.kubernetes() ? ServiceAccount.POD.cluster() : 0,
+                Optional.of(nodeKey));
         return new Node(
                 settings,
                 through,

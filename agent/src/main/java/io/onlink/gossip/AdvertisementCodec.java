@@ -9,9 +9,13 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Attachment;
 import io.onlink.mesh.Feature;
+import io.onlink.mesh.Identity;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKey;
+import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.mesh.key.Purpose;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,9 +57,39 @@ public final class AdvertisementCodec {
                 .forEach(held -> message.addHeld(io.onlink.proto.v1.Held.newBuilder()
                         .setOwner(held.owner().text())
                         .setSubnet(prefix(held.subnet()))));
+        advertisement
+                .identity()
+                .ifPresent(identity -> message.setNodeKey(
+                                ByteString.copyFrom(identity.key().bytes()))
+                        .setRevision(identity.revision())
+                        .setGossipIp(identity.gossipIp().bits()));
+        int room = MAX_BYTES - (advertisement.identity().isPresent() ? Identity.SIGNATURE_FIELD : 0);
         byte[] bytes = message.build().toByteArray();
+        if (bytes.length <= room) {
+            return bytes;
+        }
         // A node with a grant and dozens of subnets leaves the answers to others.
-        return bytes.length <= MAX_BYTES ? bytes : message.clearHeld().build().toByteArray();
+        bytes = message.clearHeld().build().toByteArray();
+        return bytes.length <= MAX_BYTES
+                ? bytes
+                : message.clearVersion().build().toByteArray();
+    }
+
+    /** Appends the signature to an encoded advertisement, if there is room for it. */
+    public static byte[] sign(byte[] encoded, NodeKeyPair keys) {
+        if (!hasRoomForSignature(encoded)) {
+            return encoded;
+        }
+        return ByteString.copyFrom(encoded)
+                .concat(io.onlink.proto.v1.Advertisement.newBuilder()
+                        .setSignature(ByteString.copyFrom(keys.sign(Purpose.CLAIM, encoded)))
+                        .build()
+                        .toByteString())
+                .toByteArray();
+    }
+
+    public static boolean hasRoomForSignature(byte[] encoded) {
+        return encoded.length + Identity.SIGNATURE_FIELD <= MAX_BYTES;
     }
 
     private static io.onlink.proto.v1.Prefix.Builder prefix(Prefix prefix) {
@@ -86,13 +120,13 @@ public final class AdvertisementCodec {
             throw new IllegalArgumentException(bytes.length + " bytes are more than " + MAX_BYTES);
         }
         try {
-            return validate(io.onlink.proto.v1.Advertisement.parseFrom(bytes));
+            return validate(io.onlink.proto.v1.Advertisement.parseFrom(bytes), bytes);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("not a protobuf message: " + e.getMessage());
         }
     }
 
-    private static Advertisement validate(io.onlink.proto.v1.Advertisement message) {
+    private static Advertisement validate(io.onlink.proto.v1.Advertisement message, byte[] bytes) {
         if (message.getSubnetsCount() > Advertisement.MAX_SUBNETS) {
             throw new IllegalArgumentException(
                     message.getSubnetsCount() + " subnets are more than " + Advertisement.MAX_SUBNETS);
@@ -132,7 +166,19 @@ public final class AdvertisementCodec {
                                 .toList(),
                         message.getMtu(),
                         message.getHttpPort(),
-                        message.getCluster()));
+                        message.getCluster()),
+                identity(message, bytes));
+    }
+
+    private static Optional<Identity> identity(io.onlink.proto.v1.Advertisement message, byte[] bytes) {
+        if (message.getNodeKey().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Identity(
+                new NodeKey(message.getNodeKey().toByteArray()),
+                message.getRevision(),
+                new Ipv4(message.getGossipIp()),
+                message.getSignature().isEmpty() ? new byte[0] : bytes));
     }
 
     private static List<Prefix> subnets(Family family, List<io.onlink.proto.v1.Prefix> prefixes) {

@@ -15,7 +15,11 @@ public enum FrameType {
     /** A request for a page, see {@link Requests}. Only for agents that advertise {@code REPORTS}. */
     REQUEST(9),
     /** The answer to it. */
-    REPLY(10);
+    REPLY(10),
+    /** An order of {@code onlink key} or {@code onlink remove}. Only for agents that advertise a node key. */
+    ORDER(11),
+    /** The answer to it. */
+    RECEIPT(12);
 
     private static final FrameType[] ALL = values();
 

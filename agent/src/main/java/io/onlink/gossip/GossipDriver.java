@@ -10,6 +10,7 @@ import io.onlink.gossip.swim.SuspicionStats;
 import io.onlink.gossip.swim.Swim;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Identity;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +73,7 @@ public final class GossipDriver implements Membership {
     private final Swim swim;
     private final AtomixService atomix;
     private final ReachabilityCache hosts;
+    private final Confirmations confirmations;
 
     /** By boot id. */
     private final Map<Long, Integer> unansweredPings = new ConcurrentHashMap<>();
@@ -85,6 +89,8 @@ public final class GossipDriver implements Membership {
     /** Null from a report until a stranger's packet needs it. */
     private @Nullable Set<InetAddress> expected;
 
+    private Advertisement advertised;
+    private long revision;
     private long alarmAt;
     private long reportedVersion;
     private boolean reportedComplete;
@@ -114,9 +120,10 @@ public final class GossipDriver implements Membership {
         this.random = random;
         this.settings = settings;
         this.seeds = new Seeds(settings.seeds(), self, InetAddress::getAllByName);
-        byte[] token = new byte[Bytes.TOKEN_LENGTH];
-        random.nextBytes(token);
-        this.swim = new Swim(io.now(), self, Bytes.of(io.encode(settings.self())), Bytes.of(token), random);
+        Bytes token = settings.keys().map(RunKeys::leaveToken).orElseGet(() -> RunKeys.newToken(random));
+        this.advertised = settings.self();
+        this.swim = new Swim(io.now(), self, signed(advertised), token, random);
+        this.confirmations = new Confirmations(io, random, listener::confirmed);
         this.hosts = new ReachabilityCache(io, swim::responseTimeout);
         this.atomix = new AtomixService(self, this::changed);
         this.reportedVersion = swim.version();
@@ -131,6 +138,9 @@ public final class GossipDriver implements Membership {
             unansweredPings.remove(from.boot());
             listener.heard(from.ip(), from.boot());
             swim.counts().received(message.kind());
+            if (message instanceof Message.Ack ack) {
+                confirmations.receive(ack);
+            }
             step(now -> swim.receive(now, from, message));
         });
         io.execute(this::join);
@@ -291,7 +301,11 @@ public final class GossipDriver implements Membership {
         }
         MembershipSnapshot now = SnapshotBuilder.of(
                 atomix.members(),
-                Set.copyOf(swim.departed()),
+                swim.departed().stream()
+                        .collect(Collectors.toMap(
+                                boot -> boot,
+                                boot -> HexFormat.of()
+                                        .formatHex(swim.leaveToken(boot).toArray()))),
                 last.complete() || swim.complete() || alone,
                 last.alive());
         if (!now.equals(last)) {
@@ -320,8 +334,29 @@ public final class GossipDriver implements Membership {
 
     @Override
     public void advertise(Advertisement self) {
-        Bytes payload = Bytes.of(io.encode(self));
-        io.execute(() -> step(now -> swim.advertise(now, payload)));
+        io.execute(() -> {
+            if (!self.equals(advertised)) {
+                advertised = self;
+                revision++;
+                step(now -> swim.advertise(now, signed(self)));
+            }
+        });
+    }
+
+    private Bytes signed(Advertisement self) {
+        RunKeys keys = settings.keys().orElse(null);
+        if (keys == null) {
+            return Bytes.of(io.encode(self));
+        }
+        Ipv4 listens = settings.endpoint().ip();
+        Identity identity =
+                new Identity(keys.node().key(), revision, listens.equals(self.nodeIp()) ? Ipv4.ANY : listens);
+        return Bytes.of(AdvertisementCodec.sign(io.encode(self.identified(identity)), keys.node()));
+    }
+
+    @Override
+    public void confirm(Advertisement claim, Advertisement known) {
+        io.execute(() -> confirmations.ask(claim, known));
     }
 
     @Override

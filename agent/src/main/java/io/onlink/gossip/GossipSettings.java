@@ -6,6 +6,7 @@ import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The settings of gossip, already validated.
@@ -16,9 +17,16 @@ import java.util.List;
  * @param self this node's first advertisement
  * @param keyring the mesh keys at the start
  * @param remembered peers of the previous run, which are contacted in addition to the seeds
+ * @param keys sign the advertisements; empty if they have no node key
  */
 public record GossipSettings(
-        Ipv4 bind, int port, List<Seed> seeds, Advertisement self, Keyring keyring, List<Advertisement> remembered) {
+        Ipv4 bind,
+        int port,
+        List<Seed> seeds,
+        Advertisement self,
+        Keyring keyring,
+        List<Advertisement> remembered,
+        Optional<RunKeys> keys) {
 
     /** The address at which peers reach this node's gossip. */
     Contact endpoint() {

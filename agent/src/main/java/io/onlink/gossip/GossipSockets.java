@@ -12,6 +12,7 @@ import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -31,6 +32,7 @@ public final class GossipSockets implements GossipIo {
     private final GossipStats stats = new GossipStats();
     private final GossipCodec codec;
     final Transport transport;
+    private final Optional<RunKeys> keys;
     private volatile BiFunction<Ipv4, List<Prefix>, CompletableFuture<Boolean>> tunnel =
             (nodeIp, address) -> new CompletableFuture<>();
     private final Map<FrameType, Handler> handlers = new ConcurrentHashMap<>();
@@ -38,6 +40,7 @@ public final class GossipSockets implements GossipIo {
 
     public GossipSockets(GossipSettings settings) {
         this.codec = new GossipCodec(settings.endpoint().ip().isLoopback());
+        this.keys = settings.keys();
         this.transport = new Transport(settings, stats, this::receive);
     }
 
@@ -58,6 +61,11 @@ public final class GossipSockets implements GossipIo {
     /** Replaces the keys before any later task runs; sessions and members stay. */
     public void keyring(Keyring keyring) {
         transport.keyring(keyring);
+    }
+
+    /** The secrets of this run. */
+    public Optional<RunKeys> keys() {
+        return keys;
     }
 
     /** What went over the sockets since the start. */

@@ -54,6 +54,13 @@ public interface Membership extends AutoCloseable {
         return 15 * overloadDelay();
     }
 
+    /**
+     * Asks the agent at the claim's address whether the claim is its own. If so, it comes to {@link Listener#confirmed} after 1 s.
+     *
+     * @param known the claim that it would replace, or itself. That run is asked too, and must not answer with another claim
+     */
+    default void confirm(Advertisement claim, Advertisement known) {}
+
     /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
     default void ping(Advertisement peer) {}
 
@@ -83,6 +90,9 @@ public interface Membership extends AutoCloseable {
 
         /** A message has come directly from the run with this boot id, sealed with one of the present keys. */
         default void heard(Ipv4 address, long boot) {}
+
+        /** See {@link Membership#confirm}. */
+        default void confirmed(Advertisement claim) {}
 
         /** The result of {@link Membership#ask}. */
         void answered(NodeName name, long boot, Reachability answer);

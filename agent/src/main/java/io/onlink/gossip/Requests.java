@@ -171,7 +171,7 @@ public final class Requests implements AutoCloseable {
     }
 
     /** Protobuf makes an object of each unknown field, so a frame full of them would exhaust the heap. */
-    private static byte[] checked(byte[] payload) throws IOException {
+    public static byte[] checked(byte[] payload) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(payload);
         for (int fields = 1, tag = in.readTag(); tag != 0; fields++, tag = in.readTag()) {
             if (fields > MAX_FIELDS || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Converts Atomix members to a {@link MembershipSnapshot}. */
@@ -24,10 +25,11 @@ final class SnapshotBuilder {
      * Builds a snapshot without this node. It may contain several agents with the same name; {@code mesh} decides
      * between them.
      *
+     * @param left the tokens of the members that have left, by boot id
      * @param before the live members of the last snapshot. Their order saves most of the sorting
      */
     static MembershipSnapshot of(
-            Collection<Member> members, Set<Long> left, boolean complete, List<Advertisement> before) {
+            Collection<Member> members, Map<Long, String> left, boolean complete, List<Advertisement> before) {
         List<Advertisement> alive = new ArrayList<>();
         List<Advertisement> doubtful = new ArrayList<>();
         List<MembershipSnapshot.Malformed> malformed = new ArrayList<>();
@@ -54,7 +56,7 @@ final class SnapshotBuilder {
         sorted.addAll(added);
         sorted.sort(BY_NAME);
         malformed.sort((a, b) -> a.member().compareTo(b.member()));
-        return new MembershipSnapshot(sorted, left, malformed, complete);
+        return new MembershipSnapshot(sorted, left.keySet(), malformed, complete, left);
     }
 
     /**

@@ -15,6 +15,7 @@ import io.onlink.status.PairStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -179,5 +180,11 @@ public final class EspProtection implements Protection {
             }
         }
         return all;
+    }
+
+    /** The run at this address whose messages count. Any thread. */
+    public Optional<Advertisement> agentAt(Ipv4 address) {
+        return Optional.ofNullable(
+                lastPeers.getOrDefault(address, EspPeer.SILENT).agent());
     }
 }

@@ -1,7 +1,12 @@
 package io.onlink.ipsec;
 
 import io.onlink.crypto.EphemeralKey;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.key.NodeKey;
+import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.mesh.key.Purpose;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -67,6 +72,35 @@ public record KeyMessage(long sequence, long acknowledged, boolean wantsReply, S
                 .putInt(side.active)
                 .putInt(side.candidate)
                 .put((byte) flags)
+                .array();
+    }
+
+    /** The wire format for a peer with a node key: a signature follows, which also covers the boot ids of both runs. */
+    public byte[] signed(NodeKeyPair keys, long from, long to) {
+        byte[] bytes = encode();
+        return ByteBuffer.allocate(BYTES + NodeKey.SIGNATURE)
+                .put(bytes)
+                .put(keys.sign(Purpose.ESP, between(from, to, bytes)))
+                .array();
+    }
+
+    /** Whether this run has signed these bytes for the run {@code to}, or has no node key. The signature is at the end. */
+    public static boolean isFrom(Advertisement sender, long to, byte[] bytes) {
+        int end = Math.max(BYTES, bytes.length - NodeKey.SIGNATURE);
+        return bytes.length >= end
+                && sender.key()
+                        .map(key -> key.hasSigned(
+                                Purpose.ESP,
+                                between(sender.boot(), to, Arrays.copyOf(bytes, end)),
+                                Arrays.copyOfRange(bytes, end, bytes.length)))
+                        .orElse(true);
+    }
+
+    private static byte[] between(long from, long to, byte[] message) {
+        return ByteBuffer.allocate(2 * Long.BYTES + message.length)
+                .putLong(from)
+                .putLong(to)
+                .put(message)
                 .array();
     }
 

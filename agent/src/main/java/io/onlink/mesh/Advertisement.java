@@ -4,7 +4,9 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKey;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -24,6 +26,7 @@ import java.util.Set;
  * @param reservations for nodes that choose their subnet
  * @param features what the node supports besides plain IPIP
  * @param attachment its LANs, MTU and HTTP port
+ * @param identity empty for an agent without node keys
  */
 public record Advertisement(
         NodeName name,
@@ -38,7 +41,8 @@ public record Advertisement(
         boolean established,
         Reservations reservations,
         Set<Feature> features,
-        Attachment attachment) {
+        Attachment attachment,
+        Optional<Identity> identity) {
     /** Most subnets of one node. */
     public static final int MAX_SUBNETS = 64;
 
@@ -69,7 +73,7 @@ public record Advertisement(
         features = Set.copyOf(features);
     }
 
-    /** Without an attachment. */
+    /** Without an attachment and a node key. */
     public Advertisement(
             NodeName name,
             long boot,
@@ -96,7 +100,8 @@ public record Advertisement(
                 established,
                 reservations,
                 features,
-                Attachment.NONE);
+                Attachment.NONE,
+                Optional.empty());
     }
 
     /** The same claim with another attachment. */
@@ -114,7 +119,8 @@ public record Advertisement(
                 established,
                 reservations,
                 features,
-                now);
+                now,
+                identity);
     }
 
     /** The same claim with another generation and seniority. */
@@ -132,7 +138,8 @@ public record Advertisement(
                 established,
                 reservations,
                 features,
-                attachment);
+                attachment,
+                identity);
     }
 
     /** The same claim with other reservations. */
@@ -150,7 +157,8 @@ public record Advertisement(
                 established,
                 others,
                 features,
-                attachment);
+                attachment,
+                identity);
     }
 
     /** The same node with these subnets, established or not. */
@@ -168,7 +176,60 @@ public record Advertisement(
                 isEstablished,
                 reservations,
                 features,
-                attachment);
+                attachment,
+                identity);
+    }
+
+    /** The same claim with a node key. */
+    public Advertisement identified(Identity by) {
+        return new Advertisement(
+                name,
+                boot,
+                generation,
+                nodeIp,
+                gossipPort,
+                subnets,
+                seniority,
+                version,
+                grant,
+                established,
+                reservations,
+                features,
+                attachment,
+                Optional.of(by));
+    }
+
+    /** The same run without subnets, LANs and seniority. */
+    Advertisement withoutRights() {
+        return claiming(List.of(), false)
+                .ranked(generation, 0)
+                .reserving(Reservations.NONE)
+                .attached(Attachment.NONE);
+    }
+
+    public Optional<NodeKey> key() {
+        return identity.map(Identity::key);
+    }
+
+    /** The address at which its gossip listens. */
+    public Ipv4 gossipIp() {
+        return identity.map(Identity::gossipIp)
+                .filter(ip -> !ip.equals(Ipv4.ANY))
+                .orElse(nodeIp);
+    }
+
+    /** Whether it neither claims nor wants a subnet, as a host whose name another one has. */
+    boolean hasGivenUp() {
+        return subnets.isEmpty() && reservations.wanted().isEmpty();
+    }
+
+    /** Whether this is a later advertisement of the same run, or one of a later run. */
+    boolean follows(Advertisement other) {
+        return boot == other.boot ? revision() > other.revision() : supersedes(other);
+    }
+
+    private long revision() {
+        return identity.map(Identity::revision).orElse(0L);
     }
 
     /** Whether both come from the same node, perhaps from different runs: same name, node IP and subnets. */

@@ -47,6 +47,14 @@ public record ClaimPolicy(
         return grant != null && grant.subnets().stream().anyMatch(granted -> granted.contains(lan));
     }
 
+    /** Whether the claim has a valid grant that names a node key. */
+    boolean namesKey(Advertisement claim) {
+        return authority
+                .map(signer -> signer.verify(claim.grant()).grant())
+                .flatMap(Grant::nodeKey)
+                .isPresent();
+    }
+
     /** Why a claim is invalid by itself, whatever others claim; empty if it is valid. */
     public Optional<Rejection> refuse(Advertisement claim) {
         if (!isValid(claim.generation()) || !isValid(claim.seniority())) {
@@ -67,7 +75,7 @@ public record ClaimPolicy(
         if (grant == null) {
             return refused(claim, Reason.GRANT_BAD, verdict.problem());
         }
-        String excess = grant.excess(claim.name().text(), claim.nodeIp(), claim.subnets());
+        String excess = grant.excess(claim.name().text(), claim.nodeIp(), claim.subnets(), claim.key());
         return excess.isEmpty() ? Optional.empty() : refused(claim, Reason.GRANT_EXCEEDED, excess);
     }
 

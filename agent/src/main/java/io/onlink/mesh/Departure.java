@@ -19,6 +19,8 @@ public record Departure(Cause cause, long lostAt) {
         /** A mesh key was deleted, and it has not answered under a remaining one. */
         EXPELLED,
         /** Its agent is silent, and its Kubernetes Node was deleted. */
-        DELETED
+        DELETED,
+        /** By {@code onlink remove}, or left behind by a rotation. */
+        REMOVED
     }
 }

@@ -3,6 +3,7 @@ package io.onlink.mesh;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Reservations.Held;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,12 +14,21 @@ import java.util.Optional;
  * This node's own advertisement.
  *
  * <p>Its generation is kept above that of former runs, and its seniority records when this node claimed its subnets
- * relative to other nodes. While another host keeps this node's name, it claims no subnets.
+ * relative to other nodes. While another host keeps the name of a new node, that claims no subnets.
  */
 public final class LocalClaim {
+    /** How long a new host still gives way to another one with its name. Both may have joined at the same moment. */
+    public static final Duration TRIAL = Duration.ofMinutes(1);
+
+    /** A node with a key follows no higher generation. At the highest one, its runs could not be told from replays. */
+    private static final long MAX_FOLLOWED = 1L << 40;
+
     private final ClaimPolicy rules;
     private final List<Prefix> subnets;
     private Advertisement now;
+
+    /** Whether it goes on claiming its subnets whoever uses its name. Peers tell the two apart by their node keys. */
+    private boolean keepsName;
 
     /** Advertisements of this node's former runs that gossip still has. */
     private List<Advertisement> formerRuns = List.of();
@@ -33,6 +43,12 @@ public final class LocalClaim {
         this.now = first;
         this.subnets = first.subnets();
         this.rules = rules;
+        this.keepsName = first.key().isPresent() && first.seniority() != 0;
+    }
+
+    /** {@link #TRIAL} is over. */
+    public void keepName() {
+        keepsName |= now.key().isPresent() && now.established();
     }
 
     /** What the other nodes are told. */
@@ -49,7 +65,9 @@ public final class LocalClaim {
     public Optional<Ipv4> nameUsedBy() {
         Advertisement keeper = nameKeeper();
         if (!keeper.nodeIp().equals(now.nodeIp())) {
-            return now.subnets().isEmpty() ? Optional.of(keeper.nodeIp()) : Optional.empty();
+            return now.subnets().isEmpty() || (keepsName && !now.established())
+                    ? Optional.of(keeper.nodeIp())
+                    : Optional.empty();
         }
         return now.established()
                 ? Optional.empty()
@@ -104,7 +122,7 @@ public final class LocalClaim {
         long generation = now.generation();
         long seniority = now.seniority();
         for (Advertisement run : formerRuns) {
-            generation = run.supersedes(now) ? Math.max(generation, after(run.generation())) : generation;
+            generation = isToFollow(run) ? Math.max(generation, after(run.generation())) : generation;
             seniority = seniority == 0 && run.isRunOf(local()) ? run.seniority() : seniority;
         }
         if (seniority == 0 && complete) {
@@ -115,11 +133,11 @@ public final class LocalClaim {
         now = now.ranked(generation, seniority);
         if (complete) {
             boolean nameIsFree = nameKeeper().nodeIp().equals(now.nodeIp());
-            boolean established = nameIsFree && (now.established() || recent.isEmpty());
-            now = now.claiming(nameIsFree ? subnets : List.of(), established);
+            boolean established = now.established() ? nameIsFree || keepsName : nameIsFree && recent.isEmpty();
+            now = now.claiming(nameIsFree || keepsName ? subnets : List.of(), established);
             if (established) {
                 namesakes.stream()
-                        .filter(other -> other.supersedes(now))
+                        .filter(this::isToFollow)
                         .forEach(other -> now = now.ranked(after(other.generation()), now.seniority()));
             }
         }
@@ -146,6 +164,10 @@ public final class LocalClaim {
         boolean changed = !attachment.equals(now.attachment());
         now = changed ? now.attached(attachment) : now;
         return changed;
+    }
+
+    private boolean isToFollow(Advertisement run) {
+        return run.supersedes(now) && (now.key().isEmpty() || run.generation() < MAX_FOLLOWED);
     }
 
     private static long after(long count) {

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -274,9 +275,11 @@ public final class MemberTable {
 
     private void remove(Entry entry, Departure.Cause cause, long since) {
         ended.remove(entry.advertisement.boot());
-        left += cause == Departure.Cause.LEFT || cause == Departure.Cause.DELETED ? 1 : 0;
+        left += cause == Departure.Cause.LEFT || cause == Departure.Cause.DELETED || cause == Departure.Cause.REMOVED
+                ? 1
+                : 0;
         NodeName name = entry.advertisement.name();
-        if (cause != Departure.Cause.LEFT) {
+        if (cause != Departure.Cause.LEFT && cause != Departure.Cause.REMOVED) {
             remember(entry.advertisement);
         }
         entries.remove(name);
@@ -430,6 +433,12 @@ public final class MemberTable {
         }
         remove(entry, Departure.Cause.DELETED, now);
         return true;
+    }
+
+    /** Removes a host, whether gossip hears it or not. One that has died before is among the {@link #departures} again. */
+    void exclude(NodeName name, long now) {
+        Optional.ofNullable(entries.get(name)).ifPresent(entry -> remove(entry, Departure.Cause.REMOVED, now));
+        departures.put(name, new Departure(Departure.Cause.REMOVED, now));
     }
 
     private boolean keepsRoutesAlone() {

@@ -43,6 +43,8 @@ public record Rejection(String member, Reason reason, String text, List<Prefix> 
         GRANT_BAD,
         /** The grant is for another name, another node IP or other subnets. */
         GRANT_EXCEEDED,
+        /** The claim is for a known node, but its node key has not signed it. */
+        NODE_KEY,
         /** The subnet is not inside the overlay prefixes. */
         OUTSIDE_OVERLAY,
         /** The subnet's prefix is shorter than allowed. */

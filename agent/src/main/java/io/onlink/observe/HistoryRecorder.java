@@ -180,7 +180,7 @@ public final class HistoryRecorder {
                 case LEFT, DELETED -> What.LEFT;
                 case SILENT, REPLACED -> What.DIED;
                 case EXPIRED -> What.EXPIRED;
-                case EXPELLED -> What.EXPELLED;
+                case EXPELLED, REMOVED -> What.EXPELLED;
             };
             reason = switch (departure.cause()) {
                 case LEFT -> "left the mesh";
@@ -188,6 +188,7 @@ public final class HistoryRecorder {
                 case SILENT -> "died: its agent and its host are silent";
                 case EXPIRED -> "was removed: its agent was silent for the hold time, although its host answers";
                 case EXPELLED -> "was expelled: a mesh key was deleted, and it does not answer under a remaining one";
+                case REMOVED -> "was removed by a command, or left behind by a rotation";
                 case REPLACED -> "died: its agent is silent and another node has its address";
             };
         }

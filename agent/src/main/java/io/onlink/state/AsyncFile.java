@@ -95,6 +95,10 @@ public abstract class AsyncFile<T> implements AutoCloseable {
         return failures.get();
     }
 
+    void hurry() {
+        writer.execute(this::write);
+    }
+
     private void write() {
         List<T> list = pending.getAndSet(null);
         if (list == null) {

@@ -2,6 +2,8 @@ package io.onlink.state;
 
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.DeadHost;
+import io.onlink.mesh.KnownNode;
+import io.onlink.mesh.Removal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +49,30 @@ public final class ListFile<T> extends AsyncFile<T> {
                 "after a restart, Prometheus no longer finds the hosts that have died");
     }
 
+    /** Reads the file {@code nodes}: all hosts that have not left. */
+    public static ListFile<KnownNode> nodes(Path directory) {
+        return new ListFile<>(
+                directory,
+                "nodes",
+                KnownNode::parse,
+                "after a restart, this host no longer knows the dead hosts and the ages of node keys");
+    }
+
+    /** Reads the file {@code removed}: the hosts that {@code onlink remove} has taken out. */
+    public static ListFile<Removal> removed(Path directory) {
+        return new ListFile<>(
+                directory,
+                "removed",
+                Removal::parse,
+                "after a restart, this host accepts removed hosts until a peer tells it of them");
+    }
+
+    /** As {@link #keep}, but the writing begins at once. */
+    public void keepNow(List<T> list) {
+        keep(list);
+        hurry();
+    }
+
     /** The list that was read or kept last. Empty if there was no usable file. */
     public List<T> last() {
         return last;
@@ -64,7 +90,7 @@ public final class ListFile<T> extends AsyncFile<T> {
         return "onlink " + name + " 1";
     }
 
-    private static byte[] encode(String name, List<?> values) {
+    static byte[] encode(String name, List<?> values) {
         byte[] text = values.stream()
                 .map(value -> value + "\n")
                 .collect(Collectors.joining())
@@ -72,7 +98,7 @@ public final class ListFile<T> extends AsyncFile<T> {
         return ChecksummedFormat.encode(format(name), text.length, buffer -> buffer.put(text));
     }
 
-    private static <T> List<T> decode(String name, byte[] bytes, Function<String, T> parser) {
+    static <T> List<T> decode(String name, byte[] bytes, Function<String, T> parser) {
         return StandardCharsets.US_ASCII
                 .decode(ChecksummedFormat.decode(format(name), bytes))
                 .toString()

@@ -89,7 +89,7 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
      *
      * @param passSoon asks for a pass, because a pair has got or lost its keys
      * @param alive called every few seconds while the thread runs
-     * @param expelling whether a mesh key was deleted lately. Hosts without routes then lose their IPsec keys at once
+     * @param expelling whether a mesh key was deleted or a host removed lately. Hosts without routes then lose their IPsec keys at once
      */
     public record Loop(Runnable passSoon, Runnable alive, BooleanSupplier expelling) {}
 

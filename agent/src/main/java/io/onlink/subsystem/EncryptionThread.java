@@ -58,6 +58,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     private final Thread thread = Worker.thread("onlink-encrypt", this::run);
 
     private volatile @Nullable GossipSockets gossip;
+    private volatile long ownBoot;
     private volatile boolean closed;
     private volatile long nextPass = System.nanoTime();
     private volatile Collection<String> links;
@@ -104,6 +105,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     }
 
     void start(GossipSockets sockets) {
+        ownBoot = sockets.keys().orElseThrow().boot();
         gossip = sockets;
         sockets.handle(FrameType.KEYS, this::receive);
         thread.start();
@@ -111,6 +113,13 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
 
     private boolean receive(Ipv4 from, long boot, byte[] payload) {
         Optional<KeyMessage> message = KeyMessage.decode(payload);
+        // The peer repeats a message that comes before its claim.
+        Advertisement sender =
+                protection.agentAt(from).filter(run -> run.boot() == boot).orElse(null);
+        if (sender == null) {
+            return message.isPresent();
+        }
+        message = message.filter(any -> KeyMessage.isFrom(sender, ownBoot, payload));
         if (message.isPresent() && protection.receive(from, new EspReconciler.Received(boot, message.get()))) {
             wake();
         }
@@ -167,7 +176,11 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     public void send(Advertisement to, KeyMessage message) {
         GossipSockets sockets = gossip;
         if (sockets != null) {
-            sockets.send(to, FrameType.KEYS, message.encode());
+            // Always signed: a member could have shown this host the peer's claim without its key.
+            sockets.send(
+                    to,
+                    FrameType.KEYS,
+                    message.signed(sockets.keys().orElseThrow().node(), ownBoot, to.boot()));
         }
     }
 

@@ -5,16 +5,20 @@ import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.keys.KeyStore;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
+import io.onlink.state.StoredKeys;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.thread.Worker;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -24,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gossip keys. Reads the key file at the start, on SIGHUP and when the file changes. If the file cannot be used, the
+ * The gossip keys: those of the key file, or those that a rotation has put in their place. Reads the key file at the start, on SIGHUP and when the file changes. If the file cannot be used, the
  * current keys stay and the problem is logged once.
  */
-public final class KeyReloader implements Subsystem {
+public final class KeyReloader implements Subsystem, KeyStore {
     private static final long CHECK_SECONDS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyReloader.class);
@@ -41,11 +45,17 @@ public final class KeyReloader implements Subsystem {
     private final Runnable passSoon;
     private final ProblemLog problems;
     private final Worker thread = new Worker("onlink-keys");
+    private final Directory directory;
+    private volatile Keyring fileKeys;
+    private volatile StoredKeys stored;
     private volatile Keyring keyring;
 
     private volatile long readMillis;
 
     private @Nullable GossipSockets sockets;
+
+    /** The state directory, and the keys that it had at the start. */
+    public record Directory(Path path, StoredKeys keys) {}
 
     /**
      * Reads the file. Without a file, gossip is not protected.
@@ -55,14 +65,22 @@ public final class KeyReloader implements Subsystem {
      * @param passSoon asks the loop for a pass
      */
     public KeyReloader(
-            @Nullable KeyFile file, KeyProofs proofs, List<Subsystem> others, Runnable passSoon, History history)
+            @Nullable KeyFile file,
+            Directory directory,
+            KeyProofs proofs,
+            List<Subsystem> others,
+            Runnable passSoon,
+            History history)
             throws BadKeyFile {
         this.file = file;
         this.proofs = proofs;
         this.others = others;
         this.passSoon = passSoon;
         this.problems = new ProblemLog(history);
-        this.keyring = file == null ? Keyring.INSECURE : file.read();
+        this.directory = directory;
+        this.stored = directory.keys;
+        this.fileKeys = file == null ? Keyring.INSECURE : file.read();
+        this.keyring = stored.over(fileKeys);
         this.readMillis = file == null ? 0 : CLOCK.millis();
         // By default SIGHUP ends the JVM. A change before start() is found by the first check.
         onHangup(() -> {});
@@ -74,16 +92,49 @@ public final class KeyReloader implements Subsystem {
         }
     }
 
-    private static String describe(Keyring keyring) {
+    private String describe(Keyring keyring) {
         String first = keyring.keys().get(0).toString();
+        if (!keyring.keys().equals(fileKeys.keys())) {
+            return "key " + first + " (after a rotation"
+                    + (keyring.keys().size() == 1 ? ")" : "; the first of " + keyring + ")");
+        }
         return "key " + first
                 + (keyring.keys().size() == 1
                         ? " (the only key in the file)"
                         : ", the first of " + keyring + " in the file");
     }
 
+    @Override
     public Keyring keyring() {
         return keyring;
+    }
+
+    @Override
+    public Keyring fileKeys() {
+        return fileKeys;
+    }
+
+    @Override
+    public StoredKeys stored() {
+        return stored;
+    }
+
+    @Override
+    public void store(StoredKeys keys) throws IOException {
+        keys.write(directory.path);
+        stored = keys;
+        apply();
+    }
+
+    /** Returns whether other keys count now. */
+    private synchronized boolean apply() {
+        Keyring now = stored.over(fileKeys);
+        boolean changed = !now.keys().equals(keyring.keys());
+        if (changed) {
+            keyring = now;
+            use();
+        }
+        return changed;
     }
 
     @Override
@@ -108,13 +159,11 @@ public final class KeyReloader implements Subsystem {
             return;
         }
         try {
-            Keyring now = file.read();
+            fileKeys = file.read();
             problems.update(List.of());
             readMillis = CLOCK.millis();
-            if (!now.keys().equals(keyring.keys())) {
-                LOG.info("{}: gossip is now encrypted with {}", reason, describe(now));
-                keyring = now;
-                use();
+            if (apply()) {
+                LOG.info("{}: gossip is now encrypted with {}", reason, describe(keyring));
             }
         } catch (BadKeyFile e) {
             problems.update(List.of(Code.KEY_FILE.error(e.getMessage() + "; still using the keys " + keyring)));

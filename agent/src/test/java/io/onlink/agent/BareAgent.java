@@ -119,6 +119,10 @@ public final class BareAgent {
         events.answered(name, boot, verdict);
     }
 
+    public void confirmed(Advertisement claim) {
+        events.confirmed(claim);
+    }
+
     public void kernelChanged() {
         events.kernelChanged();
     }

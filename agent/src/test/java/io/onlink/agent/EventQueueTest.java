@@ -39,7 +39,16 @@ class EventQueueTest {
         assertThat(System.nanoTime() - before).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(20));
         assertThat(batch)
                 .isEqualTo(new EventQueue.Batch(
-                        null, List.of(), List.of(), false, false, false, false, false, EventQueue.Times.NONE));
+                        null,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        false,
+                        false,
+                        false,
+                        false,
+                        false,
+                        EventQueue.Times.NONE));
     }
 
     @ParameterizedTest
@@ -62,7 +71,16 @@ class EventQueueTest {
         assertThat(batch.overrun()).isTrue();
         assertThat(events.take(0))
                 .isEqualTo(new EventQueue.Batch(
-                        null, List.of(), List.of(), false, false, false, false, false, EventQueue.Times.NONE));
+                        null,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        false,
+                        false,
+                        false,
+                        false,
+                        false,
+                        EventQueue.Times.NONE));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.onlink.mesh.ClaimPolicy;
 import io.onlink.route.TunnelSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Settings for tests that run the loop without gossip. */
@@ -44,6 +45,7 @@ public final class LoopSettings {
                 self.version(),
                 self.features(),
                 0,
-                0);
+                0,
+                Optional.empty());
     }
 }

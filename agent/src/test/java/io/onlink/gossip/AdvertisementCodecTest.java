@@ -12,16 +12,19 @@ import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.Attachment;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Feature;
+import io.onlink.mesh.Identity;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.grant.Grants;
+import io.onlink.mesh.key.NodeKeyPair;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -101,7 +104,8 @@ class AdvertisementCodecTest {
                 true,
                 Reservations.NONE,
                 EnumSet.allOf(Feature.class),
-                new Attachment(List.of(), 0, 65_535, -1));
+                new Attachment(List.of(), 0, 65_535, -1),
+                Optional.empty());
     }
 
     @Test
@@ -207,5 +211,47 @@ class AdvertisementCodecTest {
         assertThatThrownBy(() -> AdvertisementCodec.decode(message.build().toByteArray()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(reason);
+    }
+
+    /** The version is for display only. The signature is left out, and each change of such a claim needs a confirmation. */
+    @Test
+    void largestClaimHasRoomForItsNodeKey() {
+        List<Prefix> subnets = IntStream.range(0, Advertisement.MAX_SUBNETS)
+                .mapToObj(i -> Prefix.parse("10.42." + i + ".0/24"))
+                .toList();
+        List<Ipv4> nodeIps =
+                IntStream.range(0, Grant.MAX_NODE_IPS).mapToObj(Ipv4::new).toList();
+        GrantToken grant =
+                Grants.of("ours").token(new Grant("n".repeat(63), nodeIps, subnets.subList(0, Grant.MAX_SUBNETS)));
+        NodeKeyPair keys = NodeKeyPair.generate(new SplittableRandom(1));
+        Advertisement claim =
+                largest(subnets, grant).identified(new Identity(keys.key(), Long.MAX_VALUE, new Ipv4(-1)));
+
+        Advertisement read = AdvertisementCodec.decode(AdvertisementCodec.sign(AdvertisementCodec.encode(claim), keys));
+
+        assertThat(read.subnets()).isEqualTo(subnets);
+        assertThat(read.grant()).isEqualTo(grant);
+        assertThat(read.key()).contains(keys.key());
+    }
+
+    @Test
+    void signatureCoversEveryByte() {
+        NodeKeyPair keys = NodeKeyPair.generate(new SplittableRandom(1));
+        Advertisement claim = Claims.one("b 172.16.0.2 10.42.2.0/24").identified(new Identity(keys.key(), 3, Ipv4.ANY));
+        byte[] signed = AdvertisementCodec.sign(AdvertisementCodec.encode(claim), keys);
+        assertThat(AdvertisementCodec.decode(signed).identity().orElseThrow().isSigned())
+                .isTrue();
+
+        // The tag and the length of the signature are only its frame.
+        int frame = signed.length - Identity.SIGNATURE_FIELD;
+        IntStream.range(0, signed.length)
+                .filter(at -> at < frame || at >= frame + 3)
+                .forEach(at -> {
+                    byte[] changed = signed.clone();
+                    changed[at] ^= 1;
+                    assertThat(new Identity(keys.key(), 3, Ipv4.ANY, changed).isSigned())
+                            .as("byte %d", at)
+                            .isFalse();
+                });
     }
 }

@@ -18,6 +18,7 @@ import io.onlink.proto.v1.Held;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -126,7 +127,7 @@ public final class GeneratedMembers {
                 members.add(member(boot, rarely() ? damaged(said) : said.build().toByteArray()));
             }
         }
-        return SnapshotBuilder.of(members, Set.of(), true, List.of());
+        return SnapshotBuilder.of(members, Map.of(), true, List.of());
     }
 
     private static GossipMember member(long boot, byte[] said) {

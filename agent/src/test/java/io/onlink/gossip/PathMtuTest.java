@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,8 @@ class PathMtuTest {
         List<Prefix> subnets = List.of(Prefix.parse("10.42." + network + ".0/24"));
         Advertisement self =
                 Advertisements.of(new NodeName("n" + network), 100 + network, 1, ip, PORT, subnets, network, "0.1.0");
-        GossipSettings settings = new GossipSettings(ip, PORT, List.of(), self, Node.KEYRING, List.of());
+        GossipSettings settings =
+                new GossipSettings(ip, PORT, List.of(), self, Node.KEYRING, List.of(), Optional.empty());
         Transport transport = new Transport(settings, new GossipStats(), inbox);
         transport.open();
         return transport;

@@ -5,12 +5,13 @@ import io.onlink.crypto.Keyring;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import java.util.List;
+import java.util.Optional;
 
 /** Gossip settings without peers of a previous run and without socket options. */
 public final class PlainSettings {
     private PlainSettings() {}
 
     public static GossipSettings of(Ipv4 bind, int port, List<Seed> seeds, Advertisement self, Keyring keyring) {
-        return new GossipSettings(bind, port, seeds, self, keyring, List.of());
+        return new GossipSettings(bind, port, seeds, self, keyring, List.of(), Optional.empty());
     }
 }

@@ -9,7 +9,7 @@ import io.onlink.gossip.swim.State;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +37,7 @@ class SnapshotBuilderTest {
     }
 
     private static Stream<String> reported(GossipMember... members) {
-        return SnapshotBuilder.of(List.of(members), Set.of(), true, List.of()).alive().stream()
+        return SnapshotBuilder.of(List.of(members), Map.of(), true, List.of()).alive().stream()
                 .map(run -> run.nodeIp().toString());
     }
 

@@ -138,7 +138,7 @@ public final class PlayedMesh {
         live.add(peer);
         byAddress.put(peer.self.nodeIp(), peer);
         byAddress.put(peer.tunnelAddress(), peer);
-        view.add(peer.contact, AdvertisementCodec.encode(peer.self));
+        view.add(peer.contact, AdvertisementCodec.sign(AdvertisementCodec.encode(peer.self), peer.run.node()));
         return peer;
     }
 

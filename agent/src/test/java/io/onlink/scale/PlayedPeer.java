@@ -8,6 +8,7 @@ import io.onlink.crypto.Sessions;
 import io.onlink.gossip.FrameType;
 import io.onlink.gossip.Frames;
 import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.RunKeys;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ip;
@@ -20,9 +21,11 @@ import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Attachment;
 import io.onlink.mesh.Feature;
+import io.onlink.mesh.Identity;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.probe.Packet;
 import io.onlink.probe.ProbeThread;
 import io.onlink.route.KernelException;
@@ -35,6 +38,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /** One peer: its sessions, probes and keys. The lock of its {@link PlayedMesh} guards it. */
@@ -46,6 +50,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
     private static final int SUBNETS = Ipv4.parse("10.64.0.0").bits();
 
     final Advertisement self;
+    final RunKeys run;
     final Contact contact;
 
     boolean dead;
@@ -68,9 +73,10 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
     PlayedPeer(PlayedMesh mesh, int number, Set<Feature> features) {
         this.mesh = mesh;
         Ipv4 nodeIp = new Ipv4(NODE_IPS + number / 250 * 256 + number % 250);
+        run = RunKeys.of(NodeKeyPair.generate(new SplittableRandom(number)), mesh.random);
         self = new Advertisement(
                 new NodeName(String.format(Locale.ROOT, "worker-%05d", number)),
-                mesh.random.nextLong() | 1,
+                run.boot(),
                 1,
                 nodeIp,
                 PORT,
@@ -81,7 +87,8 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
                 true,
                 Reservations.NONE,
                 features,
-                new Attachment(List.of(), 1480, 5115));
+                new Attachment(List.of(), 1480, 5115),
+                Optional.of(new Identity(run.node().key(), 0, Ipv4.ANY)));
         contact = new Contact(nodeIp, PORT, self.boot());
         EspSettings settings = new EspSettings(nodeIp, features, TEST_PORT, List.of(), List.of());
         keys = features.contains(Feature.ENCRYPT) ? new EspReconciler(settings, esp.kernel, this, mesh.random) : null;
@@ -235,7 +242,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
 
     @Override
     public void send(Advertisement to, KeyMessage message) {
-        send(Frames.of(FrameType.KEYS, message.encode()));
+        send(Frames.of(FrameType.KEYS, message.signed(run.node(), self.boot(), to.boot())));
     }
 
     @Override

@@ -399,6 +399,12 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     public void close() {}
 
     @Override
+    public void confirmed(Advertisement claim) {
+        agent.confirmed(claim);
+        schedulePass(0);
+    }
+
+    @Override
     public void gossip(MembershipSnapshot snapshot, long eventAt) {
         world.log(() -> host + " knows "
                 + snapshot.alive().stream().map(one -> one.name().text()).toList()

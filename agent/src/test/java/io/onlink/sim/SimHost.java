@@ -13,12 +13,14 @@ import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.route.TunnelSettings;
 import io.onlink.state.NodeStateFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** A host: its kernel, its disk, and its agent, if one runs. */
@@ -90,12 +92,14 @@ final class SimHost {
     private final Path disk;
 
     private final AgentVersion version;
+    private final NodeKeyPair nodeKey;
 
     SimHost(World world, int number, boolean nexthopObjects, Path disk) {
         this.world = world;
         this.number = number;
         this.nexthopObjects = nexthopObjects;
         this.disk = disk;
+        this.nodeKey = NodeKeyPair.generate(new SplittableRandom(number));
         AgentVersion any = AgentVersion.any(world.random());
         boolean auto = world.plan().auto();
         this.version = auto && any == AgentVersion.OLDER ? AgentVersion.CURRENT : any;
@@ -336,7 +340,8 @@ final class SimHost {
                 "sim",
                 setup.features(),
                 0,
-                0);
+                0,
+                version == AgentVersion.OLDER ? Optional.empty() : Optional.of(nodeKey));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.onlink.log.LogLines;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Scrapes;
+import io.onlink.state.StoredKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,13 @@ class KeyReloaderTest {
                 changes.add(keys);
             }
         };
-        return new KeyReloader(file, KeyProofs.none(), List.of(other), () -> {}, Statuses.history());
+        return new KeyReloader(
+                file,
+                new KeyReloader.Directory(directory, StoredKeys.NONE),
+                KeyProofs.none(),
+                List.of(other),
+                () -> {},
+                Statuses.history());
     }
 
     private void link(Path link, Path to) throws IOException {

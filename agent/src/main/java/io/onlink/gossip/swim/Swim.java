@@ -2,6 +2,7 @@ package io.onlink.gossip.swim;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -322,5 +323,10 @@ public final class Swim {
     /** Local health score: 0, healthy, to {@value LocalHealth#WORST}. */
     public int health() {
         return membership.health.score();
+    }
+
+    /** The token with which one of {@link #departed} has left. */
+    public Bytes leaveToken(long boot) {
+        return Objects.requireNonNull(membership.members.get(boot)).proof();
     }
 }

@@ -8,6 +8,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +33,15 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
      *
      * @throws StartupException if one cannot be read, or if the grant does not cover this node
      */
-    public static GrantFiles read(Config config, Ipv4 nodeIp) throws StartupException {
+    public static GrantFiles read(Config config, Ipv4 nodeIp, NodeKey key) throws StartupException {
         GrantFiles files = read(config, Optional.of(nodeIp));
+        Optional<String> named = files.authority
+                .map(signer -> signer.verify(files.grant).grant())
+                .flatMap(Grant::nodeKey);
+        if (named.filter(one -> !one.equals(key.fingerprint())).isPresent()) {
+            throw StartupException.config("grant: it is for the node key " + named.get() + ", but this host has "
+                    + key.fingerprint() + "; sign a new one: onlink authority sign --node-key " + key.fingerprint());
+        }
         files.authority()
                 .ifPresent(signer ->
                         LOG.info("only claims with a grant of authority {} are accepted", signer.fingerprints()));

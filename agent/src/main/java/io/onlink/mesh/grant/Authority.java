@@ -1,5 +1,6 @@
 package io.onlink.mesh.grant;
 
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
@@ -91,7 +92,7 @@ public final class Authority {
         }
         byte[] body = Arrays.copyOf(bytes, length);
         byte[] signature = Arrays.copyOfRange(bytes, length, bytes.length);
-        if (keys.stream().noneMatch(key -> isSigned(key, body, signature))) {
+        if (keys.stream().noneMatch(key -> isSigned(key, AuthorityKey.PURPOSE, body, signature))) {
             return new Verdict(null, "the grant is not signed by this mesh's authority " + fingerprints());
         }
         try {
@@ -101,12 +102,23 @@ public final class Authority {
         }
     }
 
-    private boolean isSigned(PublicKey key, byte[] body, byte[] signature) {
+    /** Whether {@code approval} is the result of {@link AuthorityKey#approve}. Accepts any text. Any thread. */
+    public boolean approves(String statement, String approval) {
+        return approval.matches("[0-9a-f]{128}")
+                && keys.stream()
+                        .anyMatch(key -> isSigned(
+                                key,
+                                AuthorityKey.APPROVAL,
+                                statement.getBytes(StandardCharsets.US_ASCII),
+                                HexFormat.of().parseHex(approval)));
+    }
+
+    private boolean isSigned(PublicKey key, byte[] purpose, byte[] body, byte[] signature) {
         verifications++;
         try {
             Signature verifier = Signature.getInstance(AuthorityKey.ALGORITHM);
             verifier.initVerify(key);
-            verifier.update(AuthorityKey.PURPOSE);
+            verifier.update(purpose);
             verifier.update(body);
             return verifier.verify(signature);
         } catch (SignatureException e) {

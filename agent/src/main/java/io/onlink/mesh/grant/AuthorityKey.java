@@ -9,14 +9,17 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.HexFormat;
 import java.util.List;
 
-/** The private key of an authority, which signs grants. Used by {@code onlink authority} only, never by an agent. */
+/** The private key of an authority, which signs grants, rotations and removals. Used by commands only, never by an agent. */
 public final class AuthorityKey {
     static final String ALGORITHM = "Ed25519";
 
     /** Signed together with each grant, so that the signature is not valid for other data. */
     static final byte[] PURPOSE = "onlink grant\n".getBytes(StandardCharsets.US_ASCII);
+
+    static final byte[] APPROVAL = "onlink approval\n".getBytes(StandardCharsets.US_ASCII);
 
     private static final String LABEL = "PRIVATE KEY";
 
@@ -75,13 +78,22 @@ public final class AuthorityKey {
         return Family.IPV6.among(grant.subnets()).isEmpty() ? ipv4 : sign(GrantCodec.appendIpv6(ipv4.bytes(), grant));
     }
 
+    /** Signs the statement of a rotation or a removal. Returns 128 hexadecimal digits. */
+    public String approve(String statement) {
+        return HexFormat.of().formatHex(sign(APPROVAL, statement.getBytes(StandardCharsets.US_ASCII)));
+    }
+
     private GrantToken sign(byte[] body) {
+        return GrantToken.of(body, sign(PURPOSE, body));
+    }
+
+    private byte[] sign(byte[] purpose, byte[] body) {
         try {
             Signature signature = Signature.getInstance(ALGORITHM);
             signature.initSign(key);
-            signature.update(PURPOSE);
+            signature.update(purpose);
             signature.update(body);
-            return GrantToken.of(body, signature.sign());
+            return signature.sign();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot sign with this key", e);
         }

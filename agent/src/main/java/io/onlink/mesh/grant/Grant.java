@@ -3,7 +3,9 @@ package io.onlink.mesh.grant;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.key.NodeKey;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What one node may claim.
@@ -12,10 +14,14 @@ import java.util.List;
  * @param nodeIps the node IPs it may use, ascending, 1 to {@value #MAX_NODE_IPS}
  * @param subnets prefixes in which its subnets must lie, ascending, 1 to {@value #MAX_SUBNETS}; at most {@value
  *     #MAX_IPV6_SUBNETS} of them are IPv6
+ * @param nodeKey the {@link NodeKey#fingerprint} of the only key that may use it. It takes the room of {@value #KEY_ENTRIES} node IPs
  */
-public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
+public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets, Optional<String> nodeKey) {
     /** The largest number of node IPs in a grant. */
     public static final int MAX_NODE_IPS = 8;
+
+    /** See {@link GrantCodec}. */
+    static final int KEY_ENTRIES = 5;
 
     /** The largest number of prefixes in a grant. One prefix covers any number of subnets. */
     public static final int MAX_SUBNETS = 16;
@@ -33,6 +39,16 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
         if (nodeIps.isEmpty() || nodeIps.size() > MAX_NODE_IPS) {
             throw new IllegalArgumentException("a grant has 1 to " + MAX_NODE_IPS + " node IPs, not " + nodeIps.size());
         }
+        if (nodeKey.filter(key -> !key.matches("[0-9a-f]{30}")).isPresent()) {
+            throw new IllegalArgumentException(
+                    "a node key is given as the 30 hexadecimal digits that 'onlink key list' shows");
+        }
+        if (nodeKey.isPresent()
+                && (nodeIps.size() > MAX_NODE_IPS - KEY_ENTRIES
+                        || !nodeIps.stream().allMatch(Ipv4::isUnicast))) {
+            throw new IllegalArgumentException(
+                    "a grant with a node key has 1 to " + (MAX_NODE_IPS - KEY_ENTRIES) + " unicast node IPs");
+        }
         if (subnets.isEmpty() || subnets.size() > MAX_SUBNETS) {
             throw new IllegalArgumentException("a grant has 1 to " + MAX_SUBNETS + " subnets, not " + subnets.size()
                     + "; a shorter prefix covers more");
@@ -41,6 +57,19 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
             throw new IllegalArgumentException(
                     "a grant has at most " + MAX_IPV6_SUBNETS + " IPv6 subnets; a shorter prefix covers more");
         }
+    }
+
+    /** For any node key. */
+    public Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
+        this(node, nodeIps, subnets, Optional.empty());
+    }
+
+    /** As the other {@code excess}, for a claim with this node key. */
+    public String excess(String name, Ipv4 nodeIp, List<Prefix> claimed, Optional<NodeKey> key) {
+        return nodeKey.isEmpty() || nodeKey.equals(key.map(NodeKey::fingerprint))
+                ? excess(name, nodeIp, claimed)
+                : "the grant is for the node key " + nodeKey.get() + ", not "
+                        + key.map(NodeKey::fingerprint).orElse("for an agent without one");
     }
 
     /** The first part of a claim that this grant does not cover, for people; empty if it covers everything. */
@@ -60,6 +89,7 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
 
     @Override
     public String toString() {
-        return "node " + node + ", node IP " + nodeIps + ", subnets " + subnets;
+        return "node " + node + ", node IP " + nodeIps + ", subnets " + subnets
+                + nodeKey.map(key -> ", node key " + key).orElse("");
     }
 }

@@ -4,12 +4,15 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.key.NodeKey;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The binary form of a grant, which is also what is signed: version 1; length and text of the name; count and addresses of
@@ -18,6 +21,9 @@ import java.util.List;
  *
  * <p>IPv6 subnets are in a second part: version 2; count and prefixes. It follows the signature of the first part, which is
  * all that agents of version 0.1.0 get. Its own signature covers everything before it.
+ *
+ * <p>A node key is five more node IPs, 224.x.x.x to 228.x.x.x, each with three bytes of its fingerprint. No host can have these addresses,
+ * so agents without node keys accept the grant, and nobody can take the key out of it.
  */
 final class GrantCodec {
     private static final int VERSION = 1;
@@ -25,6 +31,8 @@ final class GrantCodec {
 
     /** Stands for no IPv4 subnet, because agents of version 0.1.0 refuse an empty list. No host can have this address. */
     private static final List<Prefix> NO_IPV4 = List.of(new Prefix(Ipv4.ANY, 32));
+
+    private static final int FIRST_KEY_OCTET = 224;
 
     private GrantCodec() {}
 
@@ -34,8 +42,13 @@ final class GrantCodec {
         out.put((byte) VERSION);
         out.put((byte) grant.node().length());
         out.put(grant.node().getBytes(StandardCharsets.US_ASCII));
-        out.put((byte) grant.nodeIps().size());
+        out.put((byte) (grant.nodeIps().size() + (grant.nodeKey().isPresent() ? Grant.KEY_ENTRIES : 0)));
         grant.nodeIps().forEach(ip -> out.put(ip.bytes()));
+        grant.nodeKey().map(HexFormat.of()::parseHex).ifPresent(key -> {
+            for (int i = 0; i < Grant.KEY_ENTRIES; i++) {
+                out.put((byte) (FIRST_KEY_OCTET + i)).put(key, 3 * i, 3);
+            }
+        });
         List<Prefix> subnets = Family.IPV4.among(grant.subnets());
         write(subnets.isEmpty() ? NO_IPV4 : subnets, out);
         return Arrays.copyOf(out.array(), out.position());
@@ -97,7 +110,8 @@ final class GrantCodec {
                 }
                 subnets.addAll(read(Family.IPV6, in.position(ipv6 + 1)));
             }
-            grant = new Grant(new String(name, StandardCharsets.US_ASCII), nodeIps, subnets);
+            Optional<String> key = takeKey(nodeIps);
+            grant = new Grant(new String(name, StandardCharsets.US_ASCII), nodeIps, subnets, key);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("it is incomplete", e);
         }
@@ -109,6 +123,19 @@ final class GrantCodec {
             throw new IllegalArgumentException("it is not in the standard form");
         }
         return grant;
+    }
+
+    private static Optional<String> takeKey(List<Ipv4> nodeIps) {
+        List<Ipv4> last = nodeIps.subList(Math.max(0, nodeIps.size() - Grant.KEY_ENTRIES), nodeIps.size());
+        StringBuilder key = new StringBuilder();
+        for (int i = 0; i < last.size() && last.get(i).bits() >>> 24 == FIRST_KEY_OCTET + i; i++) {
+            key.append(HexFormat.of().formatHex(last.get(i).bytes(), 1, 4));
+        }
+        if (key.length() < 2 * NodeKey.FINGERPRINT) {
+            return Optional.empty();
+        }
+        last.clear();
+        return Optional.of(key.toString());
     }
 
     private static List<Prefix> read(Family family, ByteBuffer in) {

@@ -1,7 +1,9 @@
 package io.onlink.mesh.grant;
 
+import io.onlink.mesh.key.Sha256;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -75,6 +77,12 @@ public record GrantToken(String base64) {
     public byte[] ipv4Part() {
         byte[] bytes = bytes();
         return Arrays.copyOf(bytes, GrantCodec.ipv6Offset(bytes));
+    }
+
+    /** Identifies the grant: 32 hexadecimal digits of the SHA-256 of its first part without the signature. */
+    public String id() {
+        byte[] first = ipv4Part();
+        return HexFormat.of().formatHex(Sha256.of(Arrays.copyOf(first, Math.max(0, first.length - SIGNATURE))), 0, 16);
     }
 
     /** The remaining bytes; an empty array if the grant has no IPv6 subnets. */

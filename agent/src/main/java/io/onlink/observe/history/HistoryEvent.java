@@ -61,7 +61,13 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
         /** This host may be isolated, so the routes of lost peers stay. */
         GUARDED,
         /** This host is connected again. */
-        RELEASED;
+        RELEASED,
+        /** A peer has another node key. */
+        NODE_KEY,
+        /** A step of a rotation. */
+        MESH_KEY,
+        /** This host has learned of a removal. */
+        REMOVED;
 
         /** The value of {@code change} in JSON and in the log. */
         public String word() {

@@ -1,0 +1,38 @@
+package io.onlink.cli;
+
+import io.onlink.config.IoErrors;
+import io.onlink.config.StartupException;
+import io.onlink.crypto.Key;
+import io.onlink.crypto.Keyring;
+import io.onlink.state.StoredKeys;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The mesh keys of this host, for a command: those of the key file, and what rotations have made of them. */
+record HostKeys(Keyring file, StoredKeys stored) {
+    static HostKeys read(Path keyFile, Path stateDir) throws StartupException {
+        try {
+            return new HostKeys(parse(HostFiles.read(keyFile), keyFile.toString()), StoredKeys.read(stateDir));
+        } catch (IOException e) {
+            throw StartupException.config("cannot read " + stateDir.resolve(StoredKeys.FILE) + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** {@code source} is for the message of an error. */
+    static Keyring parse(String text, String source) throws StartupException {
+        try {
+            return Keyring.of(HostFiles.keys(text).stream().map(Key::parse).toList());
+        } catch (IllegalArgumentException e) {
+            throw StartupException.config(source + " has no usable mesh key: it " + e.getMessage());
+        }
+    }
+
+    Keyring current() {
+        return stored.over(file);
+    }
+
+    List<String> retired() {
+        return stored.retired(file);
+    }
+}

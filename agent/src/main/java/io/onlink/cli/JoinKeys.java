@@ -1,0 +1,101 @@
+package io.onlink.cli;
+
+import io.onlink.config.Config;
+import io.onlink.config.IoErrors;
+import io.onlink.config.Setting;
+import io.onlink.config.StartupException;
+import io.onlink.crypto.Keyring;
+import io.onlink.mesh.Removal;
+import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.state.ListFile;
+import io.onlink.state.NodeKeyFile;
+import io.onlink.state.StoredKeys;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** What {@code onlink join} does with the keys of an invitation. */
+record JoinKeys(Invitation invitation, Config config) {
+    /** What the host is to the invitation's mesh. */
+    enum Relation {
+        /** It has no key, or the invitation has none. */
+        NEW,
+        MEMBER,
+        /** A rotation has left it behind, or it was removed. */
+        FORMER,
+        STRANGER
+    }
+
+    Relation relation() throws StartupException {
+        if (HostFiles.keys(config.keyFile()).isEmpty() || !invitation.files().containsKey(Setting.KEY_FILE)) {
+            return Relation.NEW;
+        }
+        List<String> invited = invited().fingerprints();
+        HostKeys own = HostKeys.read(config.keyFile(), config.stateDir());
+        List<String> current = own.current().fingerprints();
+        if (!Collections.disjoint(current, invited) || !Collections.disjoint(own.retired(), invited)) {
+            return invitation.extras().retired().contains(current.get(0)) || isRemoved()
+                    ? Relation.FORMER
+                    : Relation.MEMBER;
+        }
+        return Collections.disjoint(current, invitation.extras().retired()) ? Relation.STRANGER : Relation.FORMER;
+    }
+
+    private Keyring invited() throws StartupException {
+        return HostKeys.parse(invitation.files().getOrDefault(Setting.KEY_FILE, ""), "the invitation");
+    }
+
+    private boolean isRemoved() {
+        try (ListFile<Removal> removals = ListFile.removed(config.stateDir())) {
+            Optional<?> own = NodeKeyFile.read(config.stateDir()).map(NodeKeyPair::key);
+            return own.isPresent()
+                    && removals.last().stream()
+                            .anyMatch(removal -> removal.node().key().equals(own));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** For a host without settings. It takes over which keys are retired, so that its own invitations can tell. */
+    void writeState() throws StartupException {
+        try {
+            if (invitation.extras().nodeKey().isPresent()) {
+                NodeKeyFile.write(
+                        config.stateDir(), invitation.extras().nodeKey().get());
+            }
+            if (!invitation.extras().retired().isEmpty()) {
+                new StoredKeys(invited().keys(), invitation.extras().retired(), "").write(config.stateDir());
+            } else {
+                Files.deleteIfExists(config.stateDir().resolve(StoredKeys.FILE));
+            }
+        } catch (IOException e) {
+            throw StartupException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** For a {@link Relation#FORMER} member. The key file goes last, so that an interrupted command can be repeated. */
+    void replace(PrintStream out) throws StartupException {
+        Optional<String> grant = invitation.grant();
+        if (grant.isPresent() && config.grant().isPresent()) {
+            HostFiles.writePublic(config.grant().get(), grant.get());
+        }
+        try {
+            // The old one may be removed. A grant that stays may name it.
+            if (grant.isPresent() || config.grant().isEmpty()) {
+                NodeKeyFile.write(
+                        config.stateDir(),
+                        invitation.extras().nodeKey().orElseGet(() -> NodeKeyPair.generate(new SecureRandom())));
+            }
+        } catch (IOException e) {
+            throw StartupException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
+        }
+        writeState();
+        HostFiles.writeSecret(config.keyFile(), invited().text());
+        out.println("this host was left behind or removed; it now has the mesh key "
+                + invited().fingerprints().get(0));
+    }
+}

@@ -1,0 +1,147 @@
+package io.onlink.cli;
+
+import io.onlink.config.Config;
+import io.onlink.config.ConfigException;
+import io.onlink.config.IoErrors;
+import io.onlink.config.StartupException;
+import io.onlink.crypto.Keyring;
+import io.onlink.keys.Transcript;
+import io.onlink.mesh.KnownNode;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.grant.AuthorityKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/** {@code onlink key} and {@code onlink remove}. The agent does the work; this process asks the operator and signs for the authority. */
+final class KeyCommands {
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final int RUNNING = 202;
+
+    private final Invocation call;
+    private final AgentCommands agent;
+    private final Optional<AuthorityKey> authority;
+
+    /** A job of the agent that has ended, perhaps with a statement of what is to happen next. */
+    private record Job(String id, Optional<String> statement) {}
+
+    private KeyCommands(Invocation call) throws ConfigException, StartupException {
+        this.call = call;
+        this.agent = new AgentCommands(call, call.location());
+        this.authority = call.values(CommandTable.APPROVER).isEmpty()
+                ? Optional.empty()
+                : Optional.of(authority(Path.of(call.value(CommandTable.APPROVER, ""))));
+    }
+
+    private static AuthorityKey authority(Path directory) throws StartupException {
+        try {
+            return AuthorityCommand.key(directory);
+        } catch (IOException e) {
+            throw StartupException.config(
+                    "--authority: " + directory + " has no usable authority.key: " + IoErrors.text(e));
+        } catch (IllegalArgumentException e) {
+            throw StartupException.config(String.valueOf(e.getMessage()));
+        }
+    }
+
+    static int list(Invocation call) throws ConfigException, StartupException {
+        var unused = new KeyCommands(call).run("list/" + (call.wantsJson() ? "json" : "text"));
+        return call.written(0);
+    }
+
+    static int rotate(Invocation call) throws ConfigException, StartupException {
+        KeyCommands commands = new KeyCommands(call);
+        commands.carryOut(
+                commands.run("plan/" + (call.has(CommandTable.FORCE) ? "force/" : "rotate/") + commands.signs()));
+        return call.written(0);
+    }
+
+    static int remove(Invocation call) throws ConfigException, StartupException {
+        NodeName name;
+        try {
+            name = new NodeName(call.value(CommandTable.MEMBER, ""));
+        } catch (IllegalArgumentException e) {
+            throw StartupException.config("remove: give the name of a host; " + e.getMessage());
+        }
+        String then = call.has(CommandTable.KEEP_KEY) ? "keep" : call.has(CommandTable.FORCE) ? "force" : "rotate";
+        boolean yes = call.has(CommandTable.YES);
+        KeyCommands commands = new KeyCommands(call);
+        String approval = commands.approve(commands.run("describe/" + name + "/" + commands.signs()));
+        Job removal = commands.run("remove/" + name + "/" + then + "/" + approval);
+        if (removal.statement.isPresent()) {
+            if (!yes && !Questions.atTerminal(call.streams(), false).confirm("Give the new key to these hosts?")) {
+                throw new StartupException(
+                        1,
+                        name
+                                + " still has the mesh key; to change it, run the command again and confirm, or add --yes");
+            }
+            commands.carryOut(removal);
+        }
+        return call.written(0);
+    }
+
+    static int save(Invocation call) throws ConfigException, StartupException {
+        Config config = call.config();
+        if (config.insecure()) {
+            throw StartupException.config("this mesh has no key, because 'insecure' is set");
+        }
+        HostKeys keys = HostKeys.read(config.keyFile(), config.stateDir());
+        Keyring current = keys.current();
+        if (current.keys().equals(keys.file().keys())) {
+            call.out().println(config.keyFile() + " has the mesh keys " + current + " already");
+        } else {
+            HostFiles.writeSecret(config.keyFile(), current.text());
+            call.out().println("wrote the mesh keys " + current + " to " + config.keyFile());
+        }
+        return call.written(0);
+    }
+
+    private String signs() {
+        return authority.isPresent() ? "signed" : KnownNode.NONE;
+    }
+
+    private String approve(Job job) {
+        return authority.map(key -> key.approve(job.statement.orElseThrow())).orElse(KnownNode.NONE);
+    }
+
+    private void carryOut(Job plan) throws StartupException {
+        var unused = run("rotate/" + plan.id + "/" + approve(plan));
+    }
+
+    /** Starts a job, and prints its output until it ends. */
+    private Job run(String request) throws StartupException {
+        String id = accepted(agent.ask("POST", "/v1/keys/" + request)).body().strip();
+        List<String> errors = new ArrayList<>();
+        Optional<String> statement = Optional.empty();
+        int position = 0;
+        ControlClient.Reply reply;
+        do {
+            LockSupport.parkNanos(POLL.toNanos());
+            reply = accepted(agent.ask("GET", "/v1/job/" + id + "/" + position));
+            for (String line : reply.body().lines().toList()) {
+                position++;
+                switch (line.charAt(0)) {
+                    case Transcript.ERROR -> errors.add(line.substring(1));
+                    case Transcript.STATEMENT -> statement = Optional.of(line.substring(1));
+                    default -> call.out().println(line.substring(1));
+                }
+            }
+            call.out().flush();
+        } while (reply.status() == RUNNING);
+        if (!errors.isEmpty()) {
+            throw new StartupException(1, String.join("\n", errors));
+        }
+        return new Job(id, statement);
+    }
+
+    private static ControlClient.Reply accepted(ControlClient.Reply reply) throws StartupException {
+        if (reply.status() != AgentCommands.OK && reply.status() != RUNNING) {
+            throw new StartupException(1, AgentCommands.refusal(reply));
+        }
+        return reply;
+    }
+}

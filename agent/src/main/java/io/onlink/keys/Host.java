@@ -1,0 +1,36 @@
+package io.onlink.keys;
+
+import io.onlink.mesh.KnownNode;
+import io.onlink.mesh.NodeName;
+import java.util.Optional;
+
+/**
+ * A host as this one knows it.
+ *
+ * @param boot of its last run; 0 if it has no routes here
+ */
+public record Host(KnownNode node, State state, long boot) {
+    public enum State {
+        ALIVE,
+        /** It has no subnet yet. */
+        CHOOSING,
+        /** Gossip does not hear it. It may have died long ago. */
+        SILENT,
+        /** Gossip hears it, but its claim does not count. */
+        REFUSED
+    }
+
+    public NodeName name() {
+        return node.name();
+    }
+
+    /** Why it cannot get an order. */
+    Optional<String> obstacle() {
+        return switch (state) {
+            case SILENT -> Optional.of("it is silent");
+            case CHOOSING -> Optional.of("it has no subnet yet");
+            case REFUSED -> Optional.of("its claim is refused");
+            case ALIVE -> node.key().isEmpty() ? Optional.of("its version is too old") : Optional.empty();
+        };
+    }
+}

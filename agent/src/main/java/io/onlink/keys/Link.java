@@ -1,0 +1,15 @@
+package io.onlink.keys;
+
+import io.onlink.gossip.FrameType;
+import java.time.Duration;
+
+/** The network and the thread of this package. */
+public interface Link {
+    /** Sends a frame to a run. It can be lost. */
+    void send(long boot, FrameType type, byte[] payload);
+
+    void after(Duration delay, Runnable task);
+
+    /** Monotonic, in nanoseconds. */
+    long now();
+}

@@ -1,0 +1,128 @@
+package io.onlink.keys;
+
+import io.onlink.mesh.NodeName;
+import io.onlink.proto.v1.Order;
+import io.onlink.proto.v1.Receipt;
+import io.onlink.proto.v1.Signed;
+import io.onlink.status.Problem;
+import io.onlink.status.Report;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Asks all hosts before a rotation, and decides who gets the new key. It changes nothing. */
+final class Planning {
+    static final String NO_SETTING = "it does not have the setting 'accept-keys: true'";
+    static final String NO_ANSWER = "it does not answer";
+    static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    /** A host that reports a huge number must not use up all numbers. */
+    private static final long MAX_STEP = 1L << 20;
+
+    private final Coordinator.Parts parts;
+    private final Plan.Options options;
+    private final Transcript out;
+
+    /** Hosts that stop the rotation unless it is forced, and those that do not. */
+    private final SortedMap<NodeName, String> obstacles = new TreeMap<>();
+
+    private final SortedMap<NodeName, String> excluded = new TreeMap<>();
+
+    Planning(Coordinator.Parts parts, Plan.Options options, Transcript out) {
+        this.parts = parts;
+        this.options = options;
+        this.out = out;
+    }
+
+    /** {@code known} are the other hosts when the command began. */
+    void start(List<Host> known) {
+        List<Host> asked = new ArrayList<>(List.of(parts.self().host()));
+        for (Host host : known) {
+            host.obstacle().ifPresentOrElse(reason -> obstacles.put(host.name(), reason), () -> asked.add(host));
+        }
+        parts.hosts()
+                .refused()
+                .forEach(host -> excluded.put(host.name(), host.obstacle().orElseThrow()));
+        asked.forEach(host -> excluded.remove(host.name()));
+        Signed order = parts.orders()
+                .sign(Order.newBuilder()
+                        .setRecipients(Wire.hash(asked.stream().map(Host::name).toList()))
+                        .setLeftBehind(Wire.lines(leftBehind().keySet())));
+        parts.orders().send(asked, host -> order, PATIENCE, receipts -> decide(asked, receipts));
+    }
+
+    private SortedMap<NodeName, String> leftBehind() {
+        SortedMap<NodeName, String> all = new TreeMap<>(excluded);
+        all.putAll(obstacles);
+        return all;
+    }
+
+    private void decide(List<Host> asked, Map<NodeName, Receipt> receipts) {
+        List<Host> recipients = new ArrayList<>();
+        for (Host host : asked) {
+            Optional<String> reason = refusal(receipts, host)
+                    .or(() -> Optional.ofNullable(receipts.get(host.name()))
+                            .filter(receipt -> !receipt.getAcceptsKeys())
+                            .map(any -> NO_SETTING));
+            reason.ifPresentOrElse(text -> obstacles.put(host.name(), text), () -> recipients.add(host));
+        }
+        strangers(receipts, recipients, leftBehind().keySet())
+                .forEach((name, reason) -> (options.removal() ? excluded : obstacles).put(name, reason));
+        if (!obstacles.isEmpty()
+                && (!options.force() || obstacles.containsKey(parts.self().name()))) {
+            out.fail(
+                    "the key was not changed, because these hosts cannot get a new one:\n" + list(obstacles)
+                            + "Start, upgrade or set up those hosts, or take one out with 'onlink remove NAME --keep-key'. --force leaves them behind.");
+            return;
+        }
+        long own = parts.own().promised().map(Ballot::number).orElse(0L);
+        long highest =
+                receipts.values().stream().mapToLong(Receipt::getNumber).max().orElse(0);
+        Ballot ballot = new Ballot(
+                Math.min(Math.max(own, highest), own + MAX_STEP) + 1,
+                parts.self().keys().key(),
+                parts.store().keyring().fingerprints().get(0));
+        if (options.removal()) {
+            out.say("These hosts will get the new key:");
+            out.say(KeyTable.text(recipients, receipts, parts.seconds().getAsLong()));
+            out.say("A thief may have joined under a second name. Remove every host that you do not know.");
+        }
+        if (!leftBehind().isEmpty()) {
+            out.say("These hosts are left behind:\n" + list(leftBehind()));
+        }
+        out.propose(new Plan(ballot, recipients, leftBehind(), options));
+    }
+
+    /** Why a host has not carried out an order. */
+    static Optional<String> refusal(Map<NodeName, Receipt> receipts, Host host) {
+        Receipt receipt = receipts.get(host.name());
+        return receipt == null
+                ? Optional.of(NO_ANSWER)
+                : Optional.of(Problem.printable(Report.clipped(receipt.getRefusal(), Report.MAX_TEXT)))
+                        .filter(text -> !text.isEmpty());
+    }
+
+    /** The hosts that others know, and that the rotation does not. */
+    static SortedMap<NodeName, String> strangers(
+            Map<NodeName, Receipt> receipts, List<Host> recipients, Collection<NodeName> leftBehind) {
+        SortedMap<NodeName, String> found = new TreeMap<>();
+        receipts.forEach((witness, receipt) -> Wire.names(receipt.getOthers())
+                .forEach(name ->
+                        found.put(name, witness + " knows it, but it was not known here when the command began")));
+        recipients.forEach(host -> found.remove(host.name()));
+        leftBehind.forEach(found::remove);
+        return found;
+    }
+
+    static String list(Map<NodeName, String> reasons) {
+        return reasons.entrySet().stream()
+                .map(one -> "  " + one.getKey() + ": " + one.getValue() + "\n")
+                .collect(Collectors.joining());
+    }
+}

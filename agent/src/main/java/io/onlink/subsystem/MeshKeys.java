@@ -1,0 +1,238 @@
+package io.onlink.subsystem;
+
+import io.onlink.agent.PassReport;
+import io.onlink.gossip.FrameType;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Membership;
+import io.onlink.keys.Coordinator;
+import io.onlink.keys.Hosts;
+import io.onlink.keys.KeyStore;
+import io.onlink.keys.Link;
+import io.onlink.keys.Orders;
+import io.onlink.keys.Recipient;
+import io.onlink.keys.Self;
+import io.onlink.keys.Transcript;
+import io.onlink.mesh.Departure;
+import io.onlink.mesh.Exclusions;
+import io.onlink.mesh.KnownNode;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Removal;
+import io.onlink.mesh.key.NodeKey;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.HistoryEvent;
+import io.onlink.state.ListFile;
+import io.onlink.thread.Worker;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the rotation of the mesh key and the removal of hosts to the agent. They have a thread of their own. */
+public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
+    /** Most bytes of frames that wait for the thread. A short frame counts as {@link #MIN_FRAME}. */
+    private static final int MAX_WAITING = 4 << 20;
+
+    private static final int MIN_FRAME = 1024;
+
+    private static final Set<Departure.Cause> FOR_GOOD = EnumSet.of(
+            Departure.Cause.LEFT, Departure.Cause.DELETED, Departure.Cause.REPLACED, Departure.Cause.REMOVED);
+
+    /** For display only. */
+    private static final InstantSource CLOCK = InstantSource.system();
+
+    private final Worker thread = new Worker("onlink-orders");
+    private final Semaphore waiting = new Semaphore(MAX_WAITING);
+    private final Self self;
+    private final KeyStore store;
+    private final Exclusions exclusions;
+    private final Path directory;
+    private final Loop loop;
+    private final History history;
+    private volatile @Nullable Membership gossip;
+    private volatile @Nullable ListFile<KnownNode> file;
+    private volatile boolean complete;
+
+    // Of the thread.
+    private Coordinator.@Nullable Parts parts;
+    private @Nullable Coordinator coordinator;
+
+    /**
+     * The rest of the agent.
+     *
+     * @param passSoon asks for a pass
+     * @param leave makes this host leave the mesh
+     */
+    public record Loop(Runnable passSoon, Runnable leave) {}
+
+    /** Reads the state directory later, on its thread. */
+    public MeshKeys(Self self, KeyStore store, Exclusions exclusions, Path directory, Loop loop, History history) {
+        this.self = self;
+        this.store = store;
+        this.exclusions = exclusions;
+        this.directory = directory;
+        this.loop = loop;
+        this.history = history;
+    }
+
+    private Coordinator.Parts parts() {
+        if (parts == null) {
+            ListFile<KnownNode> nodes = ListFile.nodes(directory);
+            file = nodes;
+            Hosts hosts = new Hosts(self.host().name(), nodes.last(), nodes::keep, exclusions, this::keyChanged);
+            Recipient own = new Recipient(self, store, hosts, this, this);
+            Orders orders = new Orders(self, hosts, own, this, new SecureRandom());
+            parts = new Coordinator.Parts(
+                    self, store, hosts, own, orders, () -> CLOCK.instant().getEpochSecond());
+        }
+        return parts;
+    }
+
+    private Coordinator coordinator() {
+        coordinator = coordinator == null ? new Coordinator(parts(), new SecureRandom()) : coordinator;
+        return coordinator;
+    }
+
+    @Override
+    public void start(GossipSockets sockets, Membership membership) {
+        gossip = membership;
+        sockets.handle(
+                FrameType.ORDER,
+                (from, boot, frame) -> enqueue(
+                        frame,
+                        () -> parts().own()
+                                .handle(frame)
+                                .ifPresent(receipt -> send(boot, FrameType.RECEIPT, receipt))));
+        sockets.handle(
+                FrameType.RECEIPT,
+                (from, boot, frame) -> enqueue(frame, () -> parts().orders().receive(frame)));
+    }
+
+    /** The sender repeats what is dropped. */
+    private boolean enqueue(byte[] frame, Runnable task) {
+        int size = Math.max(MIN_FRAME, frame.length);
+        if (waiting.tryAcquire(size)) {
+            thread.execute(() -> {
+                waiting.release(size);
+                task.run();
+            });
+        }
+        return true;
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        PassReport.News news = report.news();
+        Set<NodeName> lost = report.status().lost().keySet();
+        boolean whole = report.status().viewComplete();
+        thread.execute(() -> {
+            Hosts hosts = parts().hosts();
+            hosts.drop(news.departed().entrySet().stream()
+                    .filter(one -> FOR_GOOD.contains(one.getValue().cause()))
+                    .map(Map.Entry::getKey)
+                    .toList());
+            coordinator()
+                    .spread(
+                            hosts.update(
+                                    news.known(),
+                                    lost,
+                                    news.alive(),
+                                    parts().seconds().getAsLong()),
+                            news.known().size());
+            complete = whole;
+        });
+    }
+
+    /** Whether this host knows the whole mesh, as the commands need it. Any thread. */
+    public boolean isComplete() {
+        return complete;
+    }
+
+    /** Whether the commands need the authority's signature. Any thread. */
+    public boolean hasAuthority() {
+        return self.authority().isPresent();
+    }
+
+    /** Starts a command. Any thread. */
+    public Transcript run(BiConsumer<Coordinator, Transcript> command) {
+        Transcript out = new Transcript();
+        thread.execute(() -> command.accept(coordinator(), out));
+        return out;
+    }
+
+    private void keyChanged(KnownNode before, KnownNode now) {
+        String from = before.key().map(NodeKey::fingerprint).orElse("none");
+        String to = now.key().map(NodeKey::fingerprint).orElse("none");
+        history.addAndLog(
+                HistoryEvent.What.NODE_KEY,
+                now.name().text(),
+                "peer " + now.name() + " has the node key " + to + "; it had " + from,
+                Map.of("from", from, "to", to));
+    }
+
+    @Override
+    public void keysChanged(String what, NodeName by) {
+        history.addAndLog(HistoryEvent.What.MESH_KEY, by.text(), what + ", by order of " + by, Map.of());
+        loop.passSoon.run();
+    }
+
+    @Override
+    public void removed(Removal removal, NodeName by) {
+        boolean own = removal.covers(self.host().node());
+        String name = removal.node().name().text();
+        history.addAndLog(
+                HistoryEvent.What.REMOVED,
+                name,
+                (own ? "this host" : name) + " is removed from the mesh, says " + by,
+                Map.of("by", by.text()));
+        (own ? loop.leave : loop.passSoon).run();
+    }
+
+    @Override
+    public void send(long boot, FrameType type, byte[] payload) {
+        Membership membership = gossip;
+        if (membership != null) {
+            membership.send(boot, type, payload);
+        }
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+        thread.after(delay, task);
+    }
+
+    @Override
+    public long now() {
+        return System.nanoTime();
+    }
+
+    /** The next run may join another mesh. */
+    @Override
+    public void leave(boolean clean) {
+        stop();
+        ListFile<KnownNode> nodes = file;
+        if (nodes != null) {
+            nodes.keep(List.of());
+        }
+    }
+
+    private void stop() {
+        thread.close();
+        boolean unused = thread.await(Duration.ofSeconds(2));
+    }
+
+    @Override
+    public void close() {
+        stop();
+        ListFile<KnownNode> nodes = file;
+        if (nodes != null) {
+            nodes.close();
+        }
+    }
+}
