@@ -56,6 +56,9 @@ seed: seed.example.net
 # Whether to run without a key file. Any host that reaches the gossip port can then change this host's routes.
 #insecure: false
 
+# Whether 'onlink key rotate' and 'onlink remove' on any host may change this host's mesh key.
+#accept-keys: false
+
 # The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.
 #http: 127.0.0.1:5115
 

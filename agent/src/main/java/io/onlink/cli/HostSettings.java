@@ -126,10 +126,8 @@ final class HostSettings {
      * @throws StartupException if a flag of the user says something else
      */
     Config existing() throws ConfigException, StartupException {
-        String config = Setting.CONFIG.flag() + "=" + file;
         Config found = stored();
-        Config wanted = new ConfigReader()
-                .read(Stream.concat(given.stream(), Stream.of(config)).toList(), Map.of());
+        Config wanted = storedWithFlags();
         String differences = differing(found, wanted).stream()
                 .map(setting -> setting.key() + ": " + (found.text(setting).isEmpty() ? "none" : found.text(setting))
                         + ", not " + wanted.text(setting))
@@ -139,6 +137,15 @@ final class HostSettings {
                     + ". Nothing was changed. Edit that file and restart the agent, or start again after: " + reset());
         }
         return found;
+    }
+
+    /** The settings in the file, with the user's flags on top. */
+    Config storedWithFlags() throws ConfigException {
+        return new ConfigReader()
+                .read(
+                        Stream.concat(given.stream(), Stream.of(Setting.CONFIG.flag() + "=" + file))
+                                .toList(),
+                        Map.of());
     }
 
     /** The settings in the file, whatever the flags say. */

@@ -81,9 +81,10 @@ final class JoinCommand {
         return call.written(0);
     }
 
+    /** Invalid settings are reported later, with the command that removes them. */
     private static Config storedOr(Config given, HostSettings settings) {
         try {
-            return settings.stored();
+            return settings.storedWithFlags();
         } catch (ConfigException e) {
             return given;
         }

@@ -435,6 +435,11 @@ public final class MemberTable {
         return true;
     }
 
+    /** Another node answers at this one's address. */
+    void replaced(Advertisement peer, long now) {
+        Optional.ofNullable(entries.get(peer.name())).ifPresent(entry -> remove(entry, Departure.Cause.REPLACED, now));
+    }
+
     /** Removes a host, whether gossip hears it or not. One that has died before is among the {@link #departures} again. */
     void exclude(NodeName name, long now) {
         Optional.ofNullable(entries.get(name)).ifPresent(entry -> remove(entry, Departure.Cause.REMOVED, now));

@@ -85,7 +85,7 @@ public final class NodeKeyCheck {
         signatures = pass.checked;
         rejections = List.copyOf(pass.rejected);
         boolean again = !doubts.isEmpty() || pass.undecided;
-        dueAt = again ? OptionalLong.of(now + RETRY.toNanos()) : OptionalLong.empty();
+        dueAt = again ? OptionalLong.of(now + RETRY.toNanos() / 2) : OptionalLong.empty();
         return new MembershipSnapshot(pass.alive, provenLeaves(heard), heard.malformed(), heard.complete());
     }
 
@@ -164,17 +164,11 @@ public final class NodeKeyCheck {
                 return;
             }
             undecided |= known == null && !newNames.add(claim.name());
-            Advertisement resident =
-                    known != null && known.nodeIp().equals(claim.nodeIp()) ? known : at(claim.nodeIp());
             if (rules.namesKey(claim) && !isSigned(claim)) {
                 doubt(claim, known, "its grant names a node key, which has not signed it");
-            } else if (resident != null && resident.key().isPresent() && !isSuccessor(claim, resident)) {
-                judgeAtAddress(claim, resident);
-            } else if (known != null && known.key().isPresent() && !isSuccessor(claim, known) && !known.hasGivenUp()) {
-                judgeElsewhere(claim, known);
-            } else if (isLeftOut(claim)) {
-                confirm(claim, claim, "");
-            } else {
+            } else if (hasAddress(claim, known)
+                    && hasName(claim, known)
+                    && (!isLeftOut(claim) || isConfirmed(claim, claim, ""))) {
                 alive.add(claim);
             }
         }
@@ -191,30 +185,48 @@ public final class NodeKeyCheck {
             return claim.key().equals(known.key()) && claim.follows(known) && isSigned(claim);
         }
 
-        private void judgeAtAddress(Advertisement claim, Advertisement known) {
-            boolean formerRun = claim.key().equals(known.key())
-                    && claim.name().equals(known.name())
+        /** Whether the known node at the claim's node IP, if there is one, allows it. */
+        private boolean hasAddress(Advertisement claim, @Nullable Advertisement named) {
+            Advertisement known = named != null && named.nodeIp().equals(claim.nodeIp()) ? named : at(claim.nodeIp());
+            if (known == null || known.key().isEmpty() || isSuccessor(claim, known)) {
+                return true;
+            }
+            boolean sameName = claim.name().equals(known.name());
+            boolean formerRun = sameName
+                    && claim.key().equals(known.key())
                     && claim.boot() != known.boot()
                     && !claim.supersedes(known);
             if (formerRun && (isHeard(known) || heard.provesLeave(known))) {
                 // The table prefers the later run, and has to know this one if that leaves.
-                alive.add(claim);
-            } else if (rules.namesKey(known) && claim.name().equals(known.name()) && !rules.namesKey(claim)) {
+                return true;
+            } else if (sameName && rules.namesKey(known) && !rules.namesKey(claim)) {
                 doubt(
                         claim,
                         known,
                         "the grant of " + known.name() + " names another node key; sign a grant for the new one");
-            } else {
-                confirm(
-                        claim,
-                        known,
-                        "the agent at " + known.nodeIp() + " is known by the node key "
-                                + known.key().map(NodeKey::fingerprint).orElseThrow()
-                                + ", and does not confirm this claim");
+                return false;
             }
+            boolean replaces = isConfirmed(
+                    claim,
+                    known,
+                    "the agent at " + known.nodeIp() + " is known by the node key "
+                            + known.key().map(NodeKey::fingerprint).orElseThrow()
+                            + ", and does not confirm this claim");
+            if (replaces && !sameName) {
+                members.replaced(known, now);
+            }
+            return replaces;
         }
 
-        private void judgeElsewhere(Advertisement claim, Advertisement known) {
+        /** Whether the known node with the claim's name, if that is at another address, allows it. */
+        private boolean hasName(Advertisement claim, @Nullable Advertisement known) {
+            if (known == null
+                    || known.nodeIp().equals(claim.nodeIp())
+                    || known.key().isEmpty()
+                    || known.hasGivenUp()
+                    || isSuccessor(claim, known)) {
+                return true;
+            }
             String reason = "the host at " + known.nodeIp() + " has this name; give the one at " + claim.nodeIp()
                     + " another --node-name, or run 'onlink remove " + known.name() + " --keep-key'";
             if (isHeard(known)
@@ -223,24 +235,26 @@ public final class NodeKeyCheck {
                 // It is reported as a duplicate name, and cannot win.
                 alive.add(claim.withoutRights());
             } else if (claim.key().equals(known.key()) && isSigned(claim)) {
-                confirm(claim, known, reason);
+                return isConfirmed(claim, known, reason);
             } else {
                 doubt(claim, known, reason);
             }
+            return false;
         }
 
-        private void confirm(Advertisement claim, Advertisement known, String reason) {
+        /** If not, it asks for that. */
+        private boolean isConfirmed(Advertisement claim, Advertisement known, String reason) {
             if (confirmed.contains(claim)) {
-                alive.add(claim);
                 winners.add(claim);
                 kept.ifPresent(names -> names.add(claim.name()));
-                return;
+                return true;
             }
             Doubt doubt = doubt(claim, known.equals(claim) ? null : known, reason);
             if (now - doubt.askAt >= 0 && questions++ < MAX_QUESTIONS) {
                 confirm.accept(claim, known);
                 doubted.put(claim.boot(), new Doubt(doubt.since, now + RETRY.toNanos()));
             }
+            return false;
         }
 
         /** If the claim has replaced the known one in gossip, that still counts. */

@@ -6,6 +6,7 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.Claims;
+import io.onlink.mesh.Exclusions;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.route.FakeKernel;
@@ -45,6 +46,10 @@ public final class DrivenAgent {
     final List<List<String>> storedKeys = new ArrayList<>();
 
     final KeyProofs proofs;
+    final Exclusions exclusions = Exclusions.none();
+
+    /** The claims whose addresses the agent has asked. */
+    final List<Advertisement> toConfirm = new ArrayList<>();
 
     final Agent agent;
     private long now;
@@ -108,6 +113,7 @@ public final class DrivenAgent {
                         () -> now)
                 .reportTo(reports::add)
                 .keyProofs(proofs)
+                .exclusions(exclusions)
                 .storeClaim(storedClaims::add)
                 .cachedPeers(cachedPeers)
                 .storePeers(storedPeers::add);
@@ -167,6 +173,11 @@ public final class DrivenAgent {
         @Override
         public Set<Ipv4> seeds() {
             return seeds;
+        }
+
+        @Override
+        public void confirm(Advertisement claim, Advertisement known) {
+            toConfirm.add(claim);
         }
 
         @Override

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
+import io.onlink.crypto.Key;
+import io.onlink.state.NodeKeyFile;
+import io.onlink.state.StoredKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -61,6 +64,9 @@ class NewHostTest {
 
                 # The file with the mesh's keys, one per line as 'onlink keygen' prints them
                 key-file: DIR/key
+
+                # Whether 'onlink key rotate' and 'onlink remove' on any host may change this host's mesh key
+                accept-keys: true
 
                 # The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off
                 http: off
@@ -315,6 +321,47 @@ class NewHostTest {
         assertThat(file("b/onlink.yaml")).hasContent(settings);
     }
 
+    private void rotate(String host) throws Exception {
+        StoredKeys.NONE
+                .with(List.of(Key.parse(OTHER_KEY)), HostKeys.parse(KEY, ""))
+                .write(file(host + "/state"));
+    }
+
+    @Test
+    void hostThatWasLeftBehindReturns() throws Exception {
+        String old = invite(MESH);
+        assertThat(join("b", old)).isZero();
+        rotate("a");
+        String invitation = invite(MESH);
+
+        assertThat(join("b", invitation) + join("c", invitation))
+                .as(printed(err))
+                .isZero();
+
+        assertThat(printed(out)).containsOnlyOnce("this host was left behind or removed");
+        for (String host : List.of("b", "c")) {
+            // An old invitation changes nothing.
+            assertThat(join(host, old)).as(printed(err)).isZero();
+            assertThat(file(host + "/key")).hasContent(OTHER_KEY + "\n");
+        }
+    }
+
+    @Test
+    void damagedFirstPartOfAnInvitationIsRefused() throws Exception {
+        rotate("a");
+        assertThat(join("b", invite(MESH).replace("retired=6", "retired=7"))).isEqualTo(78);
+        assertThat(printed(err)).contains("damaged on its way");
+    }
+
+    @Test
+    void keySaveWritesTheKeysThatCount() throws Exception {
+        assertThat(join("b", invite(MESH))).isZero();
+        rotate("b");
+        assertThat(run("", "key", "b", "save")).as(printed(err)).isZero();
+        assertThat(file("b/key")).hasContent(OTHER_KEY + "\n");
+        assertThat(permissions("b/key")).isEqualTo("rw-------");
+    }
+
     @Test
     void joinKeepsOtherSettings() throws Exception {
         String invitation = invite(MESH);
@@ -399,7 +446,10 @@ class NewHostTest {
                         "--authority",
                         authority + "/authority.pub"))
                 .isZero();
-        assertThat(printed(out)).startsWith("node    b\nnode-ip 172.16.0.7\nsubnet  10.50.0.0/16\n");
+        assertThat(printed(out))
+                .startsWith("node    b\nnode-ip 172.16.0.7\nsubnet  10.50.0.0/16\n")
+                .contains("\nnode-key "
+                        + NodeKeyFile.read(file("b/state")).orElseThrow().key().fingerprint());
 
         assertThat(invite(mesh)).isEmpty();
         assertThat(invite(mesh, "--authority", authority)).isEmpty();
@@ -429,7 +479,7 @@ class NewHostTest {
         String answer = mesh + Setting.KEY_FILE.key() + "=" + file("a/key") + "\n";
         out.reset();
         String ok = "HTTP/1.1 200 OK\r\n\r\n";
-        try (OneAnswer agent = new OneAnswer(file("a"), ok + answer, ok)) {
+        try (OneAnswer agent = new OneAnswer(file("a"), ok + answer, ok + file("a/state"), ok)) {
             int status = run("", "invite", "a", flags);
             assertThat(agent.request()).startsWith("GET /v1/mesh ");
             assertThat(status == 0).isEqualTo(out.size() > 0);
@@ -441,6 +491,7 @@ class NewHostTest {
     private int join(String host, String invitation, String... flags) {
         List<String> all = new ArrayList<>(List.of("--subnet", "10.50.2.0/24"));
         all.addAll(List.of(flags));
+        all.add("--state-dir=" + file(host + "/state"));
         return run(invitation, "join", host, all.toArray(String[]::new));
     }
 

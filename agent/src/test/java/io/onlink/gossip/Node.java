@@ -33,6 +33,7 @@ final class Node implements AutoCloseable, Membership.Listener {
     final GossipSockets sockets;
     final GossipDriver membership;
     final List<String> probes = new CopyOnWriteArrayList<>();
+    final List<Advertisement> confirmed = new CopyOnWriteArrayList<>();
     final List<Long> heardBy = new CopyOnWriteArrayList<>();
     final List<MembershipSnapshot> reports = new CopyOnWriteArrayList<>();
     final Set<String> threads = ConcurrentHashMap.newKeySet();
@@ -132,6 +133,11 @@ final class Node implements AutoCloseable, Membership.Listener {
     public void answered(NodeName name, long boot, Reachability answer) {
         threads.add(Thread.currentThread().getName());
         probes.add(name + " " + boot + " " + answer.name().toLowerCase(Locale.ROOT));
+    }
+
+    @Override
+    public void confirmed(Advertisement claim) {
+        confirmed.add(claim);
     }
 
     @Override

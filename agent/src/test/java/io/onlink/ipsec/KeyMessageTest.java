@@ -2,9 +2,15 @@ package io.onlink.ipsec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Claims;
+import io.onlink.mesh.Identity;
+import io.onlink.mesh.key.NodeKeyPair;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class KeyMessageTest {
@@ -31,5 +37,26 @@ class KeyMessageTest {
             bytes[offset] = -1;
             assertThat(KeyMessage.decode(bytes)).isEmpty();
         }
+    }
+
+    @Test
+    void onlyTheNodeKeySignsAndOnlyForOnePairOfRuns() {
+        SplittableRandom random = new SplittableRandom(1);
+        NodeKeyPair keys = NodeKeyPair.generate(random);
+        Advertisement released = Claims.one("b 172.16.0.2 10.42.2.0/24");
+        Advertisement b = released.identified(new Identity(keys.key(), 0, Ipv4.ANY));
+        byte[] signed = MESSAGE.signed(keys, b.boot(), 7);
+
+        assertThat(KeyMessage.isFrom(b, 7, signed)).isTrue();
+        assertThat(KeyMessage.decode(signed)).contains(MESSAGE);
+        assertThat(KeyMessage.isFrom(released, 7, MESSAGE.encode())).isTrue();
+        assertThat(List.of(
+                        MESSAGE.encode(),
+                        MESSAGE.signed(NodeKeyPair.generate(random), b.boot(), 7),
+                        MESSAGE.signed(keys, 5, 7),
+                        MESSAGE.signed(keys, b.boot(), 9)))
+                .noneMatch(bytes -> KeyMessage.isFrom(b, 7, bytes));
+        signed[MESSAGE.encode().length - 1] ^= 16;
+        assertThat(KeyMessage.isFrom(b, 7, signed)).isFalse();
     }
 }

@@ -47,4 +47,9 @@ public final class Grants {
     public GrantToken token(Grant grant) {
         return AuthorityKey.parse(files.privatePem()).sign(grant);
     }
+
+    /** Signs a rotation or a removal. */
+    public String approve(String statement) {
+        return AuthorityKey.parse(files.privatePem()).approve(statement);
+    }
 }
