@@ -51,7 +51,8 @@ record JoinKeys(Invitation invitation, Config config) {
 
     private boolean isRemoved() {
         try (ListFile<Removal> removals = ListFile.removed(config.stateDir())) {
-            Optional<?> own = NodeKeyFile.read(config.stateDir()).map(NodeKeyPair::key);
+            Optional<?> own =
+                    NodeKeyFile.read(config.stateDir(), config.nodeName()).map(NodeKeyPair::key);
             return own.isPresent()
                     && removals.last().stream()
                             .anyMatch(removal -> removal.node().key().equals(own));
@@ -65,7 +66,9 @@ record JoinKeys(Invitation invitation, Config config) {
         try {
             if (invitation.extras().nodeKey().isPresent()) {
                 NodeKeyFile.write(
-                        config.stateDir(), invitation.extras().nodeKey().get());
+                        config.stateDir(),
+                        config.nodeName(),
+                        invitation.extras().nodeKey().get());
             }
             if (!invitation.extras().retired().isEmpty()) {
                 new StoredKeys(invited().keys(), invitation.extras().retired(), "").write(config.stateDir());
@@ -88,6 +91,7 @@ record JoinKeys(Invitation invitation, Config config) {
             if (grant.isPresent() || config.grant().isEmpty()) {
                 NodeKeyFile.write(
                         config.stateDir(),
+                        config.nodeName(),
                         invitation.extras().nodeKey().orElseGet(() -> NodeKeyPair.generate(new SecureRandom())));
             }
         } catch (IOException e) {

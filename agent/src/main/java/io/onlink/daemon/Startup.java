@@ -92,7 +92,7 @@ public record Startup(
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
         KeyReloader keys = shared.subsystems().add(keys(config, proofs, shared));
         Ipv4 nodeIp = host.nodeIp();
-        NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(config.stateDir(), disk);
+        NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(config.stateDir(), config.nodeName(), disk);
         GrantFiles grants = GrantFiles.read(config, nodeIp, nodeKey.key());
         ListFile<Removal> removals = resources.add(ListFile.removed(config.stateDir()));
         Exclusions exclusions = new Exclusions(removals.last(), removals::keepNow);

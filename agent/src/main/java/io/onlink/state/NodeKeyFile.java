@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file {@code node-key}: this host's private key. */
+/** The file {@code node-key}: this host's private key and its name. A clone with another name makes a key of its own. */
 public final class NodeKeyFile {
     public static final String FILE = "node-key";
 
@@ -22,9 +22,9 @@ public final class NodeKeyFile {
     private NodeKeyFile() {}
 
     /** The stored key, or a new one. A file that cannot be used is logged and stays: a grant may name its key. */
-    public static NodeKeyPair readOrCreate(Path directory, Executor disk) {
+    public static NodeKeyPair readOrCreate(Path directory, String name, Executor disk) {
         try {
-            return read(directory).orElseGet(() -> create(directory, disk));
+            return read(directory, name).orElseGet(() -> create(directory, name, disk));
         } catch (IOException e) {
             LOG.warn(
                     "ignoring {}: {}; this host has another node key at each start until you repair or delete it",
@@ -34,11 +34,11 @@ public final class NodeKeyFile {
         }
     }
 
-    private static NodeKeyPair create(Path directory, Executor disk) {
+    private static NodeKeyPair create(Path directory, String name, Executor disk) {
         NodeKeyPair keys = NodeKeyPair.generate(new SecureRandom());
         disk.execute(() -> {
             try {
-                write(directory, keys);
+                write(directory, name, keys);
             } catch (IOException e) {
                 LOG.warn(
                         "cannot write {}: {}; this host has another node key after its next start",
@@ -50,17 +50,19 @@ public final class NodeKeyFile {
     }
 
     /** @throws IOException also if the file is damaged */
-    public static Optional<NodeKeyPair> read(Path directory) throws IOException {
+    public static Optional<NodeKeyPair> read(Path directory, String name) throws IOException {
         try {
             return AtomicFiles.read(directory.resolve(FILE), MAX_BYTES)
-                    .flatMap(bytes -> ListFile.decode(FILE, bytes, NodeKeyPair::parse).stream()
-                            .findFirst());
+                    .map(bytes -> ListFile.decode(FILE, bytes, line -> line))
+                    .filter(lines -> lines.size() > 1 && lines.get(1).equals(name))
+                    .map(lines -> NodeKeyPair.parse(lines.get(0)));
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    public static void write(Path directory, NodeKeyPair keys) throws IOException {
-        AtomicFiles.replace(directory.resolve(FILE), ByteBuffer.wrap(ListFile.encode(FILE, List.of(keys.text()))));
+    public static void write(Path directory, String name, NodeKeyPair keys) throws IOException {
+        AtomicFiles.replace(
+                directory.resolve(FILE), ByteBuffer.wrap(ListFile.encode(FILE, List.of(keys.text(), name))));
     }
 }

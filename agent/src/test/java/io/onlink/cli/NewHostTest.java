@@ -449,7 +449,10 @@ class NewHostTest {
         assertThat(printed(out))
                 .startsWith("node    b\nnode-ip 172.16.0.7\nsubnet  10.50.0.0/16\n")
                 .contains("\nnode-key "
-                        + NodeKeyFile.read(file("b/state")).orElseThrow().key().fingerprint());
+                        + NodeKeyFile.read(file("b/state"), "b")
+                                .orElseThrow()
+                                .key()
+                                .fingerprint());
 
         assertThat(invite(mesh)).isEmpty();
         assertThat(invite(mesh, "--authority", authority)).isEmpty();

@@ -48,6 +48,8 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     private StoredKeys stored = StoredKeys.NONE;
     private List<KnownNode> nodes = List.of();
     private List<Removal> removals = List.of();
+    private List<Object> source = List.of();
+    private Keyring counting;
     private Coordinator.Parts parts;
     private Coordinator coordinator;
 
@@ -196,6 +198,17 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     }
 
     @Override
+    public Keyring keyring() {
+        // The simulation asks for each frame.
+        List<Object> now = List.of(stored, file);
+        if (!now.equals(source)) {
+            source = now;
+            counting = stored.over(file);
+        }
+        return counting;
+    }
+
+    @Override
     public StoredKeys stored() {
         return stored;
     }
@@ -206,6 +219,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
             throw new IOException("No space left on device");
         }
         stored = next;
+        mesh.check.run();
     }
 
     @Override

@@ -29,7 +29,7 @@ final class ModelMesh {
 
     Predicate<Frame> drops = frame -> false;
 
-    /** Runs after each event. */
+    /** Runs whenever a host has stored keys. */
     Runnable check = () -> {};
 
     private final Queue<Event> events =
@@ -79,7 +79,6 @@ final class ModelMesh {
             Event next = events.remove();
             now = next.at;
             next.task.run();
-            check.run();
         }
         now = end;
     }

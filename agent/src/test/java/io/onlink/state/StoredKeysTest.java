@@ -66,12 +66,15 @@ class StoredKeysTest {
     @Test
     void formatsAreFixed() throws IOException {
         StoredKeys.NONE.with(ring("1").keys(), ring("0")).at("4 step").write(directory);
-        NodeKeyPair node = NodeKeyFile.readOrCreate(directory, Runnable::run);
+        NodeKeyPair node = NodeKeyFile.readOrCreate(directory, "a", Runnable::run);
 
         assertThat(text("keys"))
                 .startsWith("onlink keys 1\nkey " + key('1').text() + "\nreplaced " + key('0') + "\nrotation 4 step\n");
-        assertThat(text("node-key")).startsWith("onlink node-key 1\n" + node.text() + "\n");
-        assertThat(NodeKeyFile.readOrCreate(directory, Runnable::run).key()).isEqualTo(node.key());
+        assertThat(text("node-key")).startsWith("onlink node-key 1\n" + node.text() + "\na\n");
+        assertThat(NodeKeyFile.readOrCreate(directory, "a", Runnable::run).key())
+                .isEqualTo(node.key());
+        assertThat(NodeKeyFile.readOrCreate(directory, "clone", Runnable::run).key())
+                .isNotEqualTo(node.key());
     }
 
     private String text(String file) throws IOException {
@@ -84,7 +87,7 @@ class StoredKeysTest {
         Files.writeString(directory.resolve("node-key"), "damaged");
 
         assertThatThrownBy(() -> StoredKeys.read(directory)).isInstanceOf(IOException.class);
-        assertThat(NodeKeyFile.readOrCreate(directory, Runnable::run)).isNotNull();
+        assertThat(NodeKeyFile.readOrCreate(directory, "a", Runnable::run)).isNotNull();
         assertThat(directory.resolve("node-key")).hasContent("damaged");
     }
 }
