@@ -5,7 +5,12 @@ import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Keyring;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.KnownNode;
+import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
+import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKey;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.state.ListFile;
 import io.onlink.state.NodeKeyFile;
@@ -37,7 +42,9 @@ record JoinKeys(Invitation invitation, Config config) {
         List<String> invited = invited().fingerprints();
         HostKeys own = HostKeys.read(config.keyFile(), config.stateDir());
         List<String> current = own.current().fingerprints();
-        if (!Collections.disjoint(current, invited) || !Collections.disjoint(own.retired(), invited)) {
+        if (own.retired().containsAll(invited) && isRemoved()) {
+            throw StartupException.config("the invitation has a key that the mesh has retired; get a new one");
+        } else if (!Collections.disjoint(current, invited) || !Collections.disjoint(own.retired(), invited)) {
             return invitation.extras().retired().contains(current.get(0)) || isRemoved()
                     ? Relation.FORMER
                     : Relation.MEMBER;
@@ -49,14 +56,20 @@ record JoinKeys(Invitation invitation, Config config) {
         return HostKeys.parse(invitation.files().getOrDefault(Setting.KEY_FILE, ""), "the invitation");
     }
 
-    private boolean isRemoved() {
+    private boolean isRemoved() throws StartupException {
         try (ListFile<Removal> removals = ListFile.removed(config.stateDir())) {
-            Optional<?> own =
+            if (removals.last().isEmpty()) {
+                return false;
+            }
+            GrantToken grant = config.grant().isEmpty()
+                    ? GrantToken.NONE
+                    : GrantToken.parse(HostFiles.read(config.grant().get()));
+            Optional<NodeKey> key =
                     NodeKeyFile.read(config.stateDir(), config.nodeName()).map(NodeKeyPair::key);
-            return own.isPresent()
-                    && removals.last().stream()
-                            .anyMatch(removal -> removal.node().key().equals(own));
-        } catch (IOException e) {
+            KnownNode own =
+                    new KnownNode(new NodeName(config.nodeName()), Ipv4.ANY, key, KnownNode.Granted.of(grant), 0);
+            return removals.last().stream().anyMatch(removal -> removal.covers(own));
+        } catch (IOException | IllegalArgumentException e) {
             return false;
         }
     }

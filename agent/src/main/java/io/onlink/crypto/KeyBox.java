@@ -12,7 +12,9 @@ import org.bouncycastle.crypto.hpke.HPKE;
 public final class KeyBox {
     private static final byte[] INFO = "onlink mesh key 1".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NO_DATA = {};
-    private static final int PUBLIC_BYTES = 32;
+
+    /** Length of a public key. */
+    public static final int PUBLIC_BYTES = 32;
 
     private final AsymmetricCipherKeyPair pair = suite().generatePrivateKey();
 
@@ -20,7 +22,6 @@ public final class KeyBox {
         return new HPKE(HPKE.mode_base, HPKE.kem_X25519_SHA256, HPKE.kdf_HKDF_SHA256, HPKE.aead_CHACHA20_POLY1305);
     }
 
-    /** 32 bytes. */
     public byte[] publicKey() {
         return suite().serializePublicKey(pair.getPublic());
     }

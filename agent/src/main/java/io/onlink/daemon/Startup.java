@@ -97,12 +97,17 @@ public record Startup(
         ListFile<Removal> removals = resources.add(ListFile.removed(config.stateDir()));
         Exclusions exclusions = new Exclusions(removals.last(), removals::keepNow);
         if (exclusions.isRemoved(new KnownNode(
-                new NodeName(config.nodeName()), nodeIp, Optional.of(nodeKey.key()), KnownNode.NONE, 0))) {
+                new NodeName(config.nodeName()),
+                nodeIp,
+                Optional.of(nodeKey.key()),
+                KnownNode.Granted.of(grants.grant()),
+                0))) {
             // The status of a leave, so that the service is not started again and again.
             throw new StartupException(
                     0,
                     "this host was removed from the mesh. It returns with an invitation, or if you delete "
-                            + config.stateDir().resolve(NodeKeyFile.FILE) + " and give it the present mesh key");
+                            + config.stateDir().resolve(NodeKeyFile.FILE)
+                            + " and give it the present mesh key. A grant must name its new node key");
         }
         NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()), disk);
         AutoSubnet auto = null;

@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The commands {@code onlink key list}, {@code key rotate} and {@code remove}, in the agent of the host that runs them. */
@@ -35,6 +37,9 @@ public final class Coordinator {
 
     private final Parts parts;
     private final RandomGenerator random;
+
+    /** The removed runs that had their chance to be told. */
+    private Set<Long> told = Set.of();
 
     /** @param seconds the time since 1970, for display */
     public record Parts(Self self, KeyStore store, Hosts hosts, Recipient own, Orders orders, LongSupplier seconds) {}
@@ -56,6 +61,9 @@ public final class Coordinator {
         List<Host> all = new ArrayList<>(List.of(parts.self.host()));
         all.addAll(parts.hosts.all());
         all.addAll(parts.hosts.refused());
+        parts.hosts.removed().stream()
+                .filter(host -> parts.hosts.find(host.name()).isEmpty())
+                .forEach(all::add);
         Signed order = parts.orders.sign(Order.newBuilder());
         parts.orders.send(reachable(all), host -> order, Planning.PATIENCE, receipts -> {
             long now = parts.seconds.getAsLong();
@@ -126,10 +134,10 @@ public final class Coordinator {
         List<Host> others = parts.hosts.all().stream()
                 .filter(host -> !host.name().equals(name))
                 .toList();
-        List<Host> told = Stream.concat(Stream.of(parts.self.host()), reachable(others).stream())
+        List<Host> peers = Stream.concat(Stream.of(parts.self.host()), reachable(others).stream())
                 .toList();
         Signed order = removals(List.of(new Removal(target.node(), approval)));
-        parts.orders.send(told, host -> order, Planning.PATIENCE, receipts -> {
+        parts.orders.send(peers, host -> order, Planning.PATIENCE, receipts -> {
             Optional<String> refusal = Planning.refusal(receipts, parts.self.host());
             if (refusal.isPresent()) {
                 out.fail("nothing was removed; this host refuses, because " + refusal.get());
@@ -167,16 +175,22 @@ public final class Coordinator {
         return parts.orders.sign(Order.newBuilder().setStep(Order.Step.REMOVE).setRemovals(Wire.lines(removals)));
     }
 
-    /** Tells hosts that have joined or returned of all removals. */
+    /** Tells hosts that have joined or returned of all removals, also removed hosts. */
     public void spread(List<NodeName> gained, int meshSize) {
         List<Removal> removals = parts.hosts.exclusions.removals();
         if (removals.isEmpty()) {
             return;
         }
-        List<Host> some = reachable(gained.stream()
+        List<Host> removed = parts.hosts.removed();
+        List<Host> some = Stream.concat(
+                        reachable(gained.stream()
+                                        .flatMap(name -> parts.hosts.find(name).stream())
+                                        .toList())
+                                .stream(),
+                        removed.stream().filter(host -> host.node().key().isPresent() && !told.contains(host.boot())))
                 .filter(any -> random.nextInt(Math.max(1, meshSize)) < WITNESSES)
-                .flatMap(name -> parts.hosts.find(name).stream())
-                .toList());
+                .toList();
+        told = removed.stream().map(Host::boot).collect(Collectors.toSet());
         if (!some.isEmpty()) {
             Signed order = removals(removals);
             parts.orders.send(some, host -> order, SPREAD, any -> {});

@@ -17,7 +17,9 @@ public record Host(KnownNode node, State state, long boot) {
         /** Gossip does not hear it. It may have died long ago. */
         SILENT,
         /** Gossip hears it, but its claim does not count. */
-        REFUSED
+        REFUSED,
+        /** Gossip still hears it. */
+        REMOVED
     }
 
     public NodeName name() {
@@ -30,6 +32,7 @@ public record Host(KnownNode node, State state, long boot) {
             case SILENT -> Optional.of("it is silent");
             case CHOOSING -> Optional.of("it has no subnet yet");
             case REFUSED -> Optional.of("its claim is refused");
+            case REMOVED -> Optional.of("it was removed");
             case ALIVE -> node.key().isEmpty() ? Optional.of("its version is too old") : Optional.empty();
         };
     }

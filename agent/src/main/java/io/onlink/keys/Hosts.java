@@ -146,4 +146,11 @@ public final class Hosts {
                 .forEach(run -> hosts.put(run.name(), new Host(KnownNode.of(run, 0), Host.State.REFUSED, run.boot())));
         return List.copyOf(hosts.values());
     }
+
+    /** The removed runs that gossip still hears. */
+    List<Host> removed() {
+        return exclusions.heard().stream()
+                .map(run -> new Host(KnownNode.of(run, 0), Host.State.REMOVED, run.boot()))
+                .toList();
+    }
 }

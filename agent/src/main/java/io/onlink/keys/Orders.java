@@ -1,12 +1,15 @@
 package io.onlink.keys;
 
 import com.google.protobuf.ByteString;
+import io.onlink.crypto.KeyBox;
 import io.onlink.gossip.FrameType;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.key.Purpose;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
+import io.onlink.status.Problem;
+import io.onlink.status.Report;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -65,7 +68,7 @@ public final class Orders {
         Round round = new Round(order, patience, done);
         rounds.add(round);
         if (to.contains(self.host())) {
-            own.handle(round.start(self.host()).frame).ifPresent(this::receive);
+            own.handle(round.start(self.host()).order.toByteArray()).ifPresent(this::receive);
         }
         if (round.receipts.values().stream()
                         .allMatch(receipt -> receipt.getRefusal().isEmpty())
@@ -93,15 +96,17 @@ public final class Orders {
 
     private static final class Letter {
         final Host to;
-        final byte[] frame;
+        /** Its body can be long, and is shared. */
+        final Signed order;
+
         final ByteString hash;
         long dueAt;
         int sent;
 
-        Letter(Host to, byte[] frame, long dueAt) {
+        Letter(Host to, Signed order, long dueAt) {
             this.to = to;
-            this.frame = frame;
-            this.hash = Wire.hash(frame);
+            this.order = order;
+            this.hash = Wire.hash(order.toByteArray());
             this.dueAt = dueAt;
         }
     }
@@ -129,17 +134,30 @@ public final class Orders {
         }
 
         Letter start(Host host) {
-            Letter letter = new Letter(host, order.apply(host).toByteArray(), link.now());
+            Letter letter = new Letter(host, order.apply(host), link.now());
             open.put(host.name(), letter);
             return letter;
         }
 
-        /** Keeps of the receipt's {@code others} only those that no earlier one had. */
+        /** Keeps a short copy. Of its {@code others}, that has those that no earlier one had. */
         void take(NodeName sender, Receipt receipt) {
             List<NodeName> news = Wire.names(receipt.getOthers()).stream()
                     .filter(name -> others.size() < 2 * Hosts.MAX_HOSTS && others.add(name))
                     .toList();
-            receipts.put(sender, receipt.toBuilder().setOthers(Wire.lines(news)).build());
+            receipts.put(
+                    sender,
+                    Receipt.newBuilder()
+                            .setRefusal(Problem.printable(Report.clipped(receipt.getRefusal(), Report.MAX_TEXT)))
+                            .setSuperseded(receipt.getSuperseded())
+                            .setNumber(receipt.getNumber())
+                            .setKeys(Wire.lines(Wire.fingerprints(receipt.getKeys())))
+                            .setAcceptsKeys(receipt.getAcceptsKeys())
+                            .setBox(
+                                    receipt.getBox().size() == KeyBox.PUBLIC_BYTES
+                                            ? receipt.getBox()
+                                            : ByteString.EMPTY)
+                            .setOthers(Wire.lines(news))
+                            .build());
         }
 
         void tick() {
@@ -172,10 +190,11 @@ public final class Orders {
         /** The host's agent may have restarted. */
         private void transmit(Letter letter) {
             long boot = hosts.find(letter.to.name())
+                    .filter(host -> host.node().key().equals(letter.to.node().key()))
                     .map(Host::boot)
                     .filter(run -> run != 0)
                     .orElse(letter.to.boot());
-            link.send(boot, FrameType.ORDER, letter.frame);
+            link.send(boot, FrameType.ORDER, letter.order.toByteArray());
             letter.sent++;
             letter.dueAt = link.now() + REPEAT.toNanos();
             queue.add(letter);

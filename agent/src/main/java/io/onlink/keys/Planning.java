@@ -4,8 +4,6 @@ import io.onlink.mesh.NodeName;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
-import io.onlink.status.Problem;
-import io.onlink.status.Report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,10 +48,13 @@ final class Planning {
                 .refused()
                 .forEach(host -> excluded.put(host.name(), host.obstacle().orElseThrow()));
         asked.forEach(host -> excluded.remove(host.name()));
-        Signed order = parts.orders()
-                .sign(Order.newBuilder()
-                        .setRecipients(Wire.hash(asked.stream().map(Host::name).toList()))
-                        .setLeftBehind(Wire.lines(leftBehind().keySet())));
+        Order.Builder question = Order.newBuilder();
+        // The lists can be long, and a refusal does not need them.
+        if (obstacles.isEmpty() || options.force()) {
+            question.setRecipients(Wire.hash(asked.stream().map(Host::name).toList()))
+                    .setLeftBehind(Wire.lines(leftBehind().keySet()));
+        }
+        Signed order = parts.orders().sign(question);
         parts.orders().send(asked, host -> order, PATIENCE, receipts -> decide(asked, receipts));
     }
 
@@ -104,8 +105,7 @@ final class Planning {
         Receipt receipt = receipts.get(host.name());
         return receipt == null
                 ? Optional.of(NO_ANSWER)
-                : Optional.of(Problem.printable(Report.clipped(receipt.getRefusal(), Report.MAX_TEXT)))
-                        .filter(text -> !text.isEmpty());
+                : Optional.of(receipt.getRefusal()).filter(text -> !text.isEmpty());
     }
 
     /** The hosts that others know, and that the rotation does not. */

@@ -27,6 +27,7 @@ public final class Exclusions {
     private OptionalLong removedAt = OptionalLong.empty();
     private final Set<NodeName> forgotten = new HashSet<>();
     private boolean news;
+    private volatile List<Advertisement> heard = List.of();
 
     /** {@code store} keeps the removals for the next run, without waiting. */
     public Exclusions(List<Removal> stored, Consumer<List<Removal>> store) {
@@ -65,6 +66,15 @@ public final class Exclusions {
 
     public boolean isRemoved(Advertisement claim) {
         return byName.containsKey(claim.name()) && isRemoved(KnownNode.of(claim, 0));
+    }
+
+    /** The removed runs that gossip still hears. */
+    public List<Advertisement> heard() {
+        return heard;
+    }
+
+    public void heard(List<Advertisement> runs) {
+        heard = List.copyOf(runs);
     }
 
     /** Whether a removal has just arrived. */

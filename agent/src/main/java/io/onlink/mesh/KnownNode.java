@@ -1,6 +1,7 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
+import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKey;
 import java.util.Optional;
 
@@ -8,33 +9,38 @@ import java.util.Optional;
  * What identifies a host from one run to the next.
  *
  * @param key empty for an agent without node keys
- * @param grant {@link io.onlink.mesh.grant.GrantToken#id}, or {@link #NONE}
  * @param since when the host that has this record first saw that key, in seconds since 1970; for display only
  */
-public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, String grant, long since) {
+public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Granted grant, long since) {
     /** In place of a missing word. */
     public static final String NONE = "-";
 
+    /** The kind of a host's grant. The names are part of the files and the wire format. */
+    public enum Granted {
+        NO,
+        ANY_KEY,
+        OWN_KEY;
+
+        public static Granted of(GrantToken grant) {
+            return grant.isNone() ? NO : grant.namesKey() ? OWN_KEY : ANY_KEY;
+        }
+    }
+
     public static KnownNode of(Advertisement claim, long since) {
-        return new KnownNode(
-                claim.name(),
-                claim.nodeIp(),
-                claim.key(),
-                claim.grant().isNone() ? NONE : claim.grant().id(),
-                since);
+        return new KnownNode(claim.name(), claim.nodeIp(), claim.key(), Granted.of(claim.grant()), since);
     }
 
     /** The opposite of {@link #toString}; throws {@link IllegalArgumentException}. */
     public static KnownNode parse(String line) {
         String[] words = line.split(" ", 6);
-        if (words.length != 5 || words[3].length() > 32 || !words[3].chars().allMatch(c -> c > ' ' && c < 0x7f)) {
+        if (words.length != 5) {
             throw new IllegalArgumentException("a line does not describe a host");
         }
         return new KnownNode(
                 new NodeName(words[0]),
                 Ipv4.parse(words[1]),
                 words[2].equals(NONE) ? Optional.empty() : Optional.of(NodeKey.parse(words[2])),
-                words[3].equals(NONE) ? NONE : words[3],
+                Granted.valueOf(words[3]),
                 Long.parseLong(words[4]));
     }
 

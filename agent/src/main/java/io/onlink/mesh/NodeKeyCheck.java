@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -53,6 +54,8 @@ public final class NodeKeyCheck {
 
     private record Doubt(long since, long askAt) {}
 
+    private record Question(Advertisement claim, Advertisement known, Doubt doubt) {}
+
     /** {@code confirm} is {@code Membership.confirm}. */
     public NodeKeyCheck(
             MemberTable members,
@@ -77,6 +80,9 @@ public final class NodeKeyCheck {
         kept = kept.filter(any -> now - keptUntil < 0);
         Pass pass = new Pass(heard, confirmed, now);
         heard.alive().forEach(pass::judge);
+        pass.addPreferred();
+        pass.ask();
+        exclusions.heard(pass.removed);
         // The run before a confirmed one may have a higher generation.
         for (Advertisement winner : pass.winners) {
             pass.alive.removeIf(run -> run.nodeIp().equals(winner.nodeIp()) && run.boot() != winner.boot());
@@ -133,6 +139,12 @@ public final class NodeKeyCheck {
     private final class Pass {
         final List<Advertisement> alive = new ArrayList<>();
         final List<Advertisement> winners = new ArrayList<>();
+
+        /** Known claims beside which a weaker one has passed. */
+        final Set<Advertisement> preferred = new HashSet<>();
+
+        final List<Advertisement> removed = new ArrayList<>();
+        final List<Question> questions = new ArrayList<>();
         final Map<Long, Doubt> doubted = new HashMap<>();
         final Map<Advertisement, Boolean> checked = new IdentityHashMap<>();
         final List<Rejection> rejected = new ArrayList<>();
@@ -147,7 +159,6 @@ public final class NodeKeyCheck {
         private @Nullable Map<Ipv4, Advertisement> byAddress;
         private @Nullable Set<Long> runs;
         private int verifications;
-        private int questions;
 
         Pass(MembershipSnapshot heard, Collection<Advertisement> confirmed, long now) {
             this.heard = heard;
@@ -161,6 +172,7 @@ public final class NodeKeyCheck {
                 alive.add(claim);
                 return;
             } else if (exclusions.isRemoved(claim)) {
+                removed.add(claim);
                 return;
             }
             undecided |= known == null && !newNames.add(claim.name());
@@ -170,6 +182,27 @@ public final class NodeKeyCheck {
                     && hasName(claim, known)
                     && (!isLeftOut(claim) || isConfirmed(claim, claim, ""))) {
                 alive.add(claim);
+            }
+        }
+
+        /** A member can overwrite the record of a known run, and must not get the weaker claim into the table that way. */
+        void addPreferred() {
+            if (!preferred.isEmpty()) {
+                Set<List<?>> passed = alive.stream()
+                        .map(run -> List.of(run.name(), run.boot(), run.key()))
+                        .collect(Collectors.toSet());
+                preferred.stream()
+                        .filter(known -> !passed.contains(List.of(known.name(), known.boot(), known.key())))
+                        .forEach(alive::add);
+            }
+        }
+
+        /** Those that have waited longest go first. */
+        void ask() {
+            questions.sort(Comparator.comparingLong(question -> question.doubt.askAt - now));
+            for (Question question : questions.subList(0, Math.min(questions.size(), MAX_QUESTIONS))) {
+                confirm.accept(question.claim, question.known);
+                doubted.put(question.claim.boot(), new Doubt(question.doubt.since, now + RETRY.toNanos()));
             }
         }
 
@@ -196,8 +229,11 @@ public final class NodeKeyCheck {
                     && claim.key().equals(known.key())
                     && claim.boot() != known.boot()
                     && !claim.supersedes(known);
-            if (formerRun && (isHeard(known) || heard.provesLeave(known))) {
+            if (formerRun && (isHeard(known) || heard.provesLeave(known)) && isSigned(claim)) {
                 // The table prefers the later run, and has to know this one if that leaves.
+                if (isHeard(known)) {
+                    preferred.add(known);
+                }
                 return true;
             } else if (sameName && rules.namesKey(known) && !rules.namesKey(claim)) {
                 doubt(
@@ -234,6 +270,7 @@ public final class NodeKeyCheck {
                     && !known.subnets().isEmpty()) {
                 // It is reported as a duplicate name, and cannot win.
                 alive.add(claim.withoutRights());
+                preferred.add(known);
             } else if (claim.key().equals(known.key()) && isSigned(claim)) {
                 return isConfirmed(claim, known, reason);
             } else {
@@ -250,9 +287,8 @@ public final class NodeKeyCheck {
                 return true;
             }
             Doubt doubt = doubt(claim, known.equals(claim) ? null : known, reason);
-            if (now - doubt.askAt >= 0 && questions++ < MAX_QUESTIONS) {
-                confirm.accept(claim, known);
-                doubted.put(claim.boot(), new Doubt(doubt.since, now + RETRY.toNanos()));
+            if (now - doubt.askAt >= 0) {
+                questions.add(new Question(claim, known, doubt));
             }
             return false;
         }

@@ -25,20 +25,21 @@ public record Removal(KnownNode node, String approval) {
         return "remove " + node;
     }
 
-    /** Whether a claim is that host's: it has its name, and its key or its grant. The node IP stands in for a missing key. */
+    /**
+     * Whether a claim is that host's: it has its name and its key. The node IP stands in for a missing key. If the host had a grant, the
+     * name also needs a grant that names a new key.
+     */
     public boolean covers(KnownNode other) {
         Optional<?> key = node.key();
         return node.name().equals(other.name())
                 && ((key.equals(other.key())
                                 && (key.isPresent() || node.nodeIp().equals(other.nodeIp())))
-                        || (!node.grant().equals(KnownNode.NONE) && node.grant().equals(other.grant())));
+                        || (node.grant() != KnownNode.Granted.NO && other.grant() == KnownNode.Granted.ANY_KEY));
     }
 
     /** Whether both cover the same claims. */
     public boolean isSameAs(Removal other) {
-        return covers(other.node)
-                && node.key().equals(other.node.key())
-                && node.grant().equals(other.node.grant());
+        return covers(other.node) && node.key().equals(other.node.key()) && node.grant() == other.node.grant();
     }
 
     /** One line of ASCII. */

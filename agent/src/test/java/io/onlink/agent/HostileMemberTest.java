@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,6 +147,10 @@ class HostileMemberTest {
                 .collect(Collectors.joining(", "));
     }
 
+    private Advertisement overwritten() {
+        return claim("zz 172.16.165.9 @9", b.boot(), 1, GrantToken.NONE);
+    }
+
     private void lie(String how) throws InterruptedException {
         String fewer = AT_B + "10.42.2.0/24 @5";
         switch (how) {
@@ -159,6 +164,9 @@ class HostileMemberTest {
             case "the name at another address" -> hear(b, ofM("b 172.16.165.1 10.42.2.0/24 @2"));
             case "the name at another address, while b is muted" -> hear(ofM("b 172.16.165.1 10.42.2.0/24 @2"));
             case "the node IP, while b's agent is down" -> hear(ofM("m 172.16.165.2 10.42.9.0/24 @9"));
+            case "an earlier run, and another name in b's record" -> hear(overwritten(), ofB(fewer, 1, 9));
+            case "the name, and another name in b's record" ->
+                hear(overwritten(), ofM("b 172.16.165.1 10.42.2.0/24 @2"));
             case "a leave" ->
                 a.events.gossip(new MembershipSnapshot(
                         List.of(), Set.of(b.boot()), List.of(), true, Map.of(b.boot(), "00".repeat(16))));
@@ -181,6 +189,8 @@ class HostileMemberTest {
             the name at another address                   | NODE_KEYS
             the name at another address, while b is muted | NODE_KEYS
             the node IP, while b's agent is down          | NODE_KEYS
+            an earlier run, and another name in b's record | NODE_KEYS
+            the name, and another name in b's record      | NODE_KEYS
             a leave                                       | NODE_KEYS
             an older claim to the subnet                  | GRANTS
             an invented member                            | GRANTS
@@ -205,6 +215,27 @@ class HostileMemberTest {
         confirm(posing);
         pass(30);
 
+        assertThat(routes()).isEqualTo(ROUTES);
+    }
+
+    @Test
+    void falseClaimsDoNotKeepATrueOneWaiting() throws InterruptedException {
+        start(Mesh.NODE_KEYS);
+        Advertisement[] all = IntStream.range(0, 100)
+                .mapToObj(i -> claim(B, 1000 + i, 1, grantOfB))
+                .toArray(Advertisement[]::new);
+        hear(all);
+        pass(6);
+        assertThat(a.toConfirm).contains(all);
+    }
+
+    @Test
+    void removedNameReturnsOnlyWithAGrantForANewKey() throws InterruptedException {
+        start(Mesh.GRANTS_WITH_KEYS);
+        a.exclusions.add(new Removal(KnownNode.of(b, 0), KnownNode.NONE), 0);
+        hear(signed(claim(B, 77, 1, grant(Optional.empty())), keyOfM, keyOfM, 0));
+        assertThat(routes()).isEmpty();
+        hear(signed(claim(B, 79, 1, grant(Optional.of(keyOfM.key().fingerprint()))), keyOfM, keyOfM, 0));
         assertThat(routes()).isEqualTo(ROUTES);
     }
 

@@ -152,6 +152,18 @@ class CoordinatorTest {
     }
 
     @Test
+    void hostThatWasOffLearnsOfItsRemoval() {
+        host('c').running = false;
+        host('a').remove(host('c'), Coordinator.Then.KEEP);
+        assertThat(printed()).contains("Removed c");
+        host('c').start();
+        mesh.run(Duration.ofSeconds(15));
+        host('a').job((host, out) -> host.list(false, out));
+        assertThat(printed()).containsPattern("\nc .* it was removed");
+        assertThat(host('c').hasRemoved(host('c'))).isTrue();
+    }
+
+    @Test
     void withoutTheSettingTheStepsAreNamed() {
         host('a').acceptsKeys = false;
         host('a').start();
@@ -185,7 +197,7 @@ class CoordinatorTest {
         mesh = new ModelMesh(1, 3, Optional.of(Grants.of("ours").authority()));
         String ballot =
                 new Ballot(1, host('c').keys.key(), mesh.firstKey.fingerprints().get(0)).toString();
-        String removal = "a 172.16.0.1 " + host('a').keys.key() + " - 0";
+        String removal = "a 172.16.0.1 " + host('a').keys.key() + " NO 0";
         for (Order.Builder order : List.of(
                 Order.newBuilder()
                         .setStep(Order.Step.PROMISE)

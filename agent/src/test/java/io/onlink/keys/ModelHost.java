@@ -130,6 +130,11 @@ final class ModelHost implements KeyStore, Recipient.Listener {
                     .filter(other -> !other.equals(this) && other.running && other.side == side && understands(other))
                     .map(other -> other.claim)
                     .toList();
+            parts.hosts()
+                    .exclusions
+                    .heard(heard.stream()
+                            .filter(parts.hosts().exclusions::isRemoved)
+                            .toList());
             coordinator.spread(parts.hosts().update(heard, Set.of(), heard, seconds()), heard.size());
         }
     }

@@ -1,9 +1,7 @@
 package io.onlink.mesh.grant;
 
-import io.onlink.mesh.key.Sha256;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -79,10 +77,16 @@ public record GrantToken(String base64) {
         return Arrays.copyOf(bytes, GrantCodec.ipv6Offset(bytes));
     }
 
-    /** Identifies the grant: 32 hexadecimal digits of the SHA-256 of its first part without the signature. */
-    public String id() {
+    /** Whether it says that it names a node key. Does not verify it. */
+    public boolean namesKey() {
         byte[] first = ipv4Part();
-        return HexFormat.of().formatHex(Sha256.of(Arrays.copyOf(first, Math.max(0, first.length - SIGNATURE))), 0, 16);
+        try {
+            return GrantCodec.decode(Arrays.copyOf(first, Math.max(0, first.length - SIGNATURE)))
+                    .nodeKey()
+                    .isPresent();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     /** The remaining bytes; an empty array if the grant has no IPv6 subnets. */
