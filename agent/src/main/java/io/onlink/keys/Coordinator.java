@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -159,7 +159,7 @@ public final class Coordinator {
     }
 
     private static void report(NodeName name, List<Host> others, Map<NodeName, Receipt> receipts, Transcript out) {
-        SortedMap<NodeName, String> missed = new TreeMap<>();
+        NavigableMap<NodeName, String> missed = new TreeMap<>();
         others.forEach(host -> host.obstacle()
                 .or(() -> Planning.refusal(receipts, host))
                 .ifPresent(reason -> missed.put(host.name(), reason)));

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -28,9 +28,9 @@ final class Planning {
     private final Transcript out;
 
     /** Hosts that stop the rotation unless it is forced, and those that do not. */
-    private final SortedMap<NodeName, String> obstacles = new TreeMap<>();
+    private final NavigableMap<NodeName, String> obstacles = new TreeMap<>();
 
-    private final SortedMap<NodeName, String> excluded = new TreeMap<>();
+    private final NavigableMap<NodeName, String> excluded = new TreeMap<>();
 
     Planning(Coordinator.Parts parts, Plan.Options options, Transcript out) {
         this.parts = parts;
@@ -58,8 +58,8 @@ final class Planning {
         parts.orders().send(asked, host -> order, PATIENCE, receipts -> decide(asked, receipts));
     }
 
-    private SortedMap<NodeName, String> leftBehind() {
-        SortedMap<NodeName, String> all = new TreeMap<>(excluded);
+    private NavigableMap<NodeName, String> leftBehind() {
+        NavigableMap<NodeName, String> all = new TreeMap<>(excluded);
         all.putAll(obstacles);
         return all;
     }
@@ -109,9 +109,9 @@ final class Planning {
     }
 
     /** The hosts that others know, and that the rotation does not. */
-    static SortedMap<NodeName, String> strangers(
+    static NavigableMap<NodeName, String> strangers(
             Map<NodeName, Receipt> receipts, List<Host> recipients, Collection<NodeName> leftBehind) {
-        SortedMap<NodeName, String> found = new TreeMap<>();
+        NavigableMap<NodeName, String> found = new TreeMap<>();
         receipts.forEach((witness, receipt) -> Wire.names(receipt.getOthers())
                 .forEach(name ->
                         found.put(name, witness + " knows it, but it was not known here when the command began")));

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -33,7 +33,7 @@ final class Rotation {
     private final Key key;
     private final Transcript out;
     private final List<Host> recipients;
-    private final SortedMap<NodeName, String> leftBehind;
+    private final NavigableMap<NodeName, String> leftBehind;
 
     Rotation(Coordinator.Parts parts, Plan plan, String approval, Key key, Transcript out) {
         this.parts = parts;
@@ -99,7 +99,7 @@ final class Rotation {
 
     private void taken(Step step, Map<NodeName, Receipt> receipts) {
         NodeName self = parts.self().name();
-        SortedMap<NodeName, String> failed = new TreeMap<>();
+        NavigableMap<NodeName, String> failed = new TreeMap<>();
         recipients.forEach(
                 host -> Planning.refusal(receipts, host).ifPresent(reason -> failed.put(host.name(), reason)));
         if (receipts.values().stream().anyMatch(Receipt::getSuperseded)) {
@@ -113,7 +113,7 @@ final class Rotation {
             finish(failed);
             return;
         }
-        SortedMap<NodeName, String> strangers = Planning.strangers(receipts, recipients, leftBehind.keySet());
+        NavigableMap<NodeName, String> strangers = Planning.strangers(receipts, recipients, leftBehind.keySet());
         boolean stops = !plan.options().force()
                 && !(failed.isEmpty() && (strangers.isEmpty() || plan.options().removal()));
         failed.putAll(strangers);

@@ -46,7 +46,7 @@ public final class NodeKeyCheck {
     /** By boot id. */
     private Map<Long, Doubt> doubts = Map.of();
 
-    private Map<Advertisement, Boolean> signatures = new IdentityHashMap<>();
+    private IdentityHashMap<Advertisement, Boolean> signatures = new IdentityHashMap<>();
     private Optional<Set<NodeName>> kept = Optional.empty();
     private long keptUntil;
     private OptionalLong dueAt = OptionalLong.empty();
@@ -146,7 +146,7 @@ public final class NodeKeyCheck {
         final List<Advertisement> removed = new ArrayList<>();
         final List<Question> questions = new ArrayList<>();
         final Map<Long, Doubt> doubted = new HashMap<>();
-        final Map<Advertisement, Boolean> checked = new IdentityHashMap<>();
+        final IdentityHashMap<Advertisement, Boolean> checked = new IdentityHashMap<>();
         final List<Rejection> rejected = new ArrayList<>();
 
         /** Whether several claims have the same new name. The table then chooses one, and the others have to be judged by it. */
