@@ -12,6 +12,7 @@ import io.onlink.control.ControlApi;
 import io.onlink.control.LoopWatchdog;
 import io.onlink.control.MeshApi;
 import io.onlink.control.MeshWide;
+import io.onlink.gossip.AdvertisementCodec;
 import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
@@ -262,6 +263,10 @@ public final class Daemon implements ControlApi.Agent {
         Node node = startup.node(version.version(), subnets, traffic.watching(startup.kernel()), routing);
         startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
         node.observe(startup.kernel().dump());
+        if (node.self().grant().namesKey() && !AdvertisementCodec.hasRoomForSignature(node.self())) {
+            throw StartupException.config(
+                    "grant: it names a node key, but with so many subnets this host's claim has no room for a signature; sign one with fewer prefixes, or without --node-key");
+        }
         return new Prepared(node, routing, traffic);
     }
 

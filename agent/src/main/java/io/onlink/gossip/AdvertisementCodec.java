@@ -25,6 +25,9 @@ public final class AdvertisementCodec {
     /** Maximum length in bytes. The limits on subnets and grants keep every claim below it. */
     public static final int MAX_BYTES = 1024;
 
+    /** The most bytes that a run adds to its first advertisement, without LANs. */
+    private static final int GROWTH = 32;
+
     private AdvertisementCodec() {}
 
     /** Returns at most {@value #MAX_BYTES} bytes. */
@@ -77,7 +80,7 @@ public final class AdvertisementCodec {
 
     /** Appends the signature to an encoded advertisement, if there is room for it. */
     public static byte[] sign(byte[] encoded, NodeKeyPair keys) {
-        if (!hasRoomForSignature(encoded)) {
+        if (encoded.length + Identity.SIGNATURE_FIELD > MAX_BYTES) {
             return encoded;
         }
         return ByteString.copyFrom(encoded)
@@ -88,8 +91,9 @@ public final class AdvertisementCodec {
                 .toByteArray();
     }
 
-    public static boolean hasRoomForSignature(byte[] encoded) {
-        return encoded.length + Identity.SIGNATURE_FIELD <= MAX_BYTES;
+    /** Whether the first advertisement of a run can be signed, also when its numbers have grown. */
+    public static boolean hasRoomForSignature(Advertisement first) {
+        return encode(first).length + GROWTH + Identity.SIGNATURE_FIELD <= MAX_BYTES;
     }
 
     private static io.onlink.proto.v1.Prefix.Builder prefix(Prefix prefix) {

@@ -1,12 +1,12 @@
 package io.onlink.mesh.grant;
 
+import io.onlink.mesh.key.NodeKey;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.PublicKey;
-import java.security.Signature;
-import java.security.SignatureException;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -115,17 +115,15 @@ public final class Authority {
 
     private boolean isSigned(PublicKey key, byte[] purpose, byte[] body, byte[] signature) {
         verifications++;
-        try {
-            Signature verifier = Signature.getInstance(AuthorityKey.ALGORITHM);
-            verifier.initVerify(key);
-            verifier.update(purpose);
-            verifier.update(body);
-            return verifier.verify(signature);
-        } catch (SignatureException e) {
-            return false; // the signature is malformed
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no Ed25519", e);
-        }
+        // The key is the end of its SubjectPublicKeyInfo (RFC 8410 section 4).
+        byte[] info = key.getEncoded();
+        return new NodeKey(Arrays.copyOfRange(info, info.length - NodeKey.BYTES, info.length))
+                .hasSigned(
+                        ByteBuffer.allocate(purpose.length + body.length)
+                                .put(purpose)
+                                .put(body)
+                                .array(),
+                        signature);
     }
 
     /** The number of signatures verified so far, for tests of the cache. */

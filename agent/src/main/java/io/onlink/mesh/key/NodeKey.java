@@ -43,7 +43,11 @@ public final class NodeKey {
 
     /** Whether the signature is this key's. Accepts any bytes. */
     public boolean hasSigned(Purpose purpose, byte[] message, byte[] signature) {
-        byte[] signed = purpose.before(message);
+        return hasSigned(purpose.before(message), signature);
+    }
+
+    /** The same for a message that begins with a purpose of its own, as those of an authority. */
+    public boolean hasSigned(byte[] signed, byte[] signature) {
         return signature.length == SIGNATURE && Ed25519.verify(signature, 0, bytes, 0, signed, 0, signed.length);
     }
 
