@@ -67,7 +67,7 @@ final class JoinCommand {
                             out.println("other hosts reach " + lan + " once they have it in the setting accept-lans"));
         } else if (relation == JoinKeys.Relation.FORMER) {
             config = settings.existing();
-            comeBack(keys);
+            comeBack(keys, settings);
         } else if (relation == JoinKeys.Relation.MEMBER
                 || (config.insecure() && settings.existing().insecure())) {
             config = settings.existing();
@@ -157,7 +157,11 @@ final class JoinCommand {
     }
 
     /** An agent that runs reads its keys and its grant again. */
-    private void comeBack(JoinKeys keys) throws StartupException {
+    private void comeBack(JoinKeys keys, HostSettings settings) throws StartupException {
+        if (Service.reads(settings.file()) && Service.state("ActiveState").matches("activ.*")) {
+            // Otherwise the new key file would restart it while this command waits for it.
+            var unused = Programs.run("systemctl", "stop", "onlink-key.path", Service.NAME);
+        }
         keys.replace(out);
         try {
             var unused =
