@@ -17,6 +17,13 @@ seed: seed.example.net
 # This node's name, unique in the mesh: 1 to 63 characters of A-Z a-z 0-9 . _ -.
 #node-name: a  # default: the host name
 
+# The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP.
+#public-ip: none
+
+# A name for this host's private network. Hosts with the same name ignore each other's public-ip. Up to 15
+# characters of A-Z a-z 0-9 . _ -.
+#private-network: none
+
 # An existing network on a link of this host that it offers to the mesh; at most 8. Of several hosts that
 # offer it, the one that joined first and has its link is the gateway.
 #lan: [none]

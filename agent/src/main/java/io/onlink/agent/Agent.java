@@ -24,6 +24,7 @@ import io.onlink.route.Link;
 import io.onlink.route.ReconcileResult;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -503,7 +504,8 @@ public final class Agent {
         }
         Advertisement self = claim.now();
         Set<NodeName> lost = members.lost().keySet();
-        viewHash = () -> ViewHash.of(self, now, lost);
+        Collection<Advertisement> claims = settings.site().network().isEmpty() ? List.of() : members.peers();
+        viewHash = () -> ViewHash.of(self, now, lost, claims);
         view = now;
     }
 

@@ -9,6 +9,7 @@ import io.onlink.mesh.Attachment;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Site;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.route.Dump;
@@ -35,6 +36,7 @@ import java.util.Set;
  * @param version shown to other nodes
  * @param features advertised to other nodes, besides those of the carriers
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not
+ * @param site as in {@link Attachment}
  * @param nodeKey empty only in tests of agents without one
  * @param cluster as in {@link Attachment}
  */
@@ -59,6 +61,7 @@ public record NodeSettings(
         Set<Feature> features,
         int httpPort,
         int cluster,
+        Site site,
         Optional<NodeKeyPair> nodeKey) {
     /**
      * What this node tells about its links. IPv4 needs no MTU: its probes find a smaller one at the peer. Those of IPv6 do not,
@@ -70,6 +73,6 @@ public record NodeSettings(
                 .map(Link::mtu)
                 .orElse(0);
         return new Attachment(
-                lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535), httpPort, cluster);
+                lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535), httpPort, cluster, site);
     }
 }

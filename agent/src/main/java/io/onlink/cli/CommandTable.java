@@ -38,6 +38,8 @@ final class CommandTable {
 
     static final Option NEW_NAME = optional("--node-name", "NAME", "The node-name of the new host.");
     static final Option NEW_IP = optional("--node-ip", "ADDRESS", "The node-ip of the new host.");
+    static final Option NEW_PUBLIC_IP =
+            optional("--public-ip", "ADDRESS", "The public-ip of the new host. Only a grant needs it.");
     static final Option NEW_SUBNET = optional("--subnet", "PREFIX", "The subnet of the new host." + Option.REPEATABLE);
     static final Option NEW_LAN = optional("--lan", "PREFIX", "A LAN that the new host offers." + Option.REPEATABLE);
     static final Option SIGNER = optional("--authority", "DIR", "Add a grant, signed with the key in this directory.");
@@ -59,13 +61,14 @@ final class CommandTable {
     private static final List<Option> ALL = settings(Setting.values());
     private static final List<Option> PLACE = settings(Setting.RUN_DIR, Setting.CONFIG);
     private static final List<Option> PAGE = with(PLACE, JSON, FORMAT);
-    private static final List<Option> INVITE = with(PLACE, NEW_NAME, NEW_IP, NEW_SUBNET, NEW_LAN, SIGNER);
+    private static final List<Option> INVITE =
+            with(PLACE, NEW_NAME, NEW_IP, NEW_PUBLIC_IP, NEW_SUBNET, NEW_LAN, SIGNER);
     private static final List<Option> CLEANUP =
             settings(Setting.STATE_DIR, Setting.TUNNEL, Setting.RUN_DIR, Setting.CONFIG);
 
     // init and join accept all settings. Help lists those that differ from host to host.
     private static final List<Option> INIT = with(
-            settings(Setting.NODE_NAME, Setting.LAN, Setting.ACCEPT_LANS, Setting.CONFIG),
+            settings(Setting.NODE_NAME, Setting.PUBLIC_IP, Setting.LAN, Setting.ACCEPT_LANS, Setting.CONFIG),
             OPEN_FIREWALL,
             METRICS,
             Option.of(Setting.MASQUERADE, "Default: true."),
@@ -75,7 +78,7 @@ final class CommandTable {
             Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
             Option.of(Setting.BRIDGE, "Default: " + InitCommand.BRIDGE + "."));
     private static final List<Option> JOIN = with(
-            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.LAN, Setting.CONFIG),
+            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.PUBLIC_IP, Setting.LAN, Setting.CONFIG),
             OPEN_FIREWALL,
             METRICS,
             Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),

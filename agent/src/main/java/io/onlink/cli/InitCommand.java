@@ -44,7 +44,12 @@ final class InitCommand {
         out.println("    "
                 + ssh.replace(
                         "%s",
-                        config.nodeIp().or(own::outward).map(Ipv4::toString).orElse("THIS-HOST")) + "invite | "
+                        config.publicIp()
+                                .or(config::nodeIp)
+                                .or(own::outward)
+                                .map(Ipv4::toString)
+                                .orElse("THIS-HOST"))
+                + "invite | "
                 + ssh.replace("%s", "NEW-HOST") + "join"
                 + (call.has(CommandTable.OPEN_FIREWALL) ? " --open-firewall" : ""));
         return call.written(0);
@@ -77,6 +82,8 @@ final class InitCommand {
         }
         host.addDefaults();
         settings.add(Setting.BRIDGE, BRIDGE);
+        var unused = settings.check();
+        host.nameNetwork();
         Config config = settings.check();
         checkOverlay(config, used);
         if (!settings.has(Setting.ENCRYPT)

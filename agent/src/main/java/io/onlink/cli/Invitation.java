@@ -46,15 +46,17 @@ record Invitation(List<String> settings, Map<Setting, String> files, Extras extr
      * A part before the invitation proper, where version 0.2.0 ignores it.
      *
      * @param retired the fingerprints of the mesh's earlier keys
+     * @param witnesses members that tell the new host whether it is behind NAT, as {@code ADDRESS:PORT}
      * @param nodeKey for the new host
      * @param grant the content of a grant file that names this key, or empty
      */
-    record Extras(List<String> retired, Optional<NodeKeyPair> nodeKey, String grant) {
-        static final Extras NONE = new Extras(List.of(), Optional.empty(), "");
+    record Extras(List<String> retired, List<String> witnesses, Optional<NodeKeyPair> nodeKey, String grant) {
+        static final Extras NONE = new Extras(List.of(), List.of(), Optional.empty(), "");
 
         private String text() {
             StringBuilder text = new StringBuilder(EXTRAS);
             retired.forEach(key -> text.append(",retired=").append(key));
+            witnesses.forEach(member -> text.append(",ask=").append(member));
             nodeKey.ifPresent(key -> text.append(",node-key=")
                     .append(key.text())
                     .append(",grant=")
@@ -72,6 +74,7 @@ record Invitation(List<String> settings, Map<Setting, String> files, Extras extr
             }
             return new Extras(
                     values(text, "retired=").toList(),
+                    values(text, "ask=").toList(),
                     values(text, "node-key=").map(NodeKeyPair::parse).findFirst(),
                     values(text, "grant=")
                             .map(grant -> grant + "\n")

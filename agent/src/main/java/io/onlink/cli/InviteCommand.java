@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -33,6 +34,7 @@ final class InviteCommand {
         Map<Setting, String> host = new EnumMap<>(Setting.class);
         host.put(Setting.NODE_NAME, call.value(CommandTable.NEW_NAME, ""));
         host.put(Setting.NODE_IP, call.value(CommandTable.NEW_IP, ""));
+        host.put(Setting.PUBLIC_IP, call.value(CommandTable.NEW_PUBLIC_IP, ""));
         host.put(
                 Setting.SUBNET,
                 String.join(" ", call.values(CommandTable.NEW_SUBNET)).strip().replaceAll("[\\s,]+", ","));
@@ -44,10 +46,12 @@ final class InviteCommand {
         List<String> settings = new ArrayList<>();
         Map<Setting, String> files = new EnumMap<>(Setting.class);
         List<String> retired = List.of();
-        for (String line : askForMesh(call).lines().toList()) {
+        String mesh = askForMesh(call);
+        Inviter inviter = Inviter.ask(call);
+        for (String line : mesh.lines().toList()) {
             Optional<Setting> file = Invitation.file(line);
             if (file.equals(Optional.of(Setting.KEY_FILE))) {
-                HostKeys keys = HostKeys.read(Path.of(line.substring(line.indexOf('=') + 1)), stateDir(call));
+                HostKeys keys = HostKeys.read(Path.of(line.substring(line.indexOf('=') + 1)), inviter.stateDir);
                 files.put(Setting.KEY_FILE, keys.current().text());
                 // A terminal takes lines of 4,095 characters.
                 retired = keys.retired()
@@ -60,11 +64,12 @@ final class InviteCommand {
                 settings.add(line);
             }
         }
-        Invitation.Extras extras = new Invitation.Extras(retired, Optional.empty(), "");
+        Invitation.Extras extras = new Invitation.Extras(retired, inviter.witnesses, Optional.empty(), "");
         if (!authority.isEmpty()) {
             NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
             extras = new Invitation.Extras(
                     retired,
+                    inviter.witnesses,
                     Optional.of(key),
                     grant(
                             Path.of(authority),
@@ -101,12 +106,19 @@ final class InviteCommand {
         return reply.body();
     }
 
-    /** An agent of version 0.2.0 has no such page, and no keys there. */
-    private static Path stateDir(Invocation call) throws ConfigException, StartupException {
-        ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/state-dir");
-        return reply.status() == AgentCommands.OK
-                ? Path.of(reply.body())
-                : call.location().stateDir();
+    private record Inviter(List<String> witnesses, Path stateDir) {
+        /** An agent of version 0.2.0 has no such page, and no keys in its state directory. */
+        static Inviter ask(Invocation call) throws ConfigException, StartupException {
+            ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/invite");
+            String[] parts = reply.body().split("\n", 2);
+            return reply.status() == AgentCommands.OK && parts.length == 2
+                    ? new Inviter(
+                            Stream.of(parts[0].split(" "))
+                                    .filter(one -> !one.isEmpty())
+                                    .toList(),
+                            Path.of(parts[1]))
+                    : new Inviter(List.of(), call.location().stateDir());
+        }
     }
 
     /** The new host could only say that this one does not answer. */
@@ -143,7 +155,11 @@ final class InviteCommand {
                     directory,
                     new Grant(
                             host.get(Setting.NODE_NAME),
-                            List.of(Ipv4.parse(host.get(Setting.NODE_IP))),
+                            Stream.of(Setting.NODE_IP, Setting.PUBLIC_IP)
+                                    .map(host::get)
+                                    .filter(Objects::nonNull)
+                                    .map(Ipv4::parse)
+                                    .toList(),
                             Stream.concat(
                                             subnets.stream(),
                                             InputText.values(host.getOrDefault(Setting.LAN, "")).stream())

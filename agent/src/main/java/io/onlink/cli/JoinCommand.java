@@ -2,9 +2,14 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
+import io.onlink.config.Seed;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Key;
+import io.onlink.crypto.Keyring;
+import io.onlink.gossip.MembershipException;
+import io.onlink.gossip.NatProbe;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.io.IOException;
@@ -55,6 +60,9 @@ final class JoinCommand {
             checkOverlay(config);
             checkFiles(invitation, settings);
             host.check(config);
+            checkNat(invitation, settings, config);
+            host.nameNetwork();
+            config = settings.check();
             if (relation == JoinKeys.Relation.FORMER) {
                 keys.replace(out);
             } else if (relation == JoinKeys.Relation.NEW
@@ -95,6 +103,27 @@ final class JoinCommand {
         return config.lans().stream()
                 .filter(lan -> config.acceptLans().stream().noneMatch(accepted -> accepted.contains(lan)))
                 .toList();
+    }
+
+    /** After the firewall was opened, because members connect to this host. */
+    private void checkNat(Invitation invitation, HostSettings settings, Config config) throws StartupException {
+        List<Contact> members = invitation.extras().witnesses().stream()
+                .map(Seed::parse)
+                .flatMap(seed -> seed.address().map(address -> new Contact(address, seed.port(), 0)).stream())
+                .toList();
+        if (members.isEmpty()) {
+            return;
+        }
+        Optional<String> key = invitation.content(Setting.KEY_FILE);
+        Keyring keys = key.isPresent() ? HostKeys.parse(key.get(), "the invitation") : Keyring.INSECURE;
+        try {
+            new NatCheck(NatProbe.ask(config.gossipPort(), keys, members), OwnAddresses.every(), config.gossipPort())
+                    .apply(settings, out);
+        } catch (MembershipException e) {
+            out.println("note: cannot find out whether this host is behind NAT: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Two virtual machines may have the same address on a card with NAT. */

@@ -41,6 +41,13 @@ final class NewHost {
         }
     }
 
+    /** The first host of a private network names it. */
+    void nameNetwork() {
+        settings.values(Setting.PUBLIC_IP).stream()
+                .filter(address -> !address.equals("none"))
+                .forEach(address -> settings.add(Setting.PRIVATE_NETWORK, address));
+    }
+
     /** Refuses settings that cannot work or would harm something. Then offers to open the firewall, and names what is in the way. */
     void check(Config config) throws StartupException {
         if (runs(new AgentLocation(config.runDir(), config.stateDir(), config.tunnel()))) {

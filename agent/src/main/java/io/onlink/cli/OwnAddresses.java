@@ -37,6 +37,20 @@ record OwnAddresses(List<Ipv4> all, Optional<Ipv4> outward) {
         }
     }
 
+    /** Also those on bridges and on links that are down. */
+    static List<Ipv4> every() throws StartupException {
+        try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
+            return kernel.dump().links().stream()
+                    .flatMap(Link::allAddresses)
+                    .map(Link.Address::ip)
+                    .filter(Ipv4.class::isInstance)
+                    .map(Ipv4.class::cast)
+                    .toList();
+        } catch (KernelException e) {
+            throw StartupException.of(e.errno(), e.text());
+        }
+    }
+
     /** The address of a host that has exactly one. */
     Ipv4 only() throws StartupException {
         if (all.size() != 1) {

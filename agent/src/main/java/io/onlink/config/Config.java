@@ -49,6 +49,8 @@ import java.util.OptionalInt;
 public record Config(
         String nodeName,
         Optional<Ipv4> nodeIp,
+        Optional<Ipv4> publicIp,
+        Optional<String> privateNetwork,
         List<Prefix> subnets,
         Optional<PrefixLengths> autoSubnet,
         List<Prefix> lans,

@@ -169,6 +169,8 @@ public final class ConfigReader {
         Config config = new Config(
                 values.one(Setting.NODE_NAME, ValueParser::nodeName, ""),
                 values.oneUnless("auto", Setting.NODE_IP, ValueParser::nodeIp),
+                values.oneUnless("none", Setting.PUBLIC_IP, ValueParser::nodeIp),
+                values.oneUnless("none", Setting.PRIVATE_NETWORK, ValueParser::networkName),
                 subnets.stream().map(Located::value).toList(),
                 auto
                         ? Optional.of(

@@ -153,6 +153,10 @@ final class CrossChecks {
                         subnet,
                         "contains the node IP " + ip
                                 + ", which must be outside the overlay; to offer that network, use the setting lan"));
+        config.publicIp()
+                .filter(subnet.value()::contains)
+                .ifPresent(
+                        ip -> problem(subnet, "contains the public-ip " + ip + ", which must be outside the overlay"));
         config.bind()
                 .filter(subnet.value()::contains)
                 .ifPresent(ip ->

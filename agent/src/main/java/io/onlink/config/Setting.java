@@ -21,6 +21,14 @@ public enum Setting {
             "auto takes the source address of the route to the first seed that resolves, or else of the routes to most"
                     + " peers of the previous run. A node without seeds and peers takes that of the default route. Set it"
                     + " if that is not the address at which peers reach this host."),
+    PUBLIC_IP(
+            Form.one("ADDRESS", "", "none"),
+            "The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP.",
+            "'onlink join' finds it. Set it on a first host in a cloud, if hosts outside its private network are to join."),
+    PRIVATE_NETWORK(
+            Form.one("NAME", "", "none"),
+            "A name for this host's private network. Hosts with the same name ignore each other's public-ip. Up to 15 characters of A-Z a-z 0-9 . _ -.",
+            "'onlink init' and 'onlink join' set it. It must be the same on all hosts of that network, and differ from that of any other."),
     SUBNET(
             Form.many("PREFIX", "", "none, required"),
             "The network behind this node. Every peer routes it here. 1 to 64 IPv4 prefixes, or up to 16 prefixes"

@@ -73,6 +73,13 @@ final class ValueParser {
         return text;
     }
 
+    static String networkName(String text) {
+        if (!text.matches("[A-Za-z0-9._-]{1,15}")) {
+            throw bad(text, "is not a name of 1 to 15 characters of A-Z a-z 0-9 . _ -");
+        }
+        return text;
+    }
+
     static Ipv4 nodeIp(String text) {
         if (text.indexOf(':') != text.lastIndexOf(':')) {
             throw bad(text, "is not an IPv4 address; nodes reach each other over IPv4, also if their subnets are IPv6");

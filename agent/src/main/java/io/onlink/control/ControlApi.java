@@ -16,6 +16,7 @@ import io.onlink.status.NodeStatus;
 import io.onlink.status.Problem;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.MeshKeys;
+import io.onlink.subsystem.Roster;
 import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.WorkloadPage;
 import io.onlink.subsystem.Workloads;
@@ -115,11 +116,7 @@ public final class ControlApi implements AutoCloseable {
                 Endpoint.below("/v1/explain.json/", address -> explain(address, true)),
                 Endpoint.below("/v1/network/", this::network),
                 new Endpoint("POST", "/v1/rekey", false, this::rekey),
-                new Endpoint(
-                        "GET",
-                        "/v1/state-dir",
-                        false,
-                        () -> Response.lines(200, config.stateDir().toString())),
+                new Endpoint("GET", "/v1/invite", false, this::invite),
                 new Endpoint("POST", "/v1/restart", false, () -> {
                     agent.restart();
                     return Response.text(200, "restarting");
@@ -201,6 +198,13 @@ public final class ControlApi implements AutoCloseable {
                 .map(page -> page.connect(runtime.get()))
                 .orElse(Response.text(
                         503, "this host has no subnet yet; 'onlink status' shows what the agent waits for"));
+    }
+
+    /** A line with {@link Roster#witnesses}, then the state directory. */
+    private Response invite() {
+        List<String> witnesses =
+                subsystems.find(Roster.class).map(Roster::witnesses).orElse(List.of());
+        return Response.lines(200, String.join(" ", witnesses) + "\n" + config.stateDir());
     }
 
     private Response rekey() {

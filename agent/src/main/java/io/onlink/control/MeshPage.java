@@ -55,7 +55,9 @@ public final class MeshPage {
                 .map(PeerStatus::peer)
                 .sorted(Comparator.comparing(peer -> peer.lanRoutes().isEmpty()))
                 .map(Peer::nodeIp);
-        Stream<String> members = Stream.concat(Stream.of(status.self().nodeIp()), live)
+        Stream<String> members = Stream.of(
+                        config.publicIp().stream(), Stream.of(status.self().nodeIp()), live)
+                .flatMap(addresses -> addresses)
                 .limit(MAX_SEEDS)
                 .map(address -> address + port);
         // Names and long-lived seeds outlast these members.

@@ -279,7 +279,8 @@ public final class Daemon implements ControlApi.Agent {
         GossipSockets sockets = new GossipSockets(host.node.gossipSettings());
         GossipDriver driver = resources.add(host.node.gossip(sockets, rejoinFile, router));
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
-        subsystems.add(new SeedReport(given.seeds(), nodeIp, driver::hasJoined, System::nanoTime, history));
+        subsystems.add(new SeedReport(
+                given.seeds(), given.publicIp().orElse(nodeIp), driver::hasJoined, System::nanoTime, history));
         subsystems.add(new SizeReport(driver::isFull, history));
         Roster roster =
                 subsystems.add(new Roster(host.node.self(), ListFile.dead(given.stateDir()), InstantSource.system()));

@@ -13,6 +13,7 @@ import io.onlink.gossip.RunKeys;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.Reservations;
 import io.onlink.route.Carriers;
@@ -60,7 +61,9 @@ public final class Node {
             RandomGenerator random) {
         this.settings = settings;
         this.state = state;
-        this.cachedPeers = settings.cachedPeersMaxAge().isZero() ? List.of() : cachedPeers;
+        this.cachedPeers = settings.cachedPeersMaxAge().isZero()
+                ? List.of()
+                : cachedPeers.stream().map(settings.site()::localize).toList();
         this.random = random;
         this.reconciler = new Reconciler(
                         kernel,
@@ -74,19 +77,20 @@ public final class Node {
         state.keep(generation, seniority, subnets);
         this.keys = settings.nodeKey().map(pair -> RunKeys.of(pair, random));
         Advertisement first = new Advertisement(
-                settings.name(),
-                keys.map(RunKeys::boot).orElseGet(() -> random.nextLong() | 1),
-                generation,
-                settings.links().nodeIp(),
-                settings.gossipPort(),
-                subnets,
-                seniority,
-                settings.version(),
-                settings.grant(),
-                false,
-                Reservations.NONE,
-                Stream.concat(settings.features().stream(), carriers.features().stream())
-                        .collect(Collectors.toSet()));
+                        settings.name(),
+                        keys.map(RunKeys::boot).orElseGet(() -> random.nextLong() | 1),
+                        generation,
+                        settings.links().nodeIp(),
+                        settings.gossipPort(),
+                        subnets,
+                        seniority,
+                        settings.version(),
+                        settings.grant(),
+                        false,
+                        Reservations.NONE,
+                        Stream.concat(settings.features().stream(), carriers.features().stream())
+                                .collect(Collectors.toSet()))
+                .attached(new Attachment(List.of(), 0, 0, 0, settings.site()));
         this.self = keys.map(run -> first.identified(new Identity(run.node().key(), 0, Ipv4.ANY)))
                 .orElse(first);
     }

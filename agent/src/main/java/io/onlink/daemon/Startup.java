@@ -25,6 +25,7 @@ import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
+import io.onlink.mesh.Site;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.route.Kernel;
@@ -226,6 +227,11 @@ public record Startup(
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),
                 config.kubernetes() ? ServiceAccount.POD.cluster() : 0,
+                new Site(
+                        config.privateNetwork().orElse(""),
+                        config.publicIp()
+                                .filter(ip -> !ip.equals(links.nodeIp()))
+                                .map(ip -> new Site.Nat(links.nodeIp(), ip))),
                 Optional.of(nodeKey));
         return new Node(
                 settings,

@@ -12,6 +12,7 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Site;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKey;
 import io.onlink.mesh.key.NodeKeyPair;
@@ -36,7 +37,7 @@ public final class AdvertisementCodec {
                 .setName(advertisement.name().text())
                 .setBootId(advertisement.boot())
                 .setGeneration(advertisement.generation())
-                .setNodeIp(advertisement.nodeIp().bits())
+                .setNodeIp(advertisement.publicIp().bits())
                 .setGossipPort(advertisement.gossipPort())
                 .setSeniority(advertisement.seniority())
                 .setVersion(advertisement.version())
@@ -53,6 +54,9 @@ public final class AdvertisementCodec {
         message.setMtu(advertisement.attachment().mtu())
                 .setHttpPort(advertisement.attachment().httpPort())
                 .setCluster(advertisement.attachment().cluster());
+        Site site = advertisement.attachment().site();
+        message.setPrivateNetwork(site.network());
+        site.nat().ifPresent(nat -> message.setPrivateIp(nat.privateIp().bits()));
         Reservations reservations = advertisement.reservations();
         reservations.wanted().ifPresent(subnet -> message.setWanted(prefix(subnet)));
         reservations
@@ -170,8 +174,20 @@ public final class AdvertisementCodec {
                                 .toList(),
                         message.getMtu(),
                         message.getHttpPort(),
-                        message.getCluster()),
+                        message.getCluster(),
+                        site(message)),
                 identity(message, bytes));
+    }
+
+    private static Site site(io.onlink.proto.v1.Advertisement message) {
+        if (message.getPrivateIp() == 0) {
+            return message.getPrivateNetwork().isEmpty()
+                    ? Site.NONE
+                    : new Site(message.getPrivateNetwork(), Optional.empty());
+        }
+        return new Site(
+                message.getPrivateNetwork(),
+                Optional.of(new Site.Nat(new Ipv4(message.getPrivateIp()), new Ipv4(message.getNodeIp()))));
     }
 
     private static Optional<Identity> identity(io.onlink.proto.v1.Advertisement message, byte[] bytes) {

@@ -20,6 +20,7 @@ import io.atomix.cluster.protocol.GroupMembershipProtocolConfig;
 import io.atomix.utils.Version;
 import io.atomix.utils.event.AbstractListenerManager;
 import io.onlink.gossip.swim.Contact;
+import io.onlink.mesh.Advertisement;
 import io.onlink.thread.FatalErrors;
 import java.util.Collection;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +54,10 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
     }
 
     /** Replaces the members; this node is not among them. */
-    void update(Collection<io.onlink.gossip.swim.Member> now) {
+    void update(Collection<io.onlink.gossip.swim.Member> now, UnaryOperator<Advertisement> localize) {
         Map<Long, GossipMember> before = members;
         Map<Long, GossipMember> after = new LinkedHashMap<>();
-        now.forEach(member -> after.put(member.boot(), GossipMember.of(member, before.get(member.boot()))));
+        now.forEach(member -> after.put(member.boot(), GossipMember.of(member, before.get(member.boot()), localize)));
         members = after;
         after.forEach((boot, member) -> report(before.get(boot), member));
         before.forEach((boot, member) -> {

@@ -6,6 +6,7 @@ import io.onlink.gossip.swim.Member;
 import io.onlink.gossip.swim.Message;
 import io.onlink.gossip.swim.State;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Site;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,14 +33,16 @@ final class Confirmations {
     private static final Duration WAIT = Duration.ofSeconds(1);
 
     private final GossipIo io;
+    private final Site site;
     private final RandomGenerator random;
     private final Consumer<Advertisement> confirmed;
 
     /** The pings under way, by their number. Each has what was returned with that number. */
     private final Map<Integer, List<Advertisement>> open = new HashMap<>();
 
-    Confirmations(GossipIo io, RandomGenerator random, Consumer<Advertisement> confirmed) {
+    Confirmations(GossipIo io, Site site, RandomGenerator random, Consumer<Advertisement> confirmed) {
         this.io = io;
+        this.site = site;
         this.random = random;
         this.confirmed = confirmed;
     }
@@ -87,7 +90,7 @@ final class Confirmations {
     void receive(Message.Ack ack) {
         List<Advertisement> answers = open.get(ack.seq());
         if (answers != null && answers.size() < MAX_ANSWERS && ack.news().size() == 1) {
-            Optional.ofNullable(GossipMember.of(ack.news().get(0), null).advertisement)
+            Optional.ofNullable(GossipMember.of(ack.news().get(0), null, site::localize).advertisement)
                     .ifPresent(answers::add);
         }
     }

@@ -19,7 +19,11 @@ public enum FrameType {
     /** An order of {@code onlink key} or {@code onlink remove}. Only for agents that advertise a node key. */
     ORDER(11),
     /** The answer to it. */
-    RECEIPT(12);
+    RECEIPT(12),
+    /** Empty. Asks for the address from which it came, see {@link NatProbe}. Only for agents that advertise a node key. */
+    WHERE(13),
+    /** The answer to it. */
+    SEEN(14);
 
     private static final FrameType[] ALL = values();
 

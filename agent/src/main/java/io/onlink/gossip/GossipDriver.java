@@ -74,6 +74,7 @@ public final class GossipDriver implements Membership {
     private final AtomixService atomix;
     private final ReachabilityCache hosts;
     private final Confirmations confirmations;
+    private final PrivateAddresses near;
 
     /** By boot id. */
     private final Map<Long, Integer> unansweredPings = new ConcurrentHashMap<>();
@@ -113,17 +114,18 @@ public final class GossipDriver implements Membership {
      */
     public GossipDriver(
             GossipSettings settings, GossipIo io, RejoinStore rejoinStore, Listener listener, RandomGenerator random) {
-        Contact self = settings.endpoint();
+        Contact self = settings.advertised();
         this.io = io;
         this.listener = listener;
         this.rejoinStore = rejoinStore;
         this.random = random;
         this.settings = settings;
-        this.seeds = new Seeds(settings.seeds(), self, InetAddress::getAllByName);
+        this.seeds = new Seeds(settings.seeds(), settings.endpoint(), self.ip(), InetAddress::getAllByName);
         Bytes token = settings.keys().map(RunKeys::leaveToken).orElseGet(() -> RunKeys.newToken(random));
         this.advertised = settings.self();
         this.swim = new Swim(io.now(), self, signed(advertised), token, random);
-        this.confirmations = new Confirmations(io, random, listener::confirmed);
+        this.confirmations = new Confirmations(io, settings.site(), random, listener::confirmed);
+        this.near = new PrivateAddresses(settings.site());
         this.hosts = new ReachabilityCache(io, swim::responseTimeout);
         this.atomix = new AtomixService(self, this::changed);
         this.reportedVersion = swim.version();
@@ -148,11 +150,12 @@ public final class GossipDriver implements Membership {
 
     private void join() {
         io.expect(this::expects);
+        settings.remembered().forEach(near::learn);
         List<Contact> known = new ArrayList<>(rejoinStore.last());
         if (known.isEmpty()) {
-            settings.remembered().forEach(peer -> known.add(new Contact(peer.nodeIp(), peer.gossipPort(), 0)));
+            settings.remembered().forEach(peer -> known.add(new Contact(peer.publicIp(), peer.gossipPort(), 0)));
         }
-        known.removeIf(place -> place.anyBoot().equals(settings.endpoint().anyBoot()));
+        known.removeIf(place -> place.anyBoot().equals(settings.advertised().anyBoot()));
         List<Contact> some = new ArrayList<>(known);
         Collections.shuffle(some, new Random(random.nextLong()));
         int members = Math.max(1, Math.max(known.size(), settings.remembered().size()));
@@ -202,7 +205,7 @@ public final class GossipDriver implements Membership {
             io.overloaded(overloadDelay);
             for (Send send : swim.drain()) {
                 if (!hosts.hearsNobody() || !isAboutOthers(send.message())) {
-                    swim.counts().sent(send.message().kind(), io.send(send.to(), send.message()));
+                    swim.counts().sent(send.message().kind(), io.send(near.of(send.to()), send.message()));
                 }
             }
         } finally {
@@ -265,7 +268,7 @@ public final class GossipDriver implements Membership {
         reporting = false;
         reportedVersion = swim.version();
         reportedComplete = swim.complete();
-        atomix.update(swim.members());
+        atomix.update(swim.members(), near::learn);
         unansweredPings.keySet().removeIf(boot -> swim.member(boot) == null);
         full = swim.isFull();
         report();
@@ -280,7 +283,7 @@ public final class GossipDriver implements Membership {
                 && event.subject() instanceof GossipMember member
                 && member.advertisement != null) {
             if (member.isReachable()) {
-                hosts.forget(member.held.contact());
+                hosts.forget(near.of(member.held.contact()));
             } else if (swim.overloadDelay() == 0) {
                 hosts.suspected(member.advertisement);
             }
@@ -325,10 +328,10 @@ public final class GossipDriver implements Membership {
     private Set<InetAddress> expectedAddresses() {
         Set<InetAddress> addresses = new HashSet<>();
         seeds.endpoints().forEach(seed -> addresses.add(Sockets.address(seed).getAddress()));
-        rejoin.forEach(place -> addresses.add(Sockets.address(place).getAddress()));
+        rejoin.forEach(place -> addresses.add(Sockets.address(near.of(place)).getAddress()));
         swim.members()
                 .forEach(member ->
-                        addresses.add(Sockets.address(member.contact()).getAddress()));
+                        addresses.add(Sockets.address(near.of(member.contact())).getAddress()));
         return addresses;
     }
 
@@ -374,8 +377,8 @@ public final class GossipDriver implements Membership {
 
     @Override
     public void send(long boot, FrameType type, byte[] payload) {
-        io.execute(() ->
-                Optional.ofNullable(swim.member(boot)).ifPresent(member -> io.send(member.contact(), type, payload)));
+        io.execute(() -> Optional.ofNullable(swim.member(boot))
+                .ifPresent(member -> io.send(near.of(member.contact()), type, payload)));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.onlink.thread.InputFaults;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.Properties;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A member in the form of Atomix, with its decoded advertisement. */
@@ -41,6 +42,12 @@ final class GossipMember extends Member {
 
     /** Converts a member. Reuses the former object if nothing has changed, and its advertisement if that is the same. */
     static GossipMember of(io.onlink.gossip.swim.Member held, @Nullable GossipMember before) {
+        return of(held, before, UnaryOperator.identity());
+    }
+
+    /** The same; {@code localize} gets each new advertisement. */
+    static GossipMember of(
+            io.onlink.gossip.swim.Member held, @Nullable GossipMember before, UnaryOperator<Advertisement> localize) {
         if (before != null && before.held.equals(held)) {
             return before;
         }
@@ -49,16 +56,17 @@ final class GossipMember extends Member {
                 && before.held.payload().equals(held.payload())) {
             return new GossipMember(held, before.advertisement, before.malformed, before.alwaysSuspected);
         }
-        return read(held, before == null || before.alwaysSuspected);
+        return read(held, before == null || before.alwaysSuspected, localize);
     }
 
-    private static GossipMember read(io.onlink.gossip.swim.Member held, boolean neverAlive) {
+    private static GossipMember read(
+            io.onlink.gossip.swim.Member held, boolean neverAlive, UnaryOperator<Advertisement> localize) {
         Advertisement read = null;
         String reason = "";
         try {
             Advertisement said = AdvertisementCodec.decode(held.payload().toArray());
             if (said.boot() == held.boot()) {
-                read = said;
+                read = localize.apply(said);
             } else {
                 reason = "it is that of " + said.name();
             }

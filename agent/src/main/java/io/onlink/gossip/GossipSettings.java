@@ -5,6 +5,7 @@ import io.onlink.crypto.Keyring;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Site;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,8 +29,19 @@ public record GossipSettings(
         List<Advertisement> remembered,
         Optional<RunKeys> keys) {
 
-    /** The address at which peers reach this node's gossip. */
+    /** The address of this node's gossip on its link. */
     Contact endpoint() {
         return new Contact(bind.equals(Ipv4.ANY) ? self.nodeIp() : bind, port, self.boot());
+    }
+
+    /** The address in this node's member record. */
+    Contact advertised() {
+        return site().nat()
+                .map(nat -> new Contact(nat.publicIp(), port, self.boot()))
+                .orElseGet(this::endpoint);
+    }
+
+    Site site() {
+        return self.attachment().site();
     }
 }

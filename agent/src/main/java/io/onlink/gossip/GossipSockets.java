@@ -7,6 +7,7 @@ import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Site;
 import io.onlink.thread.EventLoops;
 import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
@@ -33,6 +34,7 @@ public final class GossipSockets implements GossipIo {
     private final GossipCodec codec;
     final Transport transport;
     private final Optional<RunKeys> keys;
+    private final Site site;
     private volatile BiFunction<Ipv4, List<Prefix>, CompletableFuture<Boolean>> tunnel =
             (nodeIp, address) -> new CompletableFuture<>();
     private final Map<FrameType, Handler> handlers = new ConcurrentHashMap<>();
@@ -41,6 +43,7 @@ public final class GossipSockets implements GossipIo {
     public GossipSockets(GossipSettings settings) {
         this.codec = new GossipCodec(settings.endpoint().ip().isLoopback());
         this.keys = settings.keys();
+        this.site = settings.site();
         this.transport = new Transport(settings, stats, this::receive);
     }
 
@@ -133,6 +136,8 @@ public final class GossipSockets implements GossipIo {
                 LOG.debug("{}: {}", source, e.getMessage());
                 stats.refused(RejectReason.CONTENT);
             }
+        } else if (frame.type() == FrameType.WHERE) {
+            NatProbe.answers(source, site).forEach(answer -> send(source, FrameType.SEEN, answer));
         } else if (!handlers.getOrDefault(frame.type(), (from, boot, payload) -> true)
                 .receive(source.ip(), source.boot(), frame.payload())) {
             stats.refused(RejectReason.CONTENT);

@@ -44,6 +44,7 @@ final class Seeds {
 
     private final List<Seed> seeds;
     private final Contact self;
+    private final Ipv4 publicIp;
     private final Lookup lookup;
     private final Worker resolver = new Worker("onlink-resolver");
     private final AtomicBoolean resolving = new AtomicBoolean();
@@ -72,6 +73,12 @@ final class Seeds {
     private long backoff = MIN_BACKOFF_NANOS;
 
     Seeds(List<Seed> seeds, Contact self, Lookup lookup) {
+        this(seeds, self, self.ip(), lookup);
+    }
+
+    /** For a node that also has a public address. */
+    Seeds(List<Seed> seeds, Contact self, Ipv4 publicIp, Lookup lookup) {
+        this.publicIp = publicIp;
         this.lookup = lookup;
         this.seeds = seeds;
         this.self = self;
@@ -87,7 +94,8 @@ final class Seeds {
     /** Also true for loopback, because many hosts resolve their own name to {@code 127.0.1.1} (/etc/hosts). */
     private boolean isSelf(Contact seed) {
         boolean loopback = seed.ip().isLoopback() && !self.ip().isLoopback();
-        return seed.port() == self.port() && (loopback || seed.ip().equals(self.ip()));
+        return seed.port() == self.port()
+                && (loopback || seed.ip().equals(self.ip()) || seed.ip().equals(publicIp));
     }
 
     /** The known addresses of all seeds except this node. */

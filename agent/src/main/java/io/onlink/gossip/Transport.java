@@ -99,7 +99,9 @@ final class Transport implements PacketSink {
         this.inbox = inbox;
 
         Contact self = settings.endpoint();
-        boolean anyAddress = settings.bind().equals(Ipv4.ANY);
+        // NAT changes the addresses that a HELLO names.
+        boolean anyAddress =
+                settings.bind().equals(Ipv4.ANY) || settings.site().nat().isPresent();
         this.sessions = new Sessions(
                 new Sessions.Self(self.boot(), Sockets.address(self), anyAddress),
                 settings.keyring(),

@@ -102,4 +102,9 @@ public record Ipv4(int bits) implements Ip {
     public String toString() {
         return (bits >>> 24) + "." + (bits >>> 16 & 255) + "." + (bits >>> 8 & 255) + "." + (bits & 255);
     }
+
+    /** Whether it is for private networks (RFC 1918) or for carriers' NAT (RFC 6598). */
+    public boolean isPrivate() {
+        return bits >>> 24 == 10 || bits >>> 20 == 0xac1 || bits >>> 16 == 0xc0a8 || bits >>> 22 == 0x191;
+    }
 }

@@ -199,6 +199,30 @@ public record Advertisement(
                 Optional.of(by));
     }
 
+    /** The same claim with the other one of its {@link Site.Nat} addresses. */
+    Advertisement at(Ipv4 address) {
+        return new Advertisement(
+                name,
+                boot,
+                generation,
+                address,
+                gossipPort,
+                subnets,
+                seniority,
+                version,
+                grant,
+                established,
+                reservations,
+                features,
+                attachment,
+                identity);
+    }
+
+    /** The node IP as it is advertised. It differs from {@link #nodeIp} on a host behind NAT, and on the others in its private network. */
+    public Ipv4 publicIp() {
+        return attachment.site().nat().map(Site.Nat::publicIp).orElse(nodeIp);
+    }
+
     /** The same run without subnets, LANs and seniority. */
     Advertisement withoutRights() {
         return claiming(List.of(), false)

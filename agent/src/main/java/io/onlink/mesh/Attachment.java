@@ -10,8 +10,9 @@ import java.util.List;
  * @param mtu of its tunnel, up to 65,535 bytes; 0 if it does not tell
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not, or does not tell
  * @param cluster identifies the Kubernetes cluster of which it is a Node; 0 for none
+ * @param site its private network and its addresses behind NAT
  */
-public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster) {
+public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, Site site) {
     /** Most LANs of one node. */
     public static final int MAX_LANS = 8;
 
@@ -28,6 +29,11 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster) 
             throw new IllegalArgumentException("the HTTP port is not 0 to 65535");
         }
         lans = lans.stream().sorted().distinct().toList();
+    }
+
+    /** Of a host without NAT. */
+    public Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster) {
+        this(lans, mtu, httpPort, cluster, Site.NONE);
     }
 
     /** Of a host outside Kubernetes. */

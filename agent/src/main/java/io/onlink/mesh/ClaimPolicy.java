@@ -76,6 +76,7 @@ public record ClaimPolicy(
             return refused(claim, Reason.GRANT_BAD, verdict.problem());
         }
         String excess = grant.excess(claim.name().text(), claim.nodeIp(), claim.subnets(), claim.key());
+        excess = excess.isEmpty() ? grant.excess(claim.name().text(), claim.publicIp(), List.of()) : excess;
         return excess.isEmpty() ? Optional.empty() : refused(claim, Reason.GRANT_EXCEEDED, excess);
     }
 

@@ -1,13 +1,17 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** One number for the nodes that gossip hears and their subnets, this node included: equal on nodes that agree. */
@@ -19,6 +23,13 @@ public final class ViewHash {
      * Otherwise one of them may run version 0.1.0, which sees neither these subnets nor the nodes that have no others.
      */
     public static long of(Advertisement self, PeerView view, Set<NodeName> lost) {
+        return of(self, view, lost, List.of());
+    }
+
+    /** The same on a host in a private network. All hosts have to use the public addresses of these claims. */
+    public static long of(Advertisement self, PeerView view, Set<NodeName> lost, Collection<Advertisement> claims) {
+        Map<NodeName, Ipv4> addresses = new HashMap<>(Map.of(self.name(), self.publicIp()));
+        claims.forEach(claim -> addresses.putIfAbsent(claim.name(), claim.publicIp()));
         List<Peer> all = new ArrayList<>(view.peers());
         all.removeIf(peer -> lost.contains(peer.name()));
         all.add(new Peer(self.name(), self.nodeIp(), self.subnets()));
@@ -31,7 +42,8 @@ public final class ViewHash {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             for (Peer peer : all) {
-                String line = peer.name() + " " + peer.nodeIp() + " " + peer.subnets() + "\n";
+                String line = peer.name() + " " + addresses.getOrDefault(peer.name(), peer.nodeIp()) + " "
+                        + peer.subnets() + "\n";
                 digest.update(line.getBytes(StandardCharsets.US_ASCII));
             }
             return ByteBuffer.wrap(digest.digest()).getLong();

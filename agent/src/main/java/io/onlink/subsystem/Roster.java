@@ -6,6 +6,7 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.DeadHost;
 import io.onlink.mesh.Departure;
 import io.onlink.mesh.PeerView;
+import io.onlink.mesh.Site;
 import io.onlink.state.ListFile;
 import io.onlink.status.Member;
 import java.time.Instant;
@@ -28,6 +29,12 @@ import java.util.stream.Stream;
 public final class Roster implements Subsystem {
     private static final Set<Departure.Cause> DEATHS = EnumSet.of(Departure.Cause.SILENT, Departure.Cause.EXPIRED);
 
+    /** Most members that a new host asks for its address, and most private networks. */
+    private static final int MAX_ASKED = 4;
+
+    private static final int MAX_NETWORKS = 16;
+
+    private final Advertisement claim;
     private final Member self;
     private final ListFile<DeadHost> file;
     private final InstantSource clock;
@@ -40,6 +47,7 @@ public final class Roster implements Subsystem {
     /** Closes the file with itself. */
     public Roster(Advertisement self, ListFile<DeadHost> file, InstantSource clock) {
         this.self = Member.of(self, Member.Kind.SELF);
+        this.claim = self;
         this.file = file;
         this.clock = clock;
         this.known = new Known(
@@ -114,6 +122,35 @@ public final class Roster implements Subsystem {
                         .thenComparing(Member::kind)
                         .thenComparing(Member::nodeIp))
                 .toList();
+    }
+
+    /**
+     * The addresses at which a new host finds out whether it is behind NAT, as {@code ADDRESS:PORT}: some public ones, and one in each private
+     * network. Empty if no host has a public address. Any thread.
+     */
+    public List<String> witnesses() {
+        Known now = known;
+        List<Advertisement> all = Stream.concat(Stream.of(claim), now.news.known().stream())
+                .filter(node -> node.key().isPresent() && !now.status.lost().containsKey(node.name()))
+                .toList();
+        // Those without NAT go first: a NAT may not translate between two of its own hosts.
+        List<String> outside = all.stream()
+                .filter(node -> !node.publicIp().isPrivate())
+                .sorted(Comparator.comparing(
+                        node -> node.attachment().site().nat().isPresent()))
+                .map(node -> node.publicIp() + ":" + node.gossipPort())
+                .limit(MAX_ASKED)
+                .toList();
+        Set<String> networks = new HashSet<>(Set.of(""));
+        Stream<String> inside = all.stream()
+                .filter(node -> networks.add(node.attachment().site().network()))
+                .map(node ->
+                        node.attachment().site().nat().map(Site.Nat::privateIp).orElse(node.nodeIp()) + ":"
+                                + node.gossipPort())
+                .limit(MAX_NETWORKS);
+        return outside.isEmpty()
+                ? List.of()
+                : Stream.concat(outside.stream(), inside).distinct().toList();
     }
 
     /** Whether this host knows the whole mesh. If so, {@link #members} has it from now on. Any thread. */

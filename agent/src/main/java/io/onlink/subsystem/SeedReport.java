@@ -33,12 +33,13 @@ public final class SeedReport implements Subsystem {
     private final LongSupplier clock;
     private final ProblemLog log;
     private final long startedAt;
+    private final boolean mayBeNat;
     private volatile boolean answered;
 
     /**
      * Starts to count the time.
      *
-     * @param self this node's IP, which may be among the seeds
+     * @param self this node's advertised IP, which may be among the seeds
      * @param joined asks gossip. The loop's first pass can take long in a large mesh
      * @param clock monotonic, in nanoseconds
      */
@@ -46,6 +47,8 @@ public final class SeedReport implements Subsystem {
         this.seeds = seeds.stream()
                 .filter(seed -> seed.address().filter(self::equals).isEmpty())
                 .toList();
+        this.mayBeNat = self.isPrivate()
+                && this.seeds.stream().flatMap(seed -> seed.address().stream()).anyMatch(seed -> !seed.isPrivate());
         this.joined = joined;
         this.clock = clock;
         this.log = new ProblemLog(history);
@@ -79,7 +82,7 @@ public final class SeedReport implements Subsystem {
         return Optional.of(Code.NO_SEED
                 .error("no answer from " + names(seeds) + " for " + seconds
                         + " s, so this host has not joined the mesh")
-                .advise(ADVICE));
+                .advise(ADVICE + (mayBeNat ? ". If this host is behind 1:1 NAT, set public-ip; see docs/nat.md" : "")));
     }
 
     /** The first few, with their ports. */

@@ -5,6 +5,7 @@ import io.onlink.crypto.Keyring;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
+import io.onlink.mesh.Site;
 import io.onlink.route.TunnelSettings;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class LoopSettings {
                 self.features(),
                 0,
                 0,
+                Site.NONE,
                 Optional.empty());
     }
 }

@@ -80,6 +80,8 @@ class ConfigReaderTest {
                 .containsExactly(
                         "node-name: a  # default",
                         "node-ip: auto  # default",
+                        "public-ip: none  # default",
+                        "private-network: none  # default",
                         "subnet: 10.42.1.0/24  # flag --subnet",
                         "lan: none  # default",
                         "accept-lans: none  # default",
@@ -135,6 +137,8 @@ class ConfigReaderTest {
         assertThat(config)
                 .isEqualTo(new Config(
                         "a",
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty(),
                         prefixes("10.42.1.0/24"),
                         Optional.empty(),
@@ -207,6 +211,8 @@ class ConfigReaderTest {
                 .isEqualTo(new Config(
                         "b",
                         Optional.of(Ipv4.parse("172.16.165.34")),
+                        Optional.empty(),
+                        Optional.empty(),
                         prefixes("10.42.2.0/24", "10.42.4.0/24"),
                         Optional.empty(),
                         prefixes("192.168.75.0/24"),

@@ -41,7 +41,7 @@ class GeneratedGossipTest {
                 for (Send send : swim.drain()) {
                     assertThat(GossipCodec.encode(send.message())).isNotEmpty();
                 }
-                atomix.update(swim.members());
+                atomix.update(swim.members(), claim -> claim);
                 assertThat(swim.rejoinTargets()).doesNotContain(SELF.anyBoot());
                 assertThat(swim.self().state()).isEqualTo(State.ALIVE);
             }

@@ -12,6 +12,7 @@ import io.onlink.ipsec.FakeEspKernel;
 import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Site;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.route.TunnelSettings;
@@ -341,6 +342,7 @@ final class SimHost {
                 setup.features(),
                 0,
                 0,
+                Site.NONE,
                 version == AgentVersion.OLDER ? Optional.empty() : Optional.of(nodeKey));
     }
 

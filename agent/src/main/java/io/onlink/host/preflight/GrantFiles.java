@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -72,6 +73,9 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
                 ? verdict.problem()
                 : granted.excess(
                         config.nodeName(), nodeIp.orElse(granted.nodeIps().get(0)), config.subnets());
+        if (problem.isEmpty() && granted != null && config.publicIp().isPresent()) {
+            problem = granted.excess(config.nodeName(), config.publicIp().get(), List.of());
+        }
         if (!problem.isEmpty()) {
             throw StartupException.config(
                     "grant: " + config.grant().map(Path::toString).orElse("none") + ": " + problem

@@ -107,8 +107,9 @@ public final class HostSetup {
             throw StartupException.config(problem.get());
         }
         Link underlay = LinkPlan.underlay(dump, links)
-                .orElseThrow(() -> StartupException.unavailable(
-                        "node-ip: " + nodeIp + " is not an address of this host now; it has " + addresses(dump)));
+                .orElseThrow(() -> StartupException.unavailable("node-ip: " + nodeIp
+                        + " is not an address of this host now; it has " + addresses(dump)
+                        + (nodeIp.isPrivate() ? "" : ". If a 1:1 NAT translates it, set it as public-ip instead")));
         checkSubnets(subnets, nodeIp, underlay);
         stale = LinkPlan.stale(dump, links);
         duplicate = LinkPlan.conflicting(dump, links);

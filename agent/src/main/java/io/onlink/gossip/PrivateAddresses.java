@@ -1,0 +1,38 @@
+package io.onlink.gossip;
+
+import io.onlink.gossip.swim.Contact;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.PeerView;
+import io.onlink.mesh.Site;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Member records have public addresses. This knows the private ones that count here, also of members that have died. One thread. */
+final class PrivateAddresses {
+    private final Site own;
+    private final Map<Ipv4, Ipv4> byPublic = new LinkedHashMap<>();
+
+    PrivateAddresses(Site own) {
+        this.own = own;
+    }
+
+    /** Returns {@link Site#localize}. */
+    Advertisement learn(Advertisement claim) {
+        Advertisement local = own.localize(claim);
+        byPublic.remove(local.publicIp());
+        if (!local.nodeIp().equals(local.publicIp())) {
+            byPublic.put(local.publicIp(), local.nodeIp());
+        }
+        if (byPublic.size() > PeerView.MAX_MEMBERS) {
+            byPublic.remove(byPublic.keySet().iterator().next());
+        }
+        return local;
+    }
+
+    /** Where packets for this member go. */
+    Contact of(Contact member) {
+        Ipv4 near = byPublic.get(member.ip());
+        return near == null ? member : new Contact(near, member.port(), member.boot());
+    }
+}
