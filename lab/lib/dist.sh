@@ -20,8 +20,8 @@ collect_packages() {
   cp "$REPO"/dist/onlink-*-image-*.tar "$LAB_OUT/image.tar"
 }
 
-# Runs this script with --inside and these arguments, and ends with its status. The files of all hosts are in memory.
+# Runs this script with --inside and VARIANT, if that is set, and ends with its status. The files of all hosts are in memory.
 continue_inside() {
-  LAB_OUT=$LAB_OUT LAB_TIMEOUT=${LAB_TIMEOUT:-1200} LAB_MEMORY=${LAB_MEMORY:-2560} "$LAB/run" --systemd "$0" --inside "$@"
+  LAB_OUT=$LAB_OUT LAB_TIMEOUT=${LAB_TIMEOUT:-1200} LAB_MEMORY=${LAB_MEMORY:-2560} "$LAB/run" --systemd "$0" --inside ${VARIANT:+"$VARIANT"}
   exit
 }
