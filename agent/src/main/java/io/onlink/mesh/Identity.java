@@ -19,6 +19,9 @@ public record Identity(NodeKey key, long revision, Ipv4 gossipIp, byte[] encoded
     /** Length of the field with the signature, in bytes. */
     public static final int SIGNATURE_FIELD = 3 + NodeKey.SIGNATURE;
 
+    /** Tag and length of that field. With another length, the signature's own bytes would be read as fields. */
+    private static final byte[] HEAD = {(byte) 0xba, 0x01, NodeKey.SIGNATURE};
+
     /** Without a signature. */
     public Identity(NodeKey key, long revision, Ipv4 gossipIp) {
         this(key, revision, gossipIp, new byte[0]);
@@ -28,6 +31,7 @@ public record Identity(NodeKey key, long revision, Ipv4 gossipIp, byte[] encoded
     public boolean isSigned() {
         int length = encoded.length;
         return length > SIGNATURE_FIELD
+                && Arrays.equals(encoded, length - SIGNATURE_FIELD, length - NodeKey.SIGNATURE, HEAD, 0, HEAD.length)
                 && key.hasSigned(
                         Purpose.CLAIM,
                         Arrays.copyOf(encoded, length - SIGNATURE_FIELD),

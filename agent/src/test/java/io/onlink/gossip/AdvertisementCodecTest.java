@@ -242,16 +242,12 @@ class AdvertisementCodecTest {
         assertThat(AdvertisementCodec.decode(signed).identity().orElseThrow().isSigned())
                 .isTrue();
 
-        // The tag and the length of the signature are only its frame.
-        int frame = signed.length - Identity.SIGNATURE_FIELD;
-        IntStream.range(0, signed.length)
-                .filter(at -> at < frame || at >= frame + 3)
-                .forEach(at -> {
-                    byte[] changed = signed.clone();
-                    changed[at] ^= 1;
-                    assertThat(new Identity(keys.key(), 3, Ipv4.ANY, changed).isSigned())
-                            .as("byte %d", at)
-                            .isFalse();
-                });
+        IntStream.range(0, signed.length).forEach(at -> {
+            byte[] changed = signed.clone();
+            changed[at] ^= 1;
+            assertThat(new Identity(keys.key(), 3, Ipv4.ANY, changed).isSigned())
+                    .as("byte %d", at)
+                    .isFalse();
+        });
     }
 }
