@@ -62,7 +62,13 @@ final class JoinCommand {
             host.check(config);
             checkNat(invitation, settings, config);
             host.nameNetwork();
+            Config given = config;
             config = settings.check();
+            if (invitation.grant().isPresent() && !config.publicIp().equals(given.publicIp())) {
+                throw StartupException.config(
+                        "the grant lacks this host's public address; invite again with --public-ip "
+                                + config.text(Setting.PUBLIC_IP) + "\nNo settings were written.");
+            }
             if (relation == JoinKeys.Relation.FORMER) {
                 keys.replace(out);
             } else if (relation == JoinKeys.Relation.NEW
@@ -117,7 +123,14 @@ final class JoinCommand {
         Optional<String> key = invitation.content(Setting.KEY_FILE);
         Keyring keys = key.isPresent() ? HostKeys.parse(key.get(), "the invitation") : Keyring.INSECURE;
         try {
-            new NatCheck(NatProbe.ask(config.gossipPort(), keys, members), OwnAddresses.every(), config.gossipPort())
+            new NatCheck(
+                            NatProbe.ask(
+                                    config.bind().or(config::nodeIp).orElse(Ipv4.ANY),
+                                    config.gossipPort(),
+                                    keys,
+                                    members),
+                            OwnAddresses.every(),
+                            config.gossipPort())
                     .apply(settings, out);
         } catch (MembershipException e) {
             out.println("note: cannot find out whether this host is behind NAT: " + e.getMessage());

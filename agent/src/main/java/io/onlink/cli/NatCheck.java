@@ -47,7 +47,8 @@ record NatCheck(List<Sighting> seen, List<Ipv4> own, int port) {
             out.println("this host is behind 1:1 NAT, and advertises "
                     + reachable.get().address());
         } else if (direct.isEmpty()) {
-            throw StartupException.unavailable(problem(translated.get(0)) + "\nNothing was changed.");
+            throw StartupException.unavailable(problem(translated.get(0))
+                    + "\nNo settings were written. To join without this check, give --public-ip none.");
         } else {
             out.println("warning: this host reaches only a part of the mesh: " + problem(translated.get(0)));
         }

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Asks members from which address this host's packets come, before it has an agent. A member answers twice: with a datagram, and by a
- * TCP connection of its own, which passes 1:1 NAT only.
+ * TCP connection of its own, which does not pass a shared NAT, unless that forwards the port.
  *
  * <pre>
  * by TCP (1) | address (4) | port (2) | length of the name (1) | name of the member's private network | zeros
@@ -78,11 +78,12 @@ public final class NatProbe {
     /**
      * Takes up to 3 s; less if all have answered.
      *
+     * @param bind the address that its gossip will use, or 0.0.0.0 if the routes decide
      * @param port the gossip port of this host
      * @param members agents with node keys
      * @throws MembershipException if that port is in use
      */
-    public static List<Sighting> ask(int port, Keyring keys, List<Contact> members)
+    public static List<Sighting> ask(Ipv4 bind, int port, Keyring keys, List<Contact> members)
             throws MembershipException, InterruptedException {
         Advertisement nobody = new Advertisement(
                 new NodeName("join"),
@@ -97,8 +98,8 @@ public final class NatProbe {
                 false,
                 Reservations.NONE,
                 Set.of());
-        GossipSockets sockets = new GossipSockets(
-                new GossipSettings(Ipv4.ANY, port, List.of(), nobody, keys, List.of(), Optional.empty()));
+        GossipSockets sockets =
+                new GossipSockets(new GossipSettings(bind, port, List.of(), nobody, keys, List.of(), Optional.empty()));
         Set<Sighting> seen = new CopyOnWriteArraySet<>();
         Semaphore connections = new Semaphore(0);
         sockets.handle(FrameType.SEEN, (from, boot, payload) -> {

@@ -6,12 +6,15 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.PeerView;
 import io.onlink.mesh.Site;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Member records have public addresses. This knows the private ones that count here, also of members that have died. One thread. */
 final class PrivateAddresses {
     private final Site own;
-    private final Map<Ipv4, Ipv4> byPublic = new LinkedHashMap<>();
+
+    /** A record counts for its own run only, and for questions to any run at its address: it may be false. */
+    private final Map<Contact, Ipv4> byPublic = new LinkedHashMap<>();
 
     PrivateAddresses(Site own) {
         this.own = own;
@@ -20,19 +23,22 @@ final class PrivateAddresses {
     /** Returns {@link Site#localize}. */
     Advertisement learn(Advertisement claim) {
         Advertisement local = own.localize(claim);
-        byPublic.remove(local.publicIp());
-        if (!local.nodeIp().equals(local.publicIp())) {
-            byPublic.put(local.publicIp(), local.nodeIp());
-        }
-        if (byPublic.size() > PeerView.MAX_MEMBERS) {
-            byPublic.remove(byPublic.keySet().iterator().next());
+        Contact run = new Contact(local.publicIp(), local.gossipPort(), local.boot());
+        for (Contact contact : List.of(run, run.anyBoot())) {
+            byPublic.remove(contact);
+            if (!local.nodeIp().equals(local.publicIp())) {
+                byPublic.put(contact, local.nodeIp());
+            }
+            if (byPublic.size() > 2 * PeerView.MAX_MEMBERS) {
+                byPublic.remove(byPublic.keySet().iterator().next());
+            }
         }
         return local;
     }
 
     /** Where packets for this member go. */
     Contact of(Contact member) {
-        Ipv4 near = byPublic.get(member.ip());
+        Ipv4 near = byPublic.get(member);
         return near == null ? member : new Contact(near, member.port(), member.boot());
     }
 }

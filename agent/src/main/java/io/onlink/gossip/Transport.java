@@ -99,9 +99,11 @@ final class Transport implements PacketSink {
         this.inbox = inbox;
 
         Contact self = settings.endpoint();
-        // NAT changes the addresses that a HELLO names.
-        boolean anyAddress =
-                settings.bind().equals(Ipv4.ANY) || settings.site().nat().isPresent();
+        // NAT changes the addresses that a HELLO names. A host without a node IP is about to find out whether there is
+        // one.
+        boolean anyAddress = settings.bind().equals(Ipv4.ANY)
+                || settings.site().nat().isPresent()
+                || settings.self().nodeIp().equals(Ipv4.ANY);
         this.sessions = new Sessions(
                 new Sessions.Self(self.boot(), Sockets.address(self), anyAddress),
                 settings.keyring(),

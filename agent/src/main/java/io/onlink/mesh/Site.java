@@ -14,7 +14,13 @@ public record Site(String network, Optional<Nat> nat) {
     public static final Site NONE = new Site("", Optional.empty());
 
     /** @param privateIp on its link */
-    public record Nat(Ipv4 privateIp, Ipv4 publicIp) {}
+    public record Nat(Ipv4 privateIp, Ipv4 publicIp) {
+        public Nat {
+            if (!privateIp.isUnicast() || !publicIp.isUnicast()) {
+                throw new IllegalArgumentException("an address of a node behind NAT is not unicast");
+            }
+        }
+    }
 
     public Site {
         if (!network.isEmpty() && !network.matches("[A-Za-z0-9._-]{1," + MAX_NAME + "}")) {
