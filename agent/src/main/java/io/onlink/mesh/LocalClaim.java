@@ -27,7 +27,7 @@ public final class LocalClaim {
     private final List<Prefix> subnets;
     private Advertisement now;
 
-    /** Whether it goes on claiming its subnets whoever uses its name. Peers tell the two apart by their node keys. */
+    /** Whether it keeps its subnets if another host uses its name. Peers tell the two apart by their node keys. */
     private boolean keepsName;
 
     /** Advertisements of this node's former runs that gossip still has. */
