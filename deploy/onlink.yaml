@@ -110,6 +110,16 @@ seed: seed.example.net
 # Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.
 #udp: auto
 
+# Whether packets go through the kernel's WireGuard, UDP port 5118: auto (on paths where ESP or the tunnel
+# does not pass), always, or never.
+#wireguard: never
+
+# Whether two nodes that do not reach each other talk through a third one: auto or off. All three need auto.
+#relay: off
+
+# For how many pairs of other nodes this one relays at most, 0 to 10000.
+#relay-limit: 256
+
 # Whether all peers share one tunnel interface, or each has its own: shared or per-peer.
 #links: shared
 

@@ -239,6 +239,17 @@ groups:
           summary: 'Tunnel packets to a peer are blocked.'
           description: 'Between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} no tunnel packet arrives, although both agents run. All traffic between them is lost. A firewall blocks the tunnel, the hosts cannot reach each other, or they lack IPsec keys. First: onlink paths'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathProtocol4Dropped.md
+      - alert: OnlinkPathRelayed
+        expr: |-
+          max by (job, instance, peer) (onlink_peer_relay) == 1
+          or on (job, instance) sum by (job, instance) (onlink_relayed_peers) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A peer is reached only through a relay.'
+          description: 'No carrier passes between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }}. Traffic goes through a third host, which hides the fault. First: onlink status'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathRelayed.md
       - alert: OnlinkPathBlackHole
         expr: |-
           max by (job, instance, peer) (onlink_peer_verdict{verdict="black_hole"}) == 1

@@ -896,6 +896,33 @@ tests:
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkPathProtocol4Dropped", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkPathProtocol4Dropped", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkPathProtocol4Dropped", alertstate="firing"}', exp_samples: [] }
+  - name: OnlinkPathRelayed fires, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
+      - { series: 'onlink_peer_relay{job="onlink", instance="a", peer="c", via="b"}', values: '1x60' }
+      - { series: 'onlink_relayed_peers{job="onlink", instance="a"}', values: '1x60' }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: OnlinkPathRelayed
+        exp_alerts:
+          - exp_labels: { severity: 'warning', job: 'onlink', instance: 'a', peer: 'c' }
+            exp_annotations:
+              summary: 'A peer is reached only through a relay.'
+              description: 'No carrier passes between a and c. Traffic goes through a third host, which hides the fault. First: onlink status'
+              runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathRelayed.md
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count(ALERTS{alertname!="OnlinkPathRelayed"})'
+        exp_samples: []
+  - name: OnlinkPathRelayed is silent when the path is soon direct again
+    interval: 30s
+    input_series:
+      - { series: 'onlink_peer_relay{job="onlink", instance="a", peer="c", via="b"}', values: '1x4 stale' }
+      - { series: 'onlink_relayed_peers{job="onlink", instance="a"}', values: '1x4 0x200' }
+    promql_expr_test:
+      - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkPathRelayed", alertstate="firing"}', exp_samples: [] }
+      - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkPathRelayed", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkPathBlackHole fires, and nothing else
     interval: 30s
     input_series:

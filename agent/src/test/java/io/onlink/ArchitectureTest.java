@@ -57,6 +57,7 @@ class ArchitectureTest {
             "state",
             "gossip",
             "linux",
+            "fallback",
             "ipsec",
             "guard",
             "route",
@@ -190,7 +191,7 @@ class ArchitectureTest {
     @CsvSource({
         "jnr..,              io.onlink.linux..",
         "io.atomix..,        io.onlink.gossip",
-        "io.onlink.proto..,  io.onlink.[gossip|keys]",
+        "io.onlink.proto..,  io.onlink.[gossip|keys|fallback]",
         "org.bouncycastle.., io.onlink.[crypto|mesh.key]",
         "io.micrometer..,    io.onlink.observe.metrics",
         "io.prometheus..,    io.onlink.observe.metrics",
@@ -299,7 +300,8 @@ class ArchitectureTest {
                 "java\\.(lang\\.System\\.currentTimeMillis|time\\.\\w+\\.now|time\\.(Clock|InstantSource)\\.(instant|millis)"
                         + "|util\\.(Date|\\w*Calendar)\\.(<init>|getInstance))\\(.*";
         assertThat(users(target -> target.getFullName().matches(reads)))
-                .containsExactly("Cluster", "History", "KeyReloader", "MeshKeys", "PassMetrics", "Roster");
+                .containsExactly(
+                        "Cluster", "Encryption", "History", "KeyReloader", "MeshKeys", "PassMetrics", "Roster");
     }
 
     /** The source files that call such a method or constructor, in alphabetical order. */

@@ -467,12 +467,13 @@ public final class Agent {
     }
 
     /**
-     * Unused links and ports are deleted some time after their last use, udev sets the filter of each new link, and
+     * Unused links and ports are deleted some time after their last use, udev sets the filter of each new link, WireGuard moves endpoints, and
      * unreachable routes give way to new addresses of the underlay.
      */
     private static boolean isRoutine(Change change) {
         return change instanceof Change.DeleteLink
                 || change instanceof Change.SetLooseFilter
+                || change instanceof Change.SetWireGuardEndpoint
                 || (change instanceof Change.SetUnreachable route && !route.present())
                 || (change instanceof Change.SetUdpPort port && !port.open());
     }

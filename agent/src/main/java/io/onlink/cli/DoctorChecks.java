@@ -25,6 +25,7 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
+import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.observe.history.History;
 import io.onlink.route.Carriers;
 import io.onlink.route.Device;
@@ -46,6 +47,7 @@ import io.onlink.subsystem.PacketGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -91,7 +93,9 @@ final class DoctorChecks {
                     .run("install the kernel's extra modules, or run", "modprobe ipip"));
         }
         checkGuard();
-        Encryption.obstacle(config).ifPresent(why -> problems.add(Code.ENCRYPT.error(why.text())));
+        Encryption.obstacle(config)
+                .ifPresent(why ->
+                        problems.add(Encryption.withoutEsp(why.text(), Encryption.hasWireGuard(config, kernel))));
         checkManagers(config.tunnel(), config.tunnel());
         config.bridge().ifPresent(bridge -> checkManagers(bridge, bridge));
         dump.devices().stream().findFirst().ifPresent(link -> checkManagers(link.name(), Device.PREFIX + "*"));
@@ -141,7 +145,15 @@ final class DoctorChecks {
 
         HostSetup host = new HostSetup(config, kernel, kernel, OriginalState.in(config.stateDir()));
         TunnelSettings links = host.links(self, AutoSubnet.resolve(config, kernel));
-        Carriers carriers = host.carriers(links, true);
+        // No check depends on the key.
+        Carriers carriers = host.carriers(
+                links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard());
+        if (config.carriers().usesWireGuard() && !kernel.hasWireGuard()) {
+            problems.add(Code.NO_WIREGUARD
+                    .note(
+                            "the kernel cannot load the module wireguard, so this host has no fallback to WireGuard or a relay")
+                    .advise("install the kernel's extra modules"));
+        }
         Set<String> kinds = new TreeSet<>(Set.of(config.carriers().mode().name().toLowerCase(Locale.ROOT)));
         carriers.list()
                 .forEach(carrier -> carrier.sharedDevice().map(Device::kind).ifPresent(kinds::add));

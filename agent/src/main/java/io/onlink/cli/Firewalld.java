@@ -1,7 +1,6 @@
 package io.onlink.cli;
 
 import io.onlink.config.StartupException;
-import io.onlink.probe.ProbeThread;
 import io.onlink.status.Problem;
 import java.nio.file.Path;
 import java.util.Map;
@@ -61,12 +60,12 @@ record Firewalld(String zone) implements HostFirewall {
         Stream<String> ports = needed.ports().stream().map(Firewalld::port);
         Stream<String> protocols = needed.protocols().stream().map(number -> "<protocol value=\"" + number + "\"/>");
         Stream<String> links = links(needed).map(link -> "<interface name=\"" + link + "\"/>");
-        Stream<String> probes = needed.probes() ? Stream.of(port(ProbeThread.PORT + "/udp")) : Stream.empty();
+        Stream<String> inside = needed.inside().stream().map(number -> port(number + "/udp"));
         return Map.of(
                 HOME.resolve("services/onlink.xml"),
                 xml("service", "", Stream.concat(ports, protocols)),
                 HOME.resolve("zones/onlink.xml"),
-                xml("zone", "", Stream.concat(links, probes)),
+                xml("zone", "", Stream.concat(links, inside)),
                 HOME.resolve("policies/onlink-forward.xml"),
                 xml(
                         "policy",

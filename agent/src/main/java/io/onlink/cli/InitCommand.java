@@ -82,13 +82,16 @@ final class InitCommand {
         }
         host.addDefaults();
         settings.add(Setting.BRIDGE, BRIDGE);
+        settings.add(Setting.WIREGUARD, "auto");
+        settings.add(Setting.RELAY, "auto");
         var unused = settings.check();
         host.nameNetwork();
         Config config = settings.check();
         checkOverlay(config, used);
         if (!settings.has(Setting.ENCRYPT)
                 && !config.insecure()
-                && questions.confirm("Encrypt traffic between hosts? Firewalls must allow IP protocol 50 (ESP).")) {
+                && questions.confirm(
+                        "Encrypt traffic between hosts? Firewalls must allow IP protocol 50 (ESP) or UDP port 5118.")) {
             settings.add(Setting.ENCRYPT, "require");
             config = settings.check();
         }

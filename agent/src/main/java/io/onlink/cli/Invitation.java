@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
@@ -53,25 +54,32 @@ record Invitation(List<String> settings, Map<Setting, String> files, Extras extr
     record Extras(List<String> retired, List<String> witnesses, Optional<NodeKeyPair> nodeKey, String grant) {
         static final Extras NONE = new Extras(List.of(), List.of(), Optional.empty(), "");
 
-        private String text() {
+        private String text(List<String> settings) {
             StringBuilder text = new StringBuilder(EXTRAS);
+            settings.forEach(setting -> text.append(',').append(setting));
             retired.forEach(key -> text.append(",retired=").append(key));
             witnesses.forEach(member -> text.append(",ask=").append(member));
             nodeKey.ifPresent(key -> text.append(",node-key=")
                     .append(key.text())
                     .append(",grant=")
                     .append(grant.strip()));
-            return equals(NONE) ? "" : text + CHECK + sum(text.toString()) + ",";
+            return equals(NONE) && settings.isEmpty() ? "" : text + CHECK + sum(text.toString()) + ",";
         }
 
-        private static Extras parse(String before) {
+        /** The part without its checksum; empty if there is none. */
+        private static String checked(String before) {
             if (!before.contains(CHECK)) {
-                return NONE;
+                return "";
             }
             String text = before.substring(Math.max(0, before.indexOf(EXTRAS)), before.lastIndexOf(CHECK));
             if (!before.endsWith(CHECK + sum(text) + ",")) {
                 throw new IllegalArgumentException("the invitation was damaged on its way; copy it again");
             }
+            return text;
+        }
+
+        private static Extras parse(String before) {
+            String text = checked(before);
             return new Extras(
                     values(text, "retired=").toList(),
                     values(text, "ask=").toList(),
@@ -113,13 +121,15 @@ record Invitation(List<String> settings, Map<Setting, String> files, Extras extr
     /** The invitation as one line. */
     String text() {
         StringBuilder text = new StringBuilder(START + FORMAT);
-        settings.forEach(setting -> text.append(',').append(setting));
-        new EnumMap<>(files)
+        settings.stream()
+                .filter(setting -> !isExtra(setting))
+                .forEach(setting -> text.append(',').append(setting));
+        new TreeMap<>(files)
                 .forEach((setting, content) -> text.append(',')
                         .append(setting.key())
                         .append('=')
                         .append(Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8))));
-        return extras.text() + text + SUM + sum(text.toString());
+        return extras.text(settings.stream().filter(Invitation::isExtra).toList()) + text + SUM + sum(text.toString());
     }
 
     /**
@@ -178,7 +188,16 @@ record Invitation(List<String> settings, Map<Setting, String> files, Extras extr
                 settings.add(part);
             }
         }
-        return new Invitation(settings, files, Extras.parse(given.substring(0, start)));
+        Extras extras = Extras.parse(given.substring(0, start));
+        Stream.of(Extras.checked(given.substring(0, start)).split(",", -1))
+                .filter(Invitation::isExtra)
+                .forEach(settings::add);
+        return new Invitation(settings, files, extras);
+    }
+
+    /** Whether {@code KEY=VALUE} is a setting that version 0.2.0 would reject. */
+    private static boolean isExtra(String setting) {
+        return Stream.of(Setting.WIREGUARD, Setting.RELAY).anyMatch(extra -> setting.startsWith(extra.key() + "="));
     }
 
     /** The setting among {@link #FILES} that {@code KEY=VALUE} sets. */

@@ -4,6 +4,7 @@ import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.host.workload.NetworkRules;
 import io.onlink.inet.Family;
+import io.onlink.probe.ProbeThread;
 import io.onlink.route.Device;
 import io.onlink.route.Outer;
 import java.util.ArrayList;
@@ -19,14 +20,14 @@ import java.util.stream.Stream;
  * @param protocols IP protocol numbers
  * @param tunnels the links on which packets of peers arrive; a final {@code +} stands for any ending
  * @param forwarded the links whose packets are forwarded: these and the bridge
- * @param probes whether path probes arrive on the tunnels
+ * @param inside the UDP ports of packets that arrive on the tunnels: path probes, and those from a relay
  */
 record Openings(
         List<String> ports,
         List<Integer> protocols,
         List<String> tunnels,
         List<String> forwarded,
-        boolean probes,
+        List<Integer> inside,
         List<Family> families) {
     static Openings of(Config config) {
         CarrierSettings carriers = config.carriers();
@@ -36,6 +37,13 @@ record Openings(
                 && config.probe()
                 && config.has(Family.IPV4)) {
             ports.add(Outer.FOU.port() + "/udp");
+        }
+        if (carriers.wireGuard() != CarrierSettings.WireGuard.NEVER && config.probe()) {
+            ports.add(Outer.WIREGUARD.port() + "/udp");
+        }
+        List<Integer> inside = new ArrayList<>(config.probe() ? List.of(ProbeThread.PORT) : List.of());
+        if (carriers.relay() == CarrierSettings.Relay.AUTO && config.probe()) {
+            inside.add(Device.RELAY_PORT);
         }
         config.sharedHttp().ifPresent(listen -> ports.add(listen.port() + "/tcp"));
         Map<Outer, Boolean> needed = Map.of(
@@ -57,7 +65,7 @@ record Openings(
                 protocols,
                 List.of(config.tunnel(), Device.PREFIX + "+"),
                 NetworkRules.ownLinks(config),
-                config.probe(),
+                inside,
                 Stream.of(Family.values()).filter(config::has).toList());
     }
 

@@ -2,7 +2,6 @@ package io.onlink.cli;
 
 import io.onlink.config.StartupException;
 import io.onlink.inet.Family;
-import io.onlink.probe.ProbeThread;
 import io.onlink.status.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,10 +52,10 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
             if (family == Family.IPV4) {
                 needed.protocols().forEach(number -> rules.add(way + " -p " + number));
             }
-            if (needed.probes() && needed.families().contains(family)) {
+            for (int port : needed.families().contains(family) ? needed.inside() : List.<Integer>of()) {
                 needed.tunnels()
-                        .forEach(link -> rules.add(
-                                way + " -" + way.charAt(0) + " " + link + " -p udp --dport " + ProbeThread.PORT));
+                        .forEach(
+                                link -> rules.add(way + " -" + way.charAt(0) + " " + link + " -p udp --dport " + port));
             }
         }
         if (needed.families().contains(family)) {

@@ -10,10 +10,20 @@ import java.util.stream.Stream;
  *
  * @param key 1 to 2^32-1; 0 for none
  * @param header the options of outer headers; empty if none of them is set
+ * @param relayLimit 0 to 10,000 pairs
  */
-public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, long key, Optional<OuterHeader> header) {
-    public static final CarrierSettings DEFAULT =
-            new CarrierSettings(Direct.OFF, Udp.AUTO, Links.SHARED, Mode.IPIP, 0, Optional.empty());
+public record CarrierSettings(
+        Direct direct,
+        Udp udp,
+        Links links,
+        Mode mode,
+        long key,
+        Optional<OuterHeader> header,
+        WireGuard wireGuard,
+        Relay relay,
+        int relayLimit) {
+    public static final CarrierSettings DEFAULT = new CarrierSettings(
+            Direct.OFF, Udp.AUTO, Links.SHARED, Mode.IPIP, 0, Optional.empty(), WireGuard.NEVER, Relay.OFF, 256);
 
     /** Whether peers on the same link get routes without a tunnel. */
     public enum Direct {
@@ -28,6 +38,19 @@ public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, lo
         NEVER
     }
 
+    /** When packets go through WireGuard. */
+    public enum WireGuard {
+        AUTO,
+        ALWAYS,
+        NEVER
+    }
+
+    /** Whether this node uses relays, and is one. */
+    public enum Relay {
+        AUTO,
+        OFF
+    }
+
     /** Whether each peer has its own tunnel link. */
     public enum Links {
         SHARED,
@@ -40,6 +63,11 @@ public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, lo
         GRE,
         SIT,
         VTI
+    }
+
+    /** Whether a carrier of these settings needs the kernel's WireGuard. */
+    public boolean usesWireGuard() {
+        return wireGuard != WireGuard.NEVER || relay == Relay.AUTO;
     }
 
     static CarrierSettings read(Values values) {
@@ -59,7 +87,10 @@ public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, lo
                 values.one(Setting.LINKS, text -> ValueParser.choice(Links.class, text), Links.SHARED),
                 values.one(Setting.MODE, CarrierSettings::mode, Mode.IPIP),
                 values.oneUnless("none", Setting.KEY, CarrierSettings::key).orElse(0L),
-                given ? Optional.of(header) : Optional.empty());
+                given ? Optional.of(header) : Optional.empty(),
+                values.one(Setting.WIREGUARD, text -> ValueParser.choice(WireGuard.class, text), WireGuard.NEVER),
+                values.one(Setting.RELAY, text -> ValueParser.choice(Relay.class, text), Relay.OFF),
+                values.one(Setting.RELAY_LIMIT, ValueParser::pairs, 0));
     }
 
     private static Mode mode(String text) {
@@ -113,10 +144,11 @@ public record CarrierSettings(Direct direct, Udp udp, Links links, Mode mode, lo
         if (udp == Udp.ALWAYS && links == Links.PER_PEER) {
             values.problem(Setting.UDP, "always creates its own interface for each peer; remove links");
         }
-        if (!config.probe() && (direct == Direct.AUTO || udp == Udp.ALWAYS || mode != Mode.IPIP)) {
+        if (!config.probe()
+                && (direct == Direct.AUTO || udp == Udp.ALWAYS || wireGuard == WireGuard.ALWAYS || mode != Mode.IPIP)) {
             values.problem(
                     Setting.PROBE,
-                    "must be true with direct, udp: always or mode: a probe has to pass before traffic moves");
+                    "must be true with direct, udp: always, wireguard: always or mode: a probe has to pass before traffic moves");
         }
         boolean ipv6 = config.has(Family.IPV6);
         if (mode == Mode.SIT && !ipv6 && config.has(Family.IPV4)) {

@@ -155,6 +155,18 @@ public enum Setting {
             Form.one("WHEN", "", "auto"),
             "Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.",
             "Leave it at auto. Use always in a network that never passes IP protocol 4, such as Azure."),
+    WIREGUARD(
+            Form.one("WHEN", "", "never"),
+            "Whether packets go through the kernel's WireGuard, UDP port 5118: auto (on paths where ESP or the tunnel does not pass), always, or never.",
+            "auto on every node, as onlink init writes it. Both nodes of a pair need auto or always."),
+    RELAY(
+            Form.one("MODE", "", "off"),
+            "Whether two nodes that do not reach each other talk through a third one: auto or off. All three need auto.",
+            "auto on every node, as onlink init writes it. Use off if a firewall separates hosts on purpose."),
+    RELAY_LIMIT(
+            Form.one("COUNT", "pairs", "256"),
+            "For how many pairs of other nodes this one relays at most, 0 to 10000.",
+            "Leave it. Use 0 on a host whose traffic is expensive; it can still use other relays."),
     LINKS(
             Form.one("HOW", "", "shared"),
             "Whether all peers share one tunnel interface, or each has its own: shared or per-peer.",

@@ -24,7 +24,8 @@ final class ValueParser {
 
     private static final Set<String> YES = Set.of("true", "yes", "on", "y", "1");
     private static final Set<String> NO = Set.of("false", "no", "off", "n", "0");
-    private static final Set<Setting> CAN_BE_OFF = Set.of(Setting.HTTP, Setting.GUARD, Setting.ENCRYPT, Setting.DIRECT);
+    private static final Set<Setting> CAN_BE_OFF =
+            Set.of(Setting.HTTP, Setting.GUARD, Setting.ENCRYPT, Setting.DIRECT, Setting.RELAY);
 
     /** The longest node name, in characters. A host name may have one more. */
     static final int MAX_NODE_NAME = 63;
@@ -128,6 +129,10 @@ final class ValueParser {
 
     static int percentage(String text) {
         return number(text, 1, 100).orElseThrow(() -> bad(text, "is not a percentage, 1 to 100"));
+    }
+
+    static int pairs(String text) {
+        return number(text, 0, 10_000).orElseThrow(() -> bad(text, "is not a number of pairs, 0 to 10000"));
     }
 
     /** The largest number of peers with which each has its own metrics. */

@@ -56,6 +56,7 @@ final class MembersPage {
                         "make it equal first: hosts may refuse each other's subnets, and that looks like a firewall"));
             }
         });
+        survey.relayed().forEach(lines::add);
         lines.add(new Line("encrypt", require(survey).text));
         return StatusPage.table(rows) + "\n" + StatusPage.aligned(lines.stream());
     }
@@ -187,6 +188,10 @@ final class MembersPage {
                         report.encrypted(),
                         "problems",
                         report.problems())));
+        host.report()
+                .map(Report::relayed)
+                .filter(text -> !text.isEmpty())
+                .ifPresent(text -> object.put("relayed", text));
         if (!host.problem().isEmpty()) {
             object.put("problem", Json.object("code", host.problemCode(), "text", host.problem()));
         }

@@ -36,6 +36,8 @@ public final class MeshPage {
             Setting.ENCRYPT,
             Setting.DIRECT,
             Setting.UDP,
+            Setting.WIREGUARD,
+            Setting.RELAY,
             Setting.LINKS,
             Setting.MODE,
             Setting.KEY,

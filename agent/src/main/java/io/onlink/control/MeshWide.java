@@ -20,6 +20,8 @@ public final class MeshWide {
             Setting.ENCRYPT,
             Setting.DIRECT,
             Setting.UDP,
+            Setting.WIREGUARD,
+            Setting.RELAY,
             Setting.LINKS,
             Setting.MODE,
             Setting.KEY);

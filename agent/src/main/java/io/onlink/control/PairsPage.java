@@ -100,6 +100,7 @@ final class PairsPage {
                     StatusPage.count(bad - listed, "bad path") + " of " + Problem.some(incomplete)
                             + "; see 'onlink status NAME'"));
         }
+        survey.relayed().forEach(lines::add);
         survey.hosts().stream()
                 .filter(host -> host.report().isEmpty())
                 .collect(Collectors.groupingBy(

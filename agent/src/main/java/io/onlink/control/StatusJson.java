@@ -60,6 +60,7 @@ public final class StatusJson {
         object.put("silent", status.lost().isPresent());
         addEncryption(object, status);
         status.routes().stream().findFirst().ifPresent(route -> object.put("carrier", route.carrier()));
+        status.relay().ifPresent(relay -> object.put("via", relay));
         object.put("reachable", status.isReachable());
         return object;
     }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param complete whether this host knows the whole mesh
  */
 record Survey(List<Host> hosts, boolean complete) {
+    private static final int MAX_RELAYED = 100;
 
     /** Whether a host has reported, and why not. */
     enum State {
@@ -95,5 +96,17 @@ record Survey(List<Host> hosts, boolean complete) {
                 ? Stream.empty()
                 : Stream.of(new Line(
                         "view", "incomplete: this host does not know the whole mesh yet; see 'onlink status'"));
+    }
+
+    /** A line for each of the first hosts that use a relay. */
+    Stream<Line> relayed() {
+        return hosts.stream()
+                .flatMap(host -> host
+                        .report()
+                        .map(Report::relayed)
+                        .filter(text -> !text.isEmpty())
+                        .map(text -> new Line("relayed", host.name() + " to " + text))
+                        .stream())
+                .limit(MAX_RELAYED);
     }
 }

@@ -15,6 +15,7 @@ import io.onlink.route.PathFacts;
 import io.onlink.route.Protection;
 import io.onlink.route.TunnelSettings;
 import io.onlink.subsystem.Encryption;
+import io.onlink.subsystem.FallbackPaths;
 import io.onlink.subsystem.HostChecks;
 import io.onlink.subsystem.LanReport;
 import io.onlink.subsystem.PacketGuard;
@@ -57,7 +58,8 @@ public interface Platform {
 
         PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
         guard.onChange(shared.events()::kernelChanged);
-        Carriers carriers = startup.host().carriers(links, guard.coversCarriers());
+        Carriers carriers = startup.host()
+                .carriers(links, guard.coversCarriers(), startup.nodeKey().wireGuard());
         Encryption.Loop loop = new Encryption.Loop(
                 passSoon,
                 () -> shared.watchdog().passed("the encryption thread"),
@@ -70,6 +72,10 @@ public interface Platform {
                 guard::droppedSources,
                 startup.keyProofs()::probeFrom);
         PathProbing probing = list.add(new PathProbing(config, links, others, history));
+        FallbackPaths fallbacks = list.add(new FallbackPaths(config, links, carriers, passSoon, history));
+        PathFacts facts = probing.facts(startup.linux(), encryption, fallbacks::with);
+        fallbacks.facts(facts);
+        probing.onTrouble(fallbacks::wake);
         list.add(new Workloads(config, links, startup.original(), history));
         list.add(new LanReport(config, history));
         if (startup.host().waitsForUdp(links, guard.coversCarriers())) {
@@ -81,8 +87,9 @@ public interface Platform {
                 (result, paths) -> watch.check(result.dump(), result.hops(), paths, false), own::close, history));
         return new Routing(
                 carriers,
-                Stream.concat(encryption.protections().stream(), guard.protections().stream())
+                Stream.of(encryption.protections(), guard.protections(), List.of(fallbacks.protection()))
+                        .flatMap(List::stream)
                         .toList(),
-                probing.facts(startup.linux(), encryption));
+                facts);
     }
 }

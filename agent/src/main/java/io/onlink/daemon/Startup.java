@@ -7,6 +7,7 @@ import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.KeyFile;
+import io.onlink.fallback.Relay;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.MembershipException;
 import io.onlink.host.NameServers;
@@ -14,6 +15,7 @@ import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.GrantFiles;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.restore.OriginalState;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.kubernetes.ServiceAccount;
@@ -223,7 +225,13 @@ public record Startup(
                 config.viewMaxAge(),
                 config.nexthops() == Config.Nexthops.AUTO,
                 version,
-                Stream.concat(encryption.features().stream(), Stream.of(Feature.REPORTS))
+                Stream.of(
+                                encryption.features(),
+                                Relay.features(
+                                        config.carriers(),
+                                        !Family.IPV4.among(subnets).isEmpty()),
+                                Set.of(Feature.REPORTS))
+                        .flatMap(Set::stream)
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),
                 config.kubernetes() ? ServiceAccount.POD.cluster() : 0,

@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -78,6 +79,11 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         if (before.isReachable() != after.isReachable()) {
             post(new GroupMembershipEvent(GroupMembershipEvent.Type.REACHABILITY_CHANGED, after));
         }
+    }
+
+    /** Of the member with this boot id, as of the last update. */
+    Optional<Advertisement> advertisement(long boot) {
+        return Optional.ofNullable(members.get(boot)).map(member -> member.advertisement);
     }
 
     /** The members that Atomix's service holds, this node included. */

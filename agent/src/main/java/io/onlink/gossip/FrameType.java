@@ -23,7 +23,11 @@ public enum FrameType {
     /** Empty. Asks for the address from which it came, see {@link NatProbe}. Only for agents that advertise a node key. */
     WHERE(13),
     /** The answer to it. */
-    SEEN(14);
+    SEEN(14),
+    /** A frame that another member passes on, see {@link Detours}. Only for agents that advertise {@code DETOURS}. */
+    DETOUR(15),
+    /** A message of the package {@code fallback}. Only for agents that advertise {@code WIREGUARD}, {@code RELAYED} or {@code RELAYS}. */
+    FALLBACK(16);
 
     private static final FrameType[] ALL = values();
 

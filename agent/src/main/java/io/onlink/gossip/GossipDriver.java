@@ -4,12 +4,14 @@ import io.atomix.cluster.ClusterMembershipEvent;
 import io.onlink.gossip.swim.Bytes;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Counts;
+import io.onlink.gossip.swim.Member;
 import io.onlink.gossip.swim.Message;
 import io.onlink.gossip.swim.Send;
 import io.onlink.gossip.swim.SuspicionStats;
 import io.onlink.gossip.swim.Swim;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.thread.FatalErrors;
@@ -76,6 +78,9 @@ public final class GossipDriver implements Membership {
     private final Confirmations confirmations;
     private final PrivateAddresses near;
 
+    /** Null unless this node advertises {@link Feature#DETOURS}. */
+    private final @Nullable Detours detours;
+
     /** By boot id. */
     private final Map<Long, Integer> unansweredPings = new ConcurrentHashMap<>();
 
@@ -127,6 +132,9 @@ public final class GossipDriver implements Membership {
         this.confirmations = new Confirmations(io, settings.site(), random, listener::confirmed);
         this.near = new PrivateAddresses(settings.site());
         this.hosts = new ReachabilityCache(io, swim::responseTimeout);
+        this.detours = advertised.features().contains(Feature.DETOURS)
+                ? new Detours(io::now, new DetourMembers(), random)
+                : null;
         this.atomix = new AtomixService(self, this::changed);
         this.reportedVersion = swim.version();
         this.eventAt = io.now();
@@ -135,17 +143,85 @@ public final class GossipDriver implements Membership {
 
     @Override
     public void start() throws MembershipException {
-        io.open((from, message) -> {
+        io.open(new Inbox());
+        io.execute(this::join);
+    }
+
+    /** What comes straight from other members. */
+    private final class Inbox implements GossipIo.Receiver {
+        @Override
+        public void message(Contact from, Message message) {
+            heard(from);
             hosts.heard(from);
             unansweredPings.remove(from.boot());
             listener.heard(from.ip(), from.boot());
-            swim.counts().received(message.kind());
             if (message instanceof Message.Ack ack) {
                 confirmations.receive(ack);
             }
-            step(now -> swim.receive(now, from, message));
-        });
-        io.execute(this::join);
+            receive(from, message);
+        }
+
+        @Override
+        public boolean detour(Contact from, byte[] payload) {
+            hosts.heard(from);
+            return detours == null || detours.receive(from, payload);
+        }
+
+        @Override
+        public void heard(Contact from) {
+            if (detours != null) {
+                detours.heard(from);
+            }
+        }
+    }
+
+    private void receive(Contact from, Message message) {
+        swim.counts().received(message.kind());
+        step(now -> swim.receive(now, from, message));
+    }
+
+    /** A message that a helper has passed on proves nothing about its sender's address or mesh key, so only SWIM gets it. */
+    private final class DetourMembers implements Detours.Members {
+        private final GossipCodec codec =
+                new GossipCodec(settings.endpoint().ip().isLoopback());
+
+        @Override
+        public @Nullable Contact helper(long boot) {
+            Member member = swim.member(boot);
+            return member != null
+                            && atomix.advertisement(boot)
+                                    .filter(run -> run.features().contains(Feature.DETOURS))
+                                    .isPresent()
+                    ? near.of(member.contact())
+                    : null;
+        }
+
+        @Override
+        public long any(RandomGenerator draw) {
+            List<Advertisement> alive = last.alive();
+            return alive.isEmpty() ? 0 : alive.get(draw.nextInt(alive.size())).boot();
+        }
+
+        @Override
+        public void send(Contact to, byte[] frame) {
+            io.send(to, FrameType.DETOUR, frame);
+        }
+
+        @Override
+        public boolean deliver(Contact from, FrameType type, byte[] payload) {
+            if (!from.ip().isUnicast() && !settings.endpoint().ip().isLoopback()) {
+                return false;
+            }
+            if (type != FrameType.MEMBERSHIP) {
+                return io.deliver(from, type, payload);
+            }
+            try {
+                receive(from, codec.decode(payload));
+                return true;
+            } catch (MalformedGossipException e) {
+                return false;
+            }
+        }
     }
 
     private void join() {
@@ -206,6 +282,13 @@ public final class GossipDriver implements Membership {
             for (Send send : swim.drain()) {
                 if (!hosts.hearsNobody() || !isAboutOthers(send.message())) {
                     swim.counts().sent(send.message().kind(), io.send(near.of(send.to()), send.message()));
+                    if (detours != null) {
+                        detours.sent(
+                                send.to(),
+                                FrameType.MEMBERSHIP,
+                                () -> GossipCodec.encode(send.message()),
+                                send.message() instanceof Message.Ping);
+                    }
                 }
             }
         } finally {
@@ -377,8 +460,13 @@ public final class GossipDriver implements Membership {
 
     @Override
     public void send(long boot, FrameType type, byte[] payload) {
-        io.execute(() -> Optional.ofNullable(swim.member(boot))
-                .ifPresent(member -> io.send(near.of(member.contact()), type, payload)));
+        io.execute(() -> Optional.ofNullable(swim.member(boot)).ifPresent(member -> {
+            io.send(near.of(member.contact()), type, payload);
+            if (detours != null) {
+                detours.sent(
+                        member.contact(), type, () -> payload, type != FrameType.REPLY && type != FrameType.RECEIPT);
+            }
+        }));
     }
 
     @Override

@@ -22,6 +22,14 @@ public interface GossipIo {
     /** Receives what arrives. */
     interface Receiver {
         void message(Contact from, Message message);
+
+        /** Takes the payload of a {@link FrameType#DETOUR}. Returns false if it is malformed. */
+        default boolean detour(Contact from, byte[] payload) {
+            return true;
+        }
+
+        /** A frame of another type has come straight from this run. */
+        default void heard(Contact from) {}
     }
 
     /** A task that has not run yet. */
@@ -57,6 +65,11 @@ public interface GossipIo {
 
     /** Sends a message of another type than {@link FrameType#MEMBERSHIP}. It can be lost. */
     default void send(Contact to, FrameType type, byte[] payload) {}
+
+    /** Hands a frame that came by a detour to the receiver of its type. Returns false if it is malformed. */
+    default boolean deliver(Contact from, FrameType type, byte[] payload) {
+        return true;
+    }
 
     /**
      * Tries to connect to the peer's gossip port. Cancelling the result ends the attempt.

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -138,10 +139,19 @@ public final class GossipSockets implements GossipIo {
             }
         } else if (frame.type() == FrameType.WHERE) {
             NatProbe.answers(source, site).forEach(answer -> send(source, FrameType.SEEN, answer));
-        } else if (!handlers.getOrDefault(frame.type(), (from, boot, payload) -> true)
-                .receive(source.ip(), source.boot(), frame.payload())) {
-            stats.refused(RejectReason.CONTENT);
+        } else {
+            to.heard(source);
+            if (!(frame.type() == FrameType.DETOUR
+                    ? to.detour(source, frame.payload())
+                    : deliver(source, frame.type(), frame.payload()))) {
+                stats.refused(RejectReason.CONTENT);
+            }
         }
+    }
+
+    @Override
+    public boolean deliver(Contact from, FrameType type, byte[] payload) {
+        return handlers.getOrDefault(type, (address, boot, bytes) -> true).receive(from.ip(), from.boot(), payload);
     }
 
     @Override

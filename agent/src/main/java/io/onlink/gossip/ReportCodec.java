@@ -39,7 +39,8 @@ public final class ReportCodec {
                 .setReached(report.reached())
                 .setEncrypted(report.encrypted())
                 .setAllPaths(report.allPaths())
-                .setBadPaths(report.badPaths());
+                .setBadPaths(report.badPaths())
+                .setRelayed(report.relayed());
         report.paths()
                 .forEach(path -> message.addPaths(io.onlink.proto.v1.PeerPath.newBuilder()
                         .setPeer(path.peer())
@@ -86,7 +87,8 @@ public final class ReportCodec {
                                 path.getPeer(), path.getVerdict(), path.getUp(), path.getCarrier(), path.getText()))
                         .toList(),
                 message.getAllPaths(),
-                count(message.getBadPaths()));
+                count(message.getBadPaths()),
+                message.getRelayed());
     }
 
     private static int count(int unsigned) {

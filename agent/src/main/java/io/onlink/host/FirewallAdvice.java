@@ -60,7 +60,7 @@ final class FirewallAdvice {
                     "to open it");
         }
         // Replies come to the port that a request came from, which is never the one for IPIP in UDP.
-        if (rule.way() == Way.FROM_PEER && rule.passesReplies() && port == 0) {
+        if (rule.way() == Way.FROM_PEER && rule.passesReplies() && !rule.outer().equals(Outer.FOU)) {
             return fix(
                     code.note(where + " accepts " + rule.outer() + " from a peer only while this host sends to it"),
                     "to accept it always");

@@ -192,13 +192,15 @@ public final class HostWatch {
                         .toList());
     }
 
-    /** An unencrypted path that fails depends on the fallback, if both hosts offer it. */
+    /** A path that fails depends on the fallbacks that both hosts offer. Those inside ESP do not help. */
     private Stream<Outer> fallback(Hop hop, PathFacts paths) {
-        boolean fails =
-                !hop.encrypted() && !hop.way().esp() && paths.inUse(hop.peer().name(), hop.family()) == Trial.FAILS;
+        boolean fails = paths.inUse(hop.peer().name(), hop.family()) == Trial.FAILS;
+        boolean plain = !hop.encrypted() && !hop.way().esp();
         return carriers.list().stream()
-                .filter(one ->
-                        fails && one.isFallback() && hop.peer().features().containsAll(one.features()))
+                .filter(one -> fails
+                        && (plain || one.wireGuard().isPresent())
+                        && one.isFallback()
+                        && hop.peer().features().containsAll(one.features()))
                 .flatMap(one -> one.format().outer().stream());
     }
 

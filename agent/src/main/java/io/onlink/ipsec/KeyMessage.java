@@ -80,7 +80,7 @@ public record KeyMessage(long sequence, long acknowledged, boolean wantsReply, S
         byte[] bytes = encode();
         return ByteBuffer.allocate(BYTES + NodeKey.SIGNATURE)
                 .put(bytes)
-                .put(keys.sign(Purpose.ESP, between(from, to, bytes)))
+                .put(keys.sign(Purpose.ESP, Purpose.between(from, to, bytes)))
                 .array();
     }
 
@@ -91,17 +91,9 @@ public record KeyMessage(long sequence, long acknowledged, boolean wantsReply, S
                 && sender.key()
                         .map(key -> key.hasSigned(
                                 Purpose.ESP,
-                                between(sender.boot(), to, Arrays.copyOf(bytes, end)),
+                                Purpose.between(sender.boot(), to, Arrays.copyOf(bytes, end)),
                                 Arrays.copyOfRange(bytes, end, bytes.length)))
                         .orElse(true);
-    }
-
-    private static byte[] between(long from, long to, byte[] message) {
-        return ByteBuffer.allocate(2 * Long.BYTES + message.length)
-                .putLong(from)
-                .putLong(to)
-                .put(message)
-                .array();
     }
 
     /** Empty if the message is too short or a number is out of range. Further bytes and flags are ignored. */

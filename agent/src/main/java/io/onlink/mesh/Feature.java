@@ -28,7 +28,15 @@ public enum Feature {
     /** It sends and accepts encrypted packets only. */
     ENCRYPT_REQUIRED(8),
     /** It answers requests for its status, and says where it serves metrics. */
-    REPORTS(9);
+    REPORTS(9),
+    /** It uses WireGuard with peers that do so too. */
+    WIREGUARD(10),
+    /** It passes gossip on for members that do not reach each other, and accepts such gossip. */
+    DETOURS(11),
+    /** It talks through a relay with peers that do so too. */
+    RELAYED(12),
+    /** It relays for others. */
+    RELAYS(13);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

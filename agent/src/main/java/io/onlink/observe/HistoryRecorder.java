@@ -118,10 +118,10 @@ public final class HistoryRecorder {
         }
         Map<List<?>, String> before = new HashMap<>();
         hops.forEach(hop ->
-                before.put(List.of(hop.peer().name(), hop.family()), hop.way().name()));
+                before.put(List.of(hop.peer().name(), hop.family()), hop.way().text()));
         for (Hop hop : now) {
             String name = hop.peer().name().text();
-            String carrier = hop.way().name();
+            String carrier = hop.way().text();
             String old = before.getOrDefault(List.of(hop.peer().name(), hop.family()), carrier);
             if (!old.equals(carrier)) {
                 String text = hop.family() + " packets to " + name + " use " + carrier + " instead of " + old;
@@ -139,9 +139,9 @@ public final class HistoryRecorder {
         Map<Family, String> carriers = new EnumMap<>(Family.class);
         return Stream.concat(before.stream(), now.stream())
                 .allMatch(hop -> hop.way()
-                        .name()
+                        .text()
                         .equals(carriers.computeIfAbsent(
-                                hop.family(), any -> hop.way().name())));
+                                hop.family(), any -> hop.way().text())));
     }
 
     private void compare(@Nullable Peer before, Peer now) {

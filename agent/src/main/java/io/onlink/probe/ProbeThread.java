@@ -313,6 +313,7 @@ public final class ProbeThread implements AutoCloseable {
             changed = takeMtus();
             long now = System.nanoTime();
             changes.forEach(path -> fallbacks.blocked(path.peer(), isBlocked(path), now));
+            changes.stream().filter(PathStatus::down).forEach(path -> trials.hurry(path.peer(), now));
             trials.invitations().forEach(peer -> fallbacks.invited(peer, now));
             changed |= trials.changed();
             changed |= fallbacks.advance(now) && hasFallback;

@@ -42,7 +42,8 @@ public record Target(Hop hop, List<Ip> addresses, boolean alive, boolean routed,
                     addresses.add(subnet.tunnelAddress());
                     routed &= !missing.contains(subnet);
                 }
-                boolean lacksKeys = facts.lacksKeys(peer, hop.way().endpoint());
+                boolean lacksKeys = hop.way().wireGuard().isEmpty()
+                        && facts.lacksKeys(peer, hop.way().endpoint());
                 targets.add(new Target(hop, List.copyOf(addresses), alive.contains(peer.name()), routed, lacksKeys));
             }
         }

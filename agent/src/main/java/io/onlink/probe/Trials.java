@@ -93,7 +93,9 @@ final class Trials {
                         || !state.target.endpoint().equals(target.endpoint())
                         || !state.target.addresses().equals(target.addresses())) {
                     dueAt += SECOND / RATE;
-                    state = new State(target, dueAt, random.nextLong());
+                    // If both ends begin WireGuard's handshake at once, both fail, and try again only after 5 s.
+                    long delay = way.wireGuard().isPresent() ? random.nextLong(SECOND / 2) : 0;
+                    state = new State(target, dueAt + delay, random.nextLong());
                 }
                 state.target = target;
                 states.put(key, state);
@@ -142,6 +144,9 @@ final class Trials {
             state.address = from;
             if (packet.reply() && state.waiting && packet.number() == state.number) {
                 state.waiting = false;
+                if (state.result() == Trial.FAILS) {
+                    hurry(target.name(), now);
+                }
                 count(state, Math.min(STABLE, Math.max(0, state.streak) + 1));
                 state.dueAt = state.streak >= DECISIVE ? state.dueAt - SECOND + interval() : now + SECOND;
             }
@@ -150,6 +155,15 @@ final class Trials {
                 ? Optional.empty()
                 : Optional.of(
                         new Send(link, from, new Packet(true, packet.size(), packet.heard(), 0, packet.number())));
+    }
+
+    /** Something has changed on the path to this peer: its trials do not wait for their turn. */
+    void hurry(NodeName peer, long now) {
+        states.forEach((key, state) -> {
+            if (key.peer.equals(peer) && state.dueAt - now > SECOND) {
+                state.dueAt = now;
+            }
+        });
     }
 
     private long interval() {

@@ -3,6 +3,7 @@ package io.onlink.route;
 import io.onlink.inet.Family;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
+import io.onlink.mesh.key.WireGuardKeyPair;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,9 +16,12 @@ public interface Carrier {
      * @param name for people
      * @param overhead bytes that it adds to each packet, before encryption
      * @param families what it can carry
-     * @param outer its packets in the underlay; empty if it does not encapsulate, so that it cannot be encrypted
+     * @param outer its packets between the two node IPs; empty if it has none, so that ESP cannot protect it
      */
     record Format(int id, String name, int overhead, Set<Family> families, Optional<Outer> outer) {}
+
+    /** The keys and the UDP port of a WireGuard link. */
+    record WireGuard(WireGuardKeyPair keys, int port) {}
 
     Format format();
 
@@ -29,9 +33,19 @@ public interface Carrier {
         return true;
     }
 
+    /** Bytes to leave for another carrier, inside which its packets travel. */
+    default int headroom() {
+        return 0;
+    }
+
     /** Whether it serves only while another carrier is blocked. */
     default boolean isFallback() {
         return false;
+    }
+
+    /** The settings of its link, if that is WireGuard's. Such a carrier encrypts without ESP. */
+    default Optional<WireGuard> wireGuard() {
+        return Optional.empty();
     }
 
     /** Whether it reaches only peers on the same link. */

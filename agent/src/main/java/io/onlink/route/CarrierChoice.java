@@ -46,7 +46,7 @@ final class CarrierChoice {
                 ? ways.get(0)
                 : choose(peer, family, ways, installed.map(route -> route.via().link()));
         Link link = links.get(way.via().linkOr(settings.tunnel()));
-        boolean encrypted = way.carrier().format().outer().isPresent() && facts.encrypted(way.endpoint());
+        boolean encrypted = way.takesEsp() && facts.encrypted(way.endpoint());
         int linkMtu = link == null ? 0 : link.mtu();
         // A larger IPv6 packet would arrive in fragments of the outer one, and the peer could not forward it.
         int common = family == Family.IPV6 && peer.tunnelMtu() > 0 ? Math.min(tunnelMtu, peer.tunnelMtu()) : tunnelMtu;
@@ -104,12 +104,15 @@ final class CarrierChoice {
                 .or(() ->
                         ways.stream().filter(way -> !way.carrier().needsTrial()).findFirst())
                 .orElseThrow();
+        // WireGuard and the relay are tried at the same time, and the relay may pass a moment earlier.
+        boolean undecided = false;
         for (Way way : ways) {
             Trial trial =
                     facts.trial(peer.name(), family, way.carrier().format().id());
-            if (way.equals(present) ? trial != Trial.FAILS : trial.passes()) {
+            if (way.equals(present) ? trial != Trial.FAILS : trial.passes() && !(undecided && way.isRelayed())) {
                 return way;
             }
+            undecided |= trial == Trial.UNKNOWN && way.wireGuard().isPresent();
         }
         return present;
     }

@@ -43,7 +43,7 @@ public record Carriers(
             Way way = carrier.format().families().contains(family)
                     ? carrier.to(peer, facts, links).orElse(null)
                     : null;
-            if (way != null && (!required || way.withEsp().esp())) {
+            if (way != null && (!required || way.takesEsp() || way.wireGuard().isPresent())) {
                 ways.add(esp ? way.withEsp() : way);
             }
         }
@@ -64,9 +64,13 @@ public record Carriers(
 
     Set<GuardRule> guardRules(Plan plan) {
         Set<GuardRule> rules = new HashSet<>();
-        plan.allDevices().stream()
-                .filter(device -> !device.isShared())
-                .forEach(device -> rules.add(new GuardRule.PeerLink(device.name(), device.remote())));
+        for (Device device : plan.allDevices()) {
+            if (device.isWireGuard()) {
+                rules.add(new GuardRule.Authenticated(device.name()));
+            } else if (!device.isShared()) {
+                rules.add(new GuardRule.PeerLink(device.name(), device.remote()));
+            }
+        }
         Stream.concat(list.stream(), idle.stream())
                 .forEach(carrier -> carrier.guardRule(plan).ifPresent(rules::add));
         if (required) {
@@ -90,8 +94,11 @@ public record Carriers(
     /** The largest packet in bytes that every carrier in normal use takes, given the tunnel's MTU. */
     public int smallestMtu(int tunnelMtu) {
         return list.stream()
-                .filter(carrier -> !carrier.isFallback())
-                .mapToInt(carrier -> mtu(carrier, tunnelMtu, encrypts))
+                // With encryption, WireGuard is only a few bytes smaller, and may be the carrier of all paths.
+                .filter(carrier -> !carrier.isFallback()
+                        || (encrypts && carrier.format().outer().equals(Optional.of(Outer.WIREGUARD))))
+                .mapToInt(carrier ->
+                        mtu(carrier, tunnelMtu, encrypts && carrier.wireGuard().isEmpty()))
                 .min()
                 .orElse(tunnelMtu);
     }
@@ -100,6 +107,6 @@ public record Carriers(
     static int mtu(Carrier carrier, int tunnelMtu, boolean encrypted) {
         // The ciphertext is padded to a multiple of four bytes.
         int payload = encrypted ? (tunnelMtu + LinkPlan.OVERHEAD - AROUND_CIPHERTEXT) / 4 * 4 - ESP_TRAILER : tunnelMtu;
-        return payload + LinkPlan.OVERHEAD - carrier.format().overhead();
+        return payload + LinkPlan.OVERHEAD - carrier.format().overhead() - carrier.headroom();
     }
 }

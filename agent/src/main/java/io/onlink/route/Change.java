@@ -3,6 +3,7 @@ package io.onlink.route;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.key.WireGuardKey;
 import java.util.Optional;
 
 /**
@@ -230,6 +231,42 @@ public sealed interface Change {
         @Override
         public String toString() {
             return open ? "ip fou add port " + port + " ipproto 4" : "ip fou del port " + port;
+        }
+    }
+
+    /** Sets the private key and the port of a WireGuard link. */
+    record SetWireGuard(String link, Carrier.WireGuard settings) implements Change {
+        @Override
+        public String toString() {
+            return "wg set " + link + " listen-port " + settings.port() + " private-key (hidden)";
+        }
+    }
+
+    /**
+     * Adds a peer to a WireGuard link, or changes one.
+     *
+     * @param replace whether to delete its present prefixes first. Packets of that moment are lost
+     */
+    record SetWireGuardPeer(String link, WireGuardPeer peer, boolean replace) implements Change {
+        @Override
+        public String toString() {
+            return "wg set " + link + " " + peer;
+        }
+    }
+
+    /** Changes where the packets of a WireGuard peer go. */
+    record SetWireGuardEndpoint(String link, WireGuardKey key, UdpEndpoint endpoint) implements Change {
+        @Override
+        public String toString() {
+            return "wg set " + link + " peer " + key + " endpoint " + endpoint;
+        }
+    }
+
+    /** Deletes a peer of a WireGuard link. */
+    record DeleteWireGuardPeer(String link, WireGuardKey key) implements Change {
+        @Override
+        public String toString() {
+            return "wg set " + link + " peer " + key + " remove";
         }
     }
 }

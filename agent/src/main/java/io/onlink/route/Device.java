@@ -21,6 +21,18 @@ public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key
     /** Start of all names. */
     public static final String PREFIX = "ol-";
 
+    /** The WireGuard link that leads straight to peers. */
+    public static final String WIREGUARD_LINK = PREFIX + "wg";
+
+    /** The WireGuard link whose packets a relay forwards. */
+    public static final String RELAY_LINK = PREFIX + "relay";
+
+    /** The UDP port of that link. Its packets travel inside the mesh, between tunnel addresses. */
+    public static final int RELAY_PORT = 5119;
+
+    /** The kind of both. */
+    public static final String WIREGUARD = "wireguard";
+
     /** 36^5: a hash has five letters and digits. */
     private static final long HASHES = 60_466_176;
 
@@ -40,6 +52,15 @@ public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key
         return PREFIX + carrier + "-" + name;
     }
 
+    /** A WireGuard link. Its port and peers are in a {@link WireGuardState}. */
+    public static Device wireGuard(String name) {
+        return new Device(name, WIREGUARD, Ipv4.ANY, Ipv4.ANY, 0, 0, OuterHeader.DEFAULT);
+    }
+
+    public boolean isWireGuard() {
+        return kind.equals(WIREGUARD);
+    }
+
     /** Whether it sends to all peers, and receives from any host. */
     public boolean isShared() {
         return remote.equals(Ipv4.ANY);
@@ -47,13 +68,14 @@ public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key
 
     /** What the kernel finds a link by. Two links cannot have the same. */
     String endpoints() {
-        return kind + " " + local + " " + remote + " " + key;
+        return isWireGuard() ? name : kind + " " + local + " " + remote + " " + key;
     }
 
     /** The words of {@code ip link add}. */
     @Override
     public String toString() {
-        return name + " type " + kind + (isShared() ? " external" : " local " + local + " remote " + remote)
+        return name + " type " + kind
+                + (isWireGuard() ? "" : isShared() ? " external" : " local " + local + " remote " + remote)
                 + (key == 0 ? "" : " key " + key) + (udpPort == 0 ? "" : " encap fou encap-dport " + udpPort)
                 + (header.equals(OuterHeader.DEFAULT) ? "" : " " + header);
     }

@@ -35,6 +35,14 @@ public final class DevicePlan {
                 .forEach(port -> changes.add(new Change.SetUdpPort(port, true)));
         Map<String, Link> links = new HashMap<>();
         dump.links().forEach(link -> links.put(link.name(), link));
+        // Unlike a peer's own ipip link, WireGuard leaves IPIP to the tunnel while the route back leads elsewhere.
+        if (wanted.keySet().stream().anyMatch(Device::isWireGuard)
+                && dump.link(settings.tunnel())
+                        .filter(link ->
+                                link.kind().equals("ipip") && !link.tunnel().loose())
+                        .isPresent()) {
+            changes.add(new Change.SetLooseFilter(settings.tunnel()));
+        }
         Map<String, String> holders = namesByEndpoints(dump.devices());
         wanted.forEach((device, carrier) -> {
             if (!holders.getOrDefault(device.endpoints(), device.name()).equals(device.name())) {

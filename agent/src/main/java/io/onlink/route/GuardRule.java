@@ -12,6 +12,9 @@ public sealed interface GuardRule {
      */
     record PeerLink(String link, Ipv4 nodeIp) implements GuardRule {}
 
+    /** A link that checks the sources of its packets itself, as WireGuard does. They must go to this node's subnets. */
+    record Authenticated(String link) implements GuardRule {}
+
     /**
      * Packets that the kernel decapsulates whatever their outer source is. The outer source must own the inner one, and
      * the inner destination must be in this node's subnets.

@@ -19,15 +19,16 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
         return peer.subnets().get(0).family();
     }
 
-    /** The carrier for people, such as {@code ipip} or {@code gre+esp}. */
+    /** The carrier for people, such as {@code ipip}, {@code gre+esp} or {@code relay via c}. */
     public String carrier() {
-        return way.name() + (encrypted ? "+esp" : "");
+        return way.text() + (encrypted ? "+esp" : "");
     }
 
     /** What the underlay must allow, for people. */
     public String needs() {
         Optional<Outer> outer =
                 encrypted ? Optional.of(Outer.ESP) : way.carrier().format().outer();
-        return outer.map(Outer::toString).orElse("packets between the subnets");
+        return outer.map(Outer::toString)
+                .orElse(way.isRelayed() ? "the relay's packets" : "packets between the subnets");
     }
 }

@@ -41,8 +41,13 @@ public record Link(
      * @param device present if an agent has created the link for a carrier
      * @param loose whether it has {@code rp_filter} 2
      */
-    public record Tunnel(OuterHeader header, Optional<Device> device, boolean loose) {
+    public record Tunnel(OuterHeader header, Optional<Device> device, boolean loose, WireGuardState wireGuard) {
         public static final Tunnel NONE = new Tunnel(OuterHeader.DEFAULT, Optional.empty(), false);
+
+        /** Of a link that is not WireGuard's. */
+        public Tunnel(OuterHeader header, Optional<Device> device, boolean loose) {
+            this(header, device, loose, WireGuardState.NONE);
+        }
     }
 
     /** With IPv4 addresses only, and without the details of a tunnel. */
@@ -80,6 +85,20 @@ public record Link(
                 remote,
                 all.stream().filter(address -> address.ip instanceof Ipv6).toList(),
                 tunnel);
+    }
+
+    /** The same link with this key, port and peers. */
+    public Link with(WireGuardState state) {
+        return new Link(
+                name,
+                kind,
+                mtu,
+                up,
+                addresses,
+                local,
+                remote,
+                ipv6,
+                new Tunnel(tunnel.header, tunnel.device, tunnel.loose, state));
     }
 
     /**

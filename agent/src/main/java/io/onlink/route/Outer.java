@@ -21,6 +21,9 @@ public record Outer(int protocol, int port) {
     /** IPIP in UDP, ip-fou(8). */
     public static final Outer FOU = new Outer(17, 5117);
 
+    /** The link {@value Device#WIREGUARD_LINK}. */
+    public static final Outer WIREGUARD = new Outer(17, 5118);
+
     /** RFC 4303. */
     public static final Outer ESP = new Outer(50, 0);
 

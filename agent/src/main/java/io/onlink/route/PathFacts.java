@@ -41,6 +41,16 @@ public interface PathFacts {
         return false;
     }
 
+    /** Whether this node wants to encrypt with the peer, and ESP cannot do it. */
+    default boolean lacksEsp(Peer peer) {
+        return false;
+    }
+
+    /** What this node has agreed with a peer. Empty if they have not talked in this run: what is installed then stays. */
+    default Optional<Fallback> fallback(NodeName peer) {
+        return Optional.empty();
+    }
+
     /** The link on which this node IP is a neighbour; empty if it is behind a router. */
     default Optional<String> neighbourOn(Ipv4 nodeIp) {
         return Optional.empty();

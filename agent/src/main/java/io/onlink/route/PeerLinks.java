@@ -1,24 +1,41 @@
 package io.onlink.route;
 
+import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The links that carriers have for single peers, in one pass. Not thread-safe. */
+/** What carriers need to know about the links of peers, in one pass. Not thread-safe. */
 public final class PeerLinks {
     private final List<Peer> peers;
+    private final Dump dump;
     private final Set<String> routed;
     /** The names that several peers would get. Null until a carrier asks: most passes have no such link. */
     private @Nullable Set<String> shared;
 
-    /** {@code routed} are the links that our installed routes use for traffic. */
-    public PeerLinks(List<Peer> peers, Set<String> routed) {
+    /** The installed WireGuard peers by link and destination, and the routes through them. Null until a carrier asks. */
+    private @Nullable Map<String, Map<Prefix, Installed>> wireGuard;
+
+    /** The peers by their possible tunnel addresses. Null until a carrier asks. */
+    private @Nullable Map<Ip, NodeName> owners;
+
+    /** A WireGuard peer that an installed route leads to. */
+    public record Installed(WireGuardPeer peer, Route route) {}
+
+    public PeerLinks(List<Peer> peers, Dump dump) {
         this.peers = peers;
-        this.routed = routed;
+        this.dump = dump;
+        this.routed =
+                dump.table().routes().stream().map(route -> route.via().link()).collect(Collectors.toSet());
     }
 
     /** {@link Device#name}, or the node IP in hexadecimal if another peer would get the same: {@code ol-g_c0000207}. */
@@ -43,5 +60,55 @@ public final class PeerLinks {
     /** Whether traffic uses this link now. */
     public boolean isRouted(String link) {
         return routed.contains(link);
+    }
+
+    /** The WireGuard peer of this link that the routes to a peer's first subnet lead to, whether they are in use or on standby. */
+    public Optional<Installed> installed(String link, Peer peer) {
+        if (wireGuard == null) {
+            wireGuard = new HashMap<>();
+            for (Link one : dump.links()) {
+                if (!one.tunnel().wireGuard().peers().isEmpty()) {
+                    wireGuard.put(one.name(), installedOn(one));
+                }
+            }
+        }
+        Map<Prefix, Installed> onLink = wireGuard.get(link);
+        return onLink == null
+                ? Optional.empty()
+                : peer.subnets().stream()
+                        .map(onLink::get)
+                        .filter(found -> found != null && found.route.gateway().equals(peer.nodeIp()))
+                        .findFirst();
+    }
+
+    private Map<Prefix, Installed> installedOn(Link link) {
+        Map<Prefix, WireGuardPeer> allowed = new HashMap<>();
+        link.tunnel().wireGuard().peers().forEach(peer -> peer.allowed().forEach(dst -> allowed.put(dst, peer)));
+        Map<Prefix, Installed> found = new HashMap<>();
+        for (Route route : dump.table().all()) {
+            WireGuardPeer peer = allowed.get(route.dst());
+            if (peer != null && route.via().link().equals(link.name())) {
+                found.putIfAbsent(route.dst(), new Installed(peer, route));
+            }
+        }
+        return found;
+    }
+
+    /** Whether traffic to the peer's first subnet uses this WireGuard link now. */
+    public boolean isRouted(String link, Peer peer) {
+        return installed(link, peer).filter(found -> !found.route.standby()).isPresent();
+    }
+
+    /** The peer that may have this tunnel address. */
+    public Optional<NodeName> owner(Ip address) {
+        if (owners == null) {
+            owners = new HashMap<>();
+            for (Peer peer : peers) {
+                for (Prefix subnet : peer.subnets()) {
+                    owners.put(subnet.tunnelAddress(), peer.name());
+                }
+            }
+        }
+        return Optional.ofNullable(owners.get(address));
     }
 }

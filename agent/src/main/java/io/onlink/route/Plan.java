@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -68,9 +67,7 @@ public record Plan(
             Set<Prefix> unreachable) {
         Map<Device, Carrier> devices = new LinkedHashMap<>();
         carriers.list().forEach(carrier -> carrier.sharedDevice().ifPresent(device -> devices.put(device, carrier)));
-        PeerLinks links = new PeerLinks(
-                view.peers(),
-                dump.table().routes().stream().map(route -> route.via().link()).collect(Collectors.toSet()));
+        PeerLinks links = new PeerLinks(view.peers(), dump);
         List<Candidates> peers = new ArrayList<>();
         for (Family family : Family.values()) {
             boolean carried = settings.subnet(family).isPresent();

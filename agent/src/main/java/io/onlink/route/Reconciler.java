@@ -100,6 +100,9 @@ public final class Reconciler {
                 protection.widen(plan);
             }
             dump = configureDevices(dump, plan, tunnelMtu, applied, failures);
+            List<Change> wireGuard = WireGuardPlan.configure(dump, plan);
+            apply(wireGuard, applied, failures);
+            dump = wireGuard.isEmpty() ? dump : dump();
         }
         List<Hop> chosen = plan.hops(settings, facts, dump);
         // Those who compare this pass with the last one then need not read every hop.
@@ -110,6 +113,7 @@ public final class Reconciler {
         if (up) {
             apply(RouteDiff.between(dump.table(), desired, mayDelete), applied, failures);
             List<Route> remaining = remaining(dump.table(), desired, applied, failures);
+            apply(WireGuardPlan.delete(dump, plan, remaining), applied, failures);
             List<Change> deletions = now.isEmpty()
                     ? List.of()
                     : devicePlan.delete(dump, plan.devices().keySet(), remaining, now.getAsLong());

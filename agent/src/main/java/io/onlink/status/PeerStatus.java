@@ -1,6 +1,7 @@
 package io.onlink.status;
 
 import io.onlink.inet.Family;
+import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerState;
 import java.util.List;
@@ -26,8 +27,9 @@ public record PeerStatus(
      * @param carrier such as ipip or gre+esp
      * @param words what {@code ip route} prints after the destination
      * @param mtu in bytes; 0 if it is unknown
+     * @param relay the node that forwards them
      */
-    public record Route(Family family, String carrier, String link, String words, int mtu) {}
+    public record Route(Family family, String carrier, String link, String words, int mtu, Optional<NodeName> relay) {}
 
     /** What is known about a lost peer, for people. */
     public static String silence(PeerState state) {
@@ -60,5 +62,10 @@ public record PeerStatus(
     /** The path of IPv4, unless it is ok and that of IPv6 is not. */
     public Optional<PathStatus> worstPath() {
         return paths.stream().reduce(PathStatus::worse);
+    }
+
+    /** The node that forwards the packets of a family. */
+    public Optional<NodeName> relay() {
+        return routes.stream().flatMap(route -> route.relay.stream()).findFirst();
     }
 }

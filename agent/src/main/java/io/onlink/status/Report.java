@@ -1,10 +1,12 @@
 package io.onlink.status;
 
 import io.onlink.mesh.NodeName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * What a node says about itself when another one asks. All texts are short and printable, wherever they come from.
@@ -19,6 +21,7 @@ import java.util.TreeMap;
  * @param paths at most {@value #MAX_PATHS}
  * @param allPaths whether these are all its paths; otherwise they are bad ones
  * @param badPaths the number of its bad paths, listed or not
+ * @param relayed for people: the peers that it reaches through relays, such as "c via b"; empty if there are none
  */
 public record Report(
         int problems,
@@ -30,7 +33,8 @@ public record Report(
         int encrypted,
         List<PeerPath> paths,
         boolean allPaths,
-        int badPaths) {
+        int badPaths,
+        String relayed) {
     public static final int MAX_PATHS = 64;
 
     /** Longest text of a problem or a setting, in characters. */
@@ -42,6 +46,7 @@ public record Report(
     public Report {
         problemCode = clipped(problemCode, MAX_WORD);
         problem = clipped(problem, MAX_TEXT);
+        relayed = clipped(relayed, MAX_TEXT);
         paths = List.copyOf(paths);
     }
 
@@ -107,7 +112,19 @@ public record Report(
                 (int) status.peers().stream().filter(PeerStatus::isEncrypted).count(),
                 all ? List.copyOf(paths.values()) : bad.subList(0, Math.min(maxPaths, bad.size())),
                 all,
-                bad.size());
+                bad.size(),
+                relayed(status));
+    }
+
+    private static String relayed(NodeStatus status) {
+        Map<NodeName, List<String>> byRelay = new TreeMap<>();
+        status.peers()
+                .forEach(peer -> peer.relay()
+                        .ifPresent(relay -> byRelay.computeIfAbsent(relay, any -> new ArrayList<>())
+                                .add(peer.peer().name().text())));
+        return byRelay.entrySet().stream()
+                .map(one -> Problem.some(one.getValue()) + " via " + one.getKey())
+                .collect(Collectors.joining("; "));
     }
 
     /** The text in printable ASCII, with at most {@code max} characters. */

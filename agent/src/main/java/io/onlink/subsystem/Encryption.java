@@ -12,6 +12,7 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.linux.xfrm.XfrmSwitches;
 import io.onlink.mesh.Feature;
@@ -22,7 +23,8 @@ import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
-import io.onlink.route.Kernel;
+import io.onlink.route.Device;
+import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
@@ -36,6 +38,7 @@ import io.onlink.status.PairStatus;
 import io.onlink.status.PairStatus.Kind;
 import io.onlink.status.Problem;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -70,6 +73,9 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     private volatile Plan plan = Plan.EMPTY;
     private final AtomicBoolean planChanged = new AtomicBoolean();
 
+    /** The peers whose traffic goes through WireGuard in all families, and since when, in seconds since 1970. */
+    private volatile Map<NodeName, Long> byWireGuard = Map.of();
+
     /** The sysctl that makes the kernel ignore the policies, or empty. */
     private volatile String bypassed = "";
 
@@ -81,8 +87,9 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
      *
      * @param features what it advertises
      * @param obstacle why it cannot encrypt although it should, or empty
+     * @param wireGuard whether WireGuard can take the place of ESP
      */
-    public record Support(Set<Feature> features, String obstacle) {}
+    public record Support(Set<Feature> features, String obstacle, boolean wireGuard) {}
 
     /**
      * The rest of the agent.
@@ -127,28 +134,47 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
      *
      * @throws StartupException if encryption is required and Java or the kernel cannot do it
      */
-    public static Support check(Config config, Kernel kernel, Ipv4 nodeIp) throws StartupException, KernelException {
+    public static Support check(Config config, LinuxKernel kernel, Ipv4 nodeIp)
+            throws StartupException, KernelException {
         boolean vti = config.carriers().mode() == CarrierSettings.Mode.VTI;
         Optional<KernelException> obstacle = obstacle(config);
-        if (obstacle.isEmpty() && required(config)) {
-            obstacle = XfrmSwitches.problem(kernel.dump(), nodeIp).map(text -> new KernelException(text, ""));
+        boolean wireGuard = obstacle.isPresent() && !vti && hasWireGuard(config, kernel);
+        // Without ESP, policies still keep plain text off the tunnel.
+        Optional<KernelException> fatal =
+                obstacle.filter(any -> vti || (required(config) && !(wireGuard && Xfrm.hasPolicies())));
+        if (fatal.isEmpty() && required(config)) {
+            fatal = XfrmSwitches.problem(kernel.dump(), nodeIp).map(text -> new KernelException(text, ""));
         }
-        if (obstacle.isPresent() && (required(config) || vti)) {
+        if (fatal.isPresent()) {
             throw StartupException.of(
-                    obstacle.get().errno(), "encrypt: " + obstacle.get().text());
+                    fatal.get().errno(), "encrypt: " + fatal.get().text());
         }
-        obstacle.ifPresent(why -> LOG.warn("traffic is not encrypted: {}", why.text()));
+        obstacle.ifPresent(why ->
+                LOG.warn("{}: {}", wireGuard ? "only WireGuard can encrypt" : "traffic is not encrypted", why.text()));
         Set<Feature> features = EnumSet.noneOf(Feature.class);
+        features.addAll(required(config) ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of());
         if (obstacle.isEmpty() && config.encrypt() != Config.Encrypt.OFF) {
             features.add(Feature.ENCRYPT);
-            features.addAll(required(config) ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of());
             features.addAll(vti ? Set.of(Feature.VTI) : Set.of());
         }
-        if (features.contains(Feature.ENCRYPT) || Xfrm.isInstalled()) {
+        if (!features.isEmpty() || Xfrm.isInstalled()) {
             features.add(Feature.KEY_EXCHANGE);
         }
         return new Support(
-                Set.copyOf(features), obstacle.map(KernelException::text).orElse(""));
+                Set.copyOf(features), obstacle.map(KernelException::text).orElse(""), wireGuard);
+    }
+
+    /** Whether settings and kernel allow WireGuard. */
+    public static boolean hasWireGuard(Config config, LinuxKernel kernel) {
+        return config.carriers().wireGuard() != CarrierSettings.WireGuard.NEVER
+                && config.probe()
+                && config.guard() != Config.PacketGuard.TC
+                && kernel.hasWireGuard();
+    }
+
+    /** The problem of a host that cannot use ESP for this reason. */
+    public static Problem withoutEsp(String obstacle, boolean wireGuard) {
+        return wireGuard ? Code.ENCRYPT.note("only WireGuard can encrypt: " + obstacle) : Code.ENCRYPT.error(obstacle);
     }
 
     private static boolean required(Config config) {
@@ -171,17 +197,40 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     public void afterPass(PassReport report) {
         ReconcileResult result = report.result();
         if (thread != null && result != null) {
-            bypassed = features.contains(Feature.ENCRYPT)
+            bypassed = features.contains(Feature.ENCRYPT) || required(config)
                     ? XfrmSwitches.problem(result.dump(), nodeIp).orElse("")
                     : "";
-            thread.links(result.tunnelLinks(config.tunnel()));
+            thread.links(result.tunnelLinks(config.tunnel()).stream()
+                    .filter(link -> !link.equals(Device.WIREGUARD_LINK) && !link.equals(Device.RELAY_LINK))
+                    .toList());
         }
         plan = result == null ? plan : result.plan();
+        byWireGuard =
+                result == null || config.encrypt() == Config.Encrypt.OFF ? byWireGuard : byWireGuard(result.hops());
         planChanged.set(true);
         if (thread != null) {
             thread.protection.observe(result, report.news().alive(), report.paths(), loop.expelling.getAsBoolean());
             thread.wake();
         }
+    }
+
+    private Map<NodeName, Long> byWireGuard(List<Hop> hops) {
+        Map<NodeName, Long> peers = new HashMap<>();
+        for (Hop hop : hops) {
+            if (hop.way().wireGuard().isPresent()) {
+                peers.put(
+                        hop.peer().name(),
+                        byWireGuard.getOrDefault(
+                                hop.peer().name(),
+                                InstantSource.system().instant().getEpochSecond()));
+            }
+        }
+        if (!peers.isEmpty()) {
+            hops.stream()
+                    .filter(hop -> hop.way().wireGuard().isEmpty())
+                    .forEach(hop -> peers.remove(hop.peer().name()));
+        }
+        return peers;
     }
 
     @Override
@@ -219,7 +268,9 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
 
     /** Whether the loop's facts differ. */
     private static boolean differ(PairStatus one, PairStatus other) {
-        return one.sendsEsp() != other.sendsEsp() || (one.kind() == Kind.ENCRYPTED) != (other.kind() == Kind.ENCRYPTED);
+        return one.sendsEsp() != other.sendsEsp()
+                || Stream.of(Kind.ENCRYPTED, Kind.BLOCKED)
+                        .anyMatch(kind -> (one.kind() == kind) != (other.kind() == kind));
     }
 
     @Override
@@ -233,6 +284,17 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
                 && last.pairs().getOrDefault(endpoint, PairStatus.EXCHANGING).kind() != Kind.ENCRYPTED;
     }
 
+    /** A pair on WireGuard stays there until it has keys, so that a restart sends no plain text. */
+    @Override
+    public boolean lacksEsp(Peer peer) {
+        PairStatus pair = last.pairs().getOrDefault(peer.nodeIp(), PairStatus.EXCHANGING);
+        return !support.obstacle.isEmpty()
+                || pair.kind() == Kind.BLOCKED
+                || (byWireGuard.containsKey(peer.name())
+                        && peer.features().contains(Feature.ENCRYPT)
+                        && !pair.sendsEsp());
+    }
+
     private Map<NodeName, PairStatus> pairs() {
         Map<NodeName, PairStatus> pairs = new LinkedHashMap<>();
         plan.peers().forEach(to -> pairs.computeIfAbsent(to.peer().name(), name -> status(to)));
@@ -240,6 +302,11 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     }
 
     private PairStatus status(Plan.Candidates to) {
+        Long since = byWireGuard.get(to.peer().name());
+        if (since != null) {
+            PairStatus esp = last.pairs().getOrDefault(to.peer().nodeIp(), PairStatus.EXCHANGING);
+            return new PairStatus(Kind.ENCRYPTED, "by WireGuard", since, false, esp.hasKeys());
+        }
         if (!support.obstacle.isEmpty() || !bypassed.isEmpty()) {
             return PairStatus.plain(Kind.FAILED, bypassed.isEmpty() ? "this host cannot encrypt" : bypassed);
         }
@@ -277,9 +344,12 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
                 "encrypt",
                 (required(config) ? "require: " : "prefer: ") + encrypted + " of " + pairs.size() + " peers encrypted, "
                         + Xfrm.droppedUnencrypted() + " unencrypted packets dropped");
-        Stream.of(support.obstacle, bypassed)
-                .filter(text -> !text.isEmpty())
-                .forEach(text -> to.problem(Code.ENCRYPT.error(text)));
+        if (!support.obstacle.isEmpty()) {
+            to.problem(withoutEsp(support.obstacle, support.wireGuard));
+        }
+        if (!bypassed.isEmpty()) {
+            to.problem(Code.ENCRYPT.error(bypassed));
+        }
         if (config.carriers().mode() == CarrierSettings.Mode.SIT) {
             to.problem(Code.ENCRYPT
                     .note("IPv6 uses gre, because a sit link would accept unencrypted packets")

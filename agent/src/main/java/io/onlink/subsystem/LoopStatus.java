@@ -104,7 +104,8 @@ public final class LoopStatus implements Subsystem {
                 hop.carrier(),
                 via.linkOr(tunnel),
                 via.text(hop.way().endpoint()) + (via.isTunnel() ? " dev " + tunnel : ""),
-                hop.peer().mtu() == 0 ? hop.maxMtu() : hop.peer().mtu());
+                hop.peer().mtu() == 0 ? hop.maxMtu() : hop.peer().mtu(),
+                hop.way().relay());
     }
 
     private Problem refused(Rejection claim) {

@@ -25,6 +25,7 @@ import io.onlink.probe.Flows;
 import io.onlink.probe.ProbeThread;
 import io.onlink.probe.Prober;
 import io.onlink.probe.Target;
+import io.onlink.route.Fallback;
 import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
@@ -52,6 +53,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,7 @@ public final class PathProbing implements Subsystem {
     private final Job traffic = new Job("onlink-traffic", this::readTraffic);
 
     private final TrafficWatch watch;
+    private Runnable troubled = () -> {};
 
     private volatile List<String> tunnels = List.of();
 
@@ -94,6 +97,11 @@ public final class PathProbing implements Subsystem {
         this.log = new ProblemLog(history);
     }
 
+    /** Sets what is called when a path is no longer ok. It must not wait. Before {@link #start}. */
+    public void onTrouble(Runnable callback) {
+        troubled = callback;
+    }
+
     /** Also lets gossip ask hosts through the tunnel, and slow the probes down under overload. */
     @Override
     public synchronized void start(GossipSockets sockets, Membership membership) {
@@ -105,7 +113,10 @@ public final class PathProbing implements Subsystem {
                         .filter(peer -> peer.name().equals(name))
                         .forEach(peer -> sockets.send(peer, FrameType.HEARD, new byte[0])),
                 others.authenticated,
-                () -> review.runWithin(log.current().isEmpty() ? REVIEW.dividedBy(4) : REVIEW));
+                () -> {
+                    troubled.run();
+                    review.runWithin(log.current().isEmpty() ? REVIEW.dividedBy(4) : REVIEW);
+                });
         Map<Family, ProbeThread> started = new EnumMap<>(Family.class);
         for (Prefix subnet : config.probe() ? links.firstSubnets() : List.<Prefix>of()) {
             String link = subnet.family() == Family.IPV4 ? config.tunnel() : "";
@@ -122,8 +133,8 @@ public final class PathProbing implements Subsystem {
         sockets.handle(FrameType.HEARD, this::heardThere);
     }
 
-    /** What the probes, the kernel and {@code keys} know about paths. */
-    public PathFacts facts(LinuxKernel kernel, PathFacts keys) {
+    /** What the probes, the kernel, {@code keys} and the agreements with peers say about paths. */
+    public PathFacts facts(LinuxKernel kernel, PathFacts keys, Function<NodeName, Optional<Fallback>> agreed) {
         return new PathFacts() {
             @Override
             public OptionalInt mtu(Peer peer, Family family, String link) {
@@ -157,6 +168,16 @@ public final class PathProbing implements Subsystem {
             @Override
             public boolean lacksKeys(Peer peer, Ipv4 endpoint) {
                 return keys.lacksKeys(peer, endpoint);
+            }
+
+            @Override
+            public boolean lacksEsp(Peer peer) {
+                return keys.lacksEsp(peer);
+            }
+
+            @Override
+            public Optional<Fallback> fallback(NodeName peer) {
+                return agreed.apply(peer);
             }
 
             @Override

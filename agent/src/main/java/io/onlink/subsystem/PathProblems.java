@@ -81,8 +81,9 @@ final class PathProblems {
             case INDIRECT_ONLY ->
                 Code.INDIRECT_ONLY
                         .error(text + path.text())
-                        .advise("connect their networks, so that 'ping " + endpoint
-                                + "' works and gossip passes; the mesh does not relay");
+                        .advise(
+                                "connect their networks, so that 'ping " + endpoint
+                                        + "' works and gossip passes, or set relay to auto on both and on a host that reaches both");
             case NO_KEYS ->
                 Code.NO_KEYS.error(text + path.text()).advise("wait, or see 'onlink status' on " + path.peer());
             case GUARD_DROPS ->

@@ -30,6 +30,17 @@ class InvitationTest {
         assertThat(INVITATION).asString().doesNotContain("QUF", "AAE");
     }
 
+    @Test
+    void newerSettingsGoWhereEarlierReleasesIgnoreThem() throws Exception {
+        Invitation invitation = new Invitation(List.of("seed=192.0.2.1", "wireguard=auto", "relay=auto"), Map.of());
+        assertThat(invitation.text())
+                .matches(
+                        "onlink-keys-1,wireguard=auto,relay=auto,check=.{8},onlink-secret-invitation-1,seed=192.0.2.1,sum=.{8}");
+        assertThat(read(invitation.text(), StandardCharsets.UTF_8)).isEqualTo(invitation);
+        assertThatThrownBy(() -> read(invitation.text().replace("relay=auto", "relay=off"), StandardCharsets.UTF_8))
+                .hasMessageContaining("damaged");
+    }
+
     /** {@code %s} is the invitation, {@code ~} a line end. */
     @ParameterizedTest
     @ValueSource(

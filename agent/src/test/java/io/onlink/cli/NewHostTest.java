@@ -80,6 +80,12 @@ class NewHostTest {
                 # Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the bridge, replies, and forwarded ports
                 forward-rules: true
 
+                # Whether packets go through the kernel's WireGuard, UDP port 5118
+                wireguard: auto
+
+                # Whether two nodes that do not reach each other talk through a third one
+                relay: auto
+
                 # The directory of the control socket onlink.sock and of subnet.env
                 run-dir: DIR
                 """.replace("DIR", file("a").toString()));

@@ -49,6 +49,9 @@ class ConfigReaderTest {
             encrypt: prefer
             direct: off
             udp: never
+            wireguard: auto
+            relay: auto
+            relay-limit: 7
             links: per-peer
             mode: ipip
             key: none
@@ -108,6 +111,9 @@ class ConfigReaderTest {
                         "encrypt: off  # default",
                         "direct: off  # default",
                         "udp: auto  # default",
+                        "wireguard: never  # default",
+                        "relay: off  # default",
+                        "relay-limit: 256  # default",
                         "links: shared  # default",
                         "mode: ipip  # default",
                         "key: none  # default",
@@ -244,7 +250,10 @@ class ConfigReaderTest {
                                 CarrierSettings.Links.PER_PEER,
                                 CarrierSettings.Mode.IPIP,
                                 0,
-                                Optional.of(new OuterHeader(64, 0xb8, true))),
+                                Optional.of(new OuterHeader(64, 0xb8, true)),
+                                CarrierSettings.WireGuard.AUTO,
+                                CarrierSettings.Relay.AUTO,
+                                7),
                         Config.Nexthops.NEVER,
                         Config.PacketGuard.TC,
                         false,

@@ -28,7 +28,7 @@ class ProblemsTest {
                     --mut 1400             | mut: no such setting; did you mean --mtu? (flag --mut)
                     --sede b               | sede: no such setting; did you mean --seed? (flag --sede)
                     --gossip-prot=5114     | gossip-prot: no such setting; did you mean --gossip-port? (flag --gossip-prot)
-                    --wireguard on         | wireguard: no such setting (flag --wireguard)
+                    --colour on            | colour: no such setting (flag --colour)
                     -mtu 1400              | mtu: no such setting; did you mean --mtu? (flag -mtu)
                     start                  | start: is not expected here; settings are given as --key value, lists as --key a,b (argument)
                     --node-name a/b        | node-name: 'a/b' is not 1 to 63 characters of A-Z a-z 0-9 . _ - (flag --node-name)

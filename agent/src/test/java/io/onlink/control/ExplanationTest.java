@@ -17,6 +17,7 @@ import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.Carrier;
 import io.onlink.route.Change;
+import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.Hop;
 import io.onlink.route.PathFacts;
@@ -103,7 +104,10 @@ class ExplanationTest {
 
     private Hop hopToB(Carrier carrier, Family family, int mtu) {
         Peer b = view.peers().get(0);
-        Way way = carrier.to(b, PathFacts.NONE, new PeerLinks(List.of(b), Set.of()))
+        Way way = carrier.to(
+                        b,
+                        PathFacts.NONE,
+                        new PeerLinks(List.of(b), new Dump(List.of(), Table.EMPTY, Set.of(), false, false)))
                 .orElseThrow();
         return new Hop(b.withSubnets(family.among(b.subnets())), way, List.of(way), false, mtu);
     }
@@ -112,7 +116,7 @@ class ExplanationTest {
     void anIpv6AddressHasItsOwnCarrier() throws Exception {
         Config config = new ConfigReader().read(List.of("--subnet=fd42:1::/64", "--overlay-cidr=fd42::/16"), Map.of());
         TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("172.16.165.33"), 0, "", true);
-        Carrier carrier = Selection.of(config.carriers(), config.encrypt(), links, false)
+        Carrier carrier = Selection.of(config.carriers(), config.encrypt(), links, false, Optional.empty())
                 .list()
                 .get(0);
         hops = List.of(hops.get(0), hopToB(carrier, Family.IPV6, 1476));

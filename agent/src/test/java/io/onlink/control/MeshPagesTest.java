@@ -62,8 +62,8 @@ class MeshPagesTest {
             int encrypted,
             String problem,
             PeerPath... paths) {
-        Report report =
-                new Report(problem.isEmpty() ? 0 : 1, "", problem, settings, 2, 1, encrypted, List.of(paths), true, 0);
+        Report report = new Report(
+                problem.isEmpty() ? 0 : 1, "", problem, settings, 2, 1, encrypted, List.of(paths), true, 0, "");
         return Host.reporting(member(number, Kind.ALIVE, features, 5115), report);
     }
 
@@ -167,7 +167,8 @@ class MeshPagesTest {
                                 0,
                                 number == 7 ? List.of(path("h9", PathVerdict.ONE_WAY, false)) : List.of(),
                                 false,
-                                number == 7 ? 3 : 0)))
+                                number == 7 ? 3 : 0,
+                                "")))
                 .toList();
 
         assertThat(PairsPage.text(new Survey(hosts, true))).isEqualTo("""

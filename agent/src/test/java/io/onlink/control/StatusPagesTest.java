@@ -18,6 +18,7 @@ import io.onlink.status.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class StatusPagesTest {
                 up ? 0.03 : 1,
                 up ? 1480 : 0,
                 carrier));
-        status.route(peer.name(), new PeerStatus.Route(Family.IPV4, carrier, "tunl0", "", 1480));
+        status.route(peer.name(), new PeerStatus.Route(Family.IPV4, carrier, "tunl0", "", 1480, Optional.empty()));
         return peer.name();
     }
 

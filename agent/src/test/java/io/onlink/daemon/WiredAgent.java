@@ -101,7 +101,8 @@ final class WiredAgent implements AutoCloseable {
         PacketGuard guard = resources.add(PacketGuard.choose(config, config.subnets(), history));
         metrics.add(guard);
         TunnelSettings links = new TunnelSettings(config.tunnel(), config.subnets(), NODE_IP, 0, "", true);
-        Carriers carriers = Selection.of(config.carriers(), config.encrypt(), links, guard.coversCarriers());
+        Carriers carriers =
+                Selection.of(config.carriers(), config.encrypt(), links, guard.coversCarriers(), Optional.empty());
         ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority);
         Advertisement self = new Advertisement(
                 new NodeName("a"),

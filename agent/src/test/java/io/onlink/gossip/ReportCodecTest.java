@@ -29,7 +29,8 @@ class ReportCodecTest {
                 9997,
                 Collections.nCopies(Report.MAX_PATHS, new PeerPath(LONG, LONG, true, LONG, LONG)),
                 true,
-                77);
+                77,
+                "");
         byte[] bytes = ReportCodec.encode(report);
 
         assertThat(bytes).hasSizeLessThanOrEqualTo(ReportCodec.maxBytes(Report.MAX_PATHS));
@@ -65,6 +66,7 @@ class ReportCodecTest {
                         0,
                         List.of(new PeerPath(shown, shown, false, shown, shown)),
                         false,
-                        0));
+                        0,
+                        ""));
     }
 }

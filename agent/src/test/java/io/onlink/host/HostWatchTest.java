@@ -28,6 +28,7 @@ import io.onlink.route.carrier.Selection;
 import io.onlink.status.Problem;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -83,7 +84,7 @@ class HostWatchTest {
     @CsvSource({"PASSES, 0", "FAILS, 1"})
     void portOfTheFallbackCountsWhenAPathFails(Trial probes, int problems) throws Exception {
         Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
-        Carriers carriers = Selection.of(config.carriers(), config.encrypt(), LINKS, true);
+        Carriers carriers = Selection.of(config.carriers(), config.encrypt(), LINKS, true, Optional.empty());
         Peer b = new Peer(
                 new NodeName("b"),
                 Ipv4.parse("172.16.165.244"),

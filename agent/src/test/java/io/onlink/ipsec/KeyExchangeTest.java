@@ -212,6 +212,19 @@ class KeyExchangeTest {
         assertThat(b.status().text()).contains("ESP does not pass", "no traffic");
     }
 
+    /** Such a host has WireGuard in place of ESP. */
+    @Test
+    void requireWithoutEspSendsNothingReadable() {
+        for (Set<Feature> other : List.of(OFF, PREFER, REQUIRE)) {
+            start(1, Set.of(Feature.ENCRYPT_REQUIRED), other);
+            for (Outer outer : Outer.ALL) {
+                assertThat(a.kernel.send(
+                                new EspPolicy.Selector(true, a.nodeIp, b.nodeIp, outer.protocol(), 1, outer.port(), 0)))
+                        .isEmpty();
+            }
+        }
+    }
+
     @Test
     void nothingReadableGoesToAPeerThatRequires() {
         start(1, OFF, REQUIRE);

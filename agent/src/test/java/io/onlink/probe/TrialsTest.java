@@ -76,6 +76,14 @@ class TrialsTest {
     }
 
     @Test
+    void failedPathDoesNotWaitForItsTurn() {
+        atA.peers(IntStream.range(2, 202).mapToObj(n -> target(n, BOTH)).toList(), 0);
+        assertThat(after(30, "eth0", "tunl0")).containsExactly(Trial.PASSES, Trial.PASSES);
+        atA.hurry(B.name(), now);
+        assertThat(after(4, "eth0")).containsExactly(Trial.FAILS, Trial.PASSES);
+    }
+
+    @Test
     void largeMeshKeepsTheRate() {
         atA.peers(IntStream.range(3, 203).mapToObj(n -> target(n, BOTH)).toList(), 0);
         after(30);

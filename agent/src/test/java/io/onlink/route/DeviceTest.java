@@ -17,7 +17,7 @@ class DeviceTest {
         List<Peer> peers = Stream.of("node-283-prod", "node-1601-prod", "web")
                 .map(name -> new Peer(new NodeName(name), new Ipv4(0xc0000200 + name.length()), List.of()))
                 .toList();
-        PeerLinks links = new PeerLinks(peers, Set.of());
+        PeerLinks links = new PeerLinks(peers, new Dump(List.of(), Table.EMPTY, Set.of(), false, false));
         assertThat(peers)
                 .extracting(peer -> links.name('i', peer))
                 .containsExactly("ol-i_c000020d", "ol-i_c000020e", "ol-i-web");

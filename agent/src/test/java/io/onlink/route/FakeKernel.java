@@ -438,9 +438,15 @@ public final class FakeKernel implements Kernel, Links {
                             l,
                             l.local(),
                             l.remote(),
-                            new Link.Tunnel(l.tunnel().header(), l.tunnel().device(), true)));
+                            new Link.Tunnel(
+                                    l.tunnel().header(),
+                                    l.tunnel().device(),
+                                    true,
+                                    l.tunnel().wireGuard())));
         } else if (change instanceof Change.SetUdpPort port) {
             return set(udpPorts, port.port(), port.open());
+        } else {
+            links.replaceAll((name, link) -> FakeWireGuard.after(link, change));
         }
         return "";
     }

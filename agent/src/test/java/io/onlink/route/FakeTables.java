@@ -1,6 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.OuterHeader;
 import io.onlink.inet.Prefix;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -232,7 +233,9 @@ final class FakeTables {
     private static Route plain(Fib route, String tunnel, @Nullable Link link) {
         boolean standby = route.metric() == Route.STANDBY_METRIC;
         if (!route.source().equals(Ipv4.ANY)) {
-            Via via = Via.gateway(route.device(), route.source());
+            Via via = link != null && link.kind().equals(Device.WIREGUARD)
+                    ? new Via(route.device(), Via.Form.ENCAP, route.source(), OuterHeader.DEFAULT)
+                    : Via.gateway(route.device(), route.source());
             return new Route(route.dst(), route.gateway(), 0, route.mtu(), true, via, standby);
         }
         if (link != null

@@ -22,13 +22,22 @@ final class Faults {
     }
 
     void start() {
+        if (world.plan().isHub()) {
+            new BrokenPairs(world).cutSpokes();
+            return;
+        }
         List<Runnable> all = new ArrayList<>();
         all.addAll(new AgentFaults(world, this).kinds());
         all.addAll(new NetworkFaults(world, this).kinds());
-        all.addAll(new KernelFaults(world, this).kinds());
-        all.addAll(new MaliciousMember(world, this).kinds());
+        if (!world.plan().broken()) {
+            all.addAll(new KernelFaults(world, this).kinds());
+            all.addAll(new MaliciousMember(world, this).kinds());
+        }
         int odds = random.nextInt(1, 5);
         all.stream().filter(kind -> random.nextInt(odds) == 0).forEach(kinds::add);
+        if (world.plan().broken()) {
+            kinds.addAll(new BrokenPairs(world).start(this));
+        }
         if (world.plan().hasCarriers()) {
             kinds.addAll(new CarrierFaults(world, this).kinds());
         }

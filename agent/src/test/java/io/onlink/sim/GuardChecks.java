@@ -87,6 +87,7 @@ final class GuardChecks {
         for (Route route : state.table().all()) {
             Outer outer = Packets.outer(state, route);
             if (route.intact()
+                    && !WireGuardPackets.carries(route)
                     && !host.guard.passes(
                             outer, Packets.linkFrom(host, route.gateway(), outer), route.gateway(), route.dst())) {
                 gaps.add("drops what comes back by its route " + route);

@@ -64,6 +64,9 @@ import java.util.TreeMap;
  *   <li>I16: at the end each pair of agents is on its best carrier, and packets pass in both directions. If both
  *       encrypt, these are encrypted and others are dropped. If one requires encryption and the other has it off, none
  *       passes. No link is left without a route.
+ *   <li>I17: in a run with broken pairs, no packet loops. In its last 30 s, packets pass between all hosts that reach each other or
+ *       have a common neighbour that relays, and only the latter use a relay. Around a hub without other faults, nobody is declared dead.
+ *       Such a run checks I3 to I7, I9 and I15 besides.
  * </ul>
  */
 final class Invariants {
@@ -130,7 +133,7 @@ final class Invariants {
 
     /** Called when an agent considers its view complete for the first time. */
     void firstCompleteView(SimHost host, Set<NodeName> known) {
-        if (world.network().isConnectedFor(RECOVERY)) {
+        if (!world.plan().broken() && world.network().isConnectedFor(RECOVERY)) {
             world.hosts().stream()
                     .filter(peer -> peer != host
                             && peer.agentHealth.healthyFor(now()) >= RECOVERY
@@ -213,7 +216,9 @@ final class Invariants {
                 world.time().addToHash(changes.toString().hashCode());
                 checkSettled(host, changes);
                 changes.forEach(change -> checkAddedRoute(host, change));
-                retentionChecks.wrote(host, before, after);
+                if (!world.plan().broken()) {
+                    retentionChecks.wrote(host, before, after);
+                }
                 guardChecks.wrote(host, changes, before, after);
             }
 
@@ -245,7 +250,7 @@ final class Invariants {
     }
 
     private boolean isSettled() {
-        return now() > world.plan().faultsEnd() + SETTLING_LIMIT;
+        return !world.plan().broken() && now() > world.plan().faultsEnd() + SETTLING_LIMIT;
     }
 
     private void checkSettled(SimHost host, List<Change> changes) {
@@ -347,6 +352,10 @@ final class Invariants {
 
     /** Checks what must hold at any time. */
     void check() {
+        if (world.plan().broken()) {
+            new BrokenPairs(world).check();
+            return;
+        }
         for (SimHost host : world.hosts()) {
             world.hosts().forEach(peer -> recordAnswers(host, peer));
         }
@@ -453,8 +462,9 @@ final class Invariants {
     void checkRepair(SimHost host, Runnable change) {
         ModelKernel kernel = host.kernel;
         SimAgent agent = host.agent;
-        boolean quiet =
-                host.agentHealth.healthyFor(now()) > RECOVERY && host.kernelHealth.healthyFor(now()) > KERNEL_RECOVERY;
+        boolean quiet = !world.plan().broken()
+                && host.agentHealth.healthyFor(now()) > RECOVERY
+                && host.kernelHealth.healthyFor(now()) > KERNEL_RECOVERY;
         Map<Prefix, Ipv4> before = Map.copyOf(kernel.gateways());
         change.run();
         long changedAt = now();
@@ -507,7 +517,7 @@ final class Invariants {
 
     /** Checks what must hold at the end of a run. */
     void checkEnd() {
-        if (!violations.isEmpty()) {
+        if (!violations.isEmpty() || world.plan().broken()) {
             return;
         }
         Map<Prefix, Ipv4> all = new TreeMap<>();

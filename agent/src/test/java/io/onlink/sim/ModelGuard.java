@@ -18,6 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,10 +146,11 @@ final class ModelGuard {
         return false;
     }
 
-    /** The links for one peer that a rule checks. */
+    /** The links that have a rule of their own. */
     Set<String> checkedLinks() {
-        return carriers.rulesOf(GuardRule.PeerLink.class).stream()
-                .map(GuardRule.PeerLink::link)
+        return Stream.concat(
+                        carriers.rulesOf(GuardRule.PeerLink.class).stream().map(GuardRule.PeerLink::link),
+                        carriers.rulesOf(GuardRule.Authenticated.class).stream().map(GuardRule.Authenticated::link))
                 .collect(Collectors.toSet());
     }
 

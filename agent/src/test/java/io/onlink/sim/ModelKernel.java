@@ -219,6 +219,13 @@ final class ModelKernel {
         }
     }
 
+    /** WireGuard takes the source of a packet as its sender's endpoint. There is no notification. */
+    void roam(Change.SetWireGuardEndpoint change) {
+        var unused = tables.apply(List.of(change));
+        tables.written();
+        changed(false);
+    }
+
     /** Models {@code modprobe -r ipip}. */
     void unloadModule() {
         tables.state().links().stream()

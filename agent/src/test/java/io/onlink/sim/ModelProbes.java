@@ -7,6 +7,7 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.probe.Target;
+import io.onlink.route.Fallback;
 import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
@@ -90,6 +91,9 @@ final class ModelProbes implements PathFacts {
         boolean changed = false;
         for (Path path : paths.values()) {
             changed |= probe(path);
+            if (path.streakInUse == -SILENT) {
+                agent.fallbacks().ifPresent(SimFallbacks::wake);
+            }
         }
         if (changed) {
             agent.pathsChanged();
@@ -144,7 +148,7 @@ final class ModelProbes implements PathFacts {
 
     private boolean arrives(SimHost from, Way way, SimHost to) {
         return world.packets()
-                .arrives(from, from.kernel.route(to.subnet(), way.via().link()), to);
+                .send(from, from.kernel.route(to.subnet(), way.via().link()), to);
     }
 
     private static @Nullable Way way(Target target, int format) {
@@ -195,6 +199,21 @@ final class ModelProbes implements PathFacts {
     public boolean lacksKeys(Peer peer, Ipv4 endpoint) {
         boolean required = host.setup.requires() || peer.features().contains(Feature.ENCRYPT_REQUIRED);
         return required && (encryption == null || !encryption.isEncrypted(endpoint));
+    }
+
+    @Override
+    public boolean lacksEsp(Peer peer) {
+        Path path = paths.get(peer.name());
+        return encryption != null
+                && (encryption.isBlocked(peer.nodeIp())
+                        || (path != null
+                                && path.target.hop().way().wireGuard().isPresent()
+                                && !encryption.sendsEsp(peer.nodeIp())));
+    }
+
+    @Override
+    public Optional<Fallback> fallback(NodeName peer) {
+        return agent.fallbacks().flatMap(own -> own.fallbacks.with(peer));
     }
 
     @Override

@@ -233,7 +233,7 @@ final class Network {
     /** Whether the peer's kernel can answer the host through the tunnel. Ignores random loss. */
     boolean answersThroughTunnel(SimHost host, SimHost peer) {
         Prefix source = host.subnet();
-        return answers(host, peer)
+        return (world.plan().broken() || answers(host, peer))
                 && peer.guard.passes(host.ip, source)
                 && host.ip.equals(peer.kernel.gateways().get(source))
                 && (!world.plan().hasCarriers() || world.packets().isAnswered(host, peer));

@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Packets {
     private final World world;
+    private final WireGuardPackets wireGuard;
 
     Packets(World world) {
         this.world = world;
+        this.wireGuard = new WireGuardPackets(world, this);
     }
 
     /** Whether a packet gets a reply by the routes in use. A host that has deleted its route is taken to have it still. */
@@ -28,8 +30,18 @@ final class Packets {
                 && arrives(peer, peer.kernel.route(host.subnet()), host);
     }
 
+    /** Like {@link #arrives}, but the receiver learns its endpoint from a WireGuard packet. */
+    boolean send(SimHost from, @Nullable Route route, SimHost to) {
+        return (route != null && WireGuardPackets.carries(route))
+                ? wireGuard.arrives(from, route, to, true)
+                : arrives(from, route, to);
+    }
+
     /** Whether a packet that takes this route is delivered at that host. False without a route. */
     boolean arrives(SimHost from, @Nullable Route route, SimHost to) {
+        if (route != null && WireGuardPackets.carries(route)) {
+            return wireGuard.arrives(from, route, to, false);
+        }
         if (route == null || !route.gateway().equals(to.ip) || !world.network().isOpen(from, to)) {
             return false;
         }
@@ -55,10 +67,11 @@ final class Packets {
     /** Whether packets that take this route can be read in the underlay. */
     static boolean isReadable(SimHost from, Route route) {
         Outer outer = outer(from.kernel.state(), route);
-        return outer == null
-                || leaving(from, route, outer)
-                        .filter(packet -> packet.state() == null)
-                        .isPresent();
+        return !WireGuardPackets.carries(route)
+                && (outer == null
+                        || leaving(from, route, outer)
+                                .filter(packet -> packet.state() == null)
+                                .isPresent());
     }
 
     /** The outer packet after IPsec. Empty if a policy drops it, or if the link has a former node IP as its source. */

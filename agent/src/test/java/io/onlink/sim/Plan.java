@@ -14,8 +14,9 @@ import java.util.TreeSet;
  * @param faultPeriod mean time between two faults, in nanoseconds
  * @param length of the run, in nanoseconds of virtual time
  * @param auto whether all hosts choose their subnets themselves
+ * @param broken whether some pairs never reach each other again, and hosts relay; see {@link BrokenPairs}
  */
-record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, boolean auto) {
+record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, boolean auto, boolean broken) {
     /** Time after the last fault: a hold, a detection, a resync, and a time without any write. */
     static final long SETTLING_TIME = 150 * VirtualTime.SECOND;
 
@@ -33,7 +34,7 @@ record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, 
         int hosts = Math.min(maxHosts, (int) (2 * Math.pow((maxHosts + 1) / 2.0, square(random.nextDouble()))));
         int seeds = Math.min(hosts, random.nextInt(1, 4));
         long period = random.nextLong(3, 40) * VirtualTime.SECOND;
-        return new Plan(seed, hosts, seeds, period, TEN_MINUTES, false);
+        return new Plan(seed, hosts, seeds, period, TEN_MINUTES, false, false);
     }
 
     private static double square(double x) {
@@ -51,17 +52,41 @@ record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, 
                 Math.min(hosts, random.nextInt(1, 4)),
                 period,
                 SETTLING_TIME + 90 * VirtualTime.SECOND,
+                false,
                 false);
     }
 
     /** The same run with {@code subnet: auto} on all hosts. */
     Plan withAutoSubnets() {
-        return new Plan(seed, hosts, seedHosts, faultPeriod, length, true);
+        return new Plan(seed, hosts, seedHosts, faultPeriod, length, true, false);
+    }
+
+    /** A run with broken pairs, and 3 to {@code maxHosts} hosts. All are seeds, so that each finds its neighbours. */
+    static Plan broken(long seed, int maxHosts) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int hosts = Math.min(random.nextInt(3, maxHosts + 1), random.nextInt(4, maxHosts + 2));
+        return new Plan(
+                seed,
+                hosts,
+                hosts,
+                random.nextLong(3, 20) * VirtualTime.SECOND,
+                SETTLING_TIME + 120 * VirtualTime.SECOND,
+                false,
+                true);
+    }
+
+    /** Nine hosts that reach only the first one, which is the seed. There are no other faults. */
+    static Plan hub(long seed) {
+        return new Plan(seed, 10, 1, 0, SETTLING_TIME, false, true);
+    }
+
+    boolean isHub() {
+        return broken && seedHosts == 1;
     }
 
     /** Whether the hosts have other carriers than the tunnel: in four runs of ten, unless the mesh is large. */
     boolean hasCarriers() {
-        return hosts <= MAX_HOSTS_WITH_CARRIERS && (seed % 10 == 3 || seed % 10 == 6 || encrypts());
+        return broken || (hosts <= MAX_HOSTS_WITH_CARRIERS && (seed % 10 == 3 || seed % 10 == 6 || encrypts()));
     }
 
     /** Whether hosts encrypt: in two of these four runs, if the mesh is small. Each pair needs several key exchanges. */

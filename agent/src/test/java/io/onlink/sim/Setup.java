@@ -6,7 +6,9 @@ import io.onlink.config.CarrierSettings.Links;
 import io.onlink.config.CarrierSettings.Mode;
 import io.onlink.config.CarrierSettings.Udp;
 import io.onlink.config.Config.Encrypt;
+import io.onlink.fallback.Relay;
 import io.onlink.mesh.Feature;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,11 +32,23 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
             carriers(Direct.AUTO, Udp.AUTO, Links.SHARED, Mode.IPIP));
 
     private static CarrierSettings carriers(Direct direct, Udp udp, Links links, Mode mode) {
-        return new CarrierSettings(direct, udp, links, mode, 0, Optional.empty());
+        return new CarrierSettings(
+                direct,
+                udp,
+                links,
+                mode,
+                0,
+                Optional.empty(),
+                CarrierSettings.WireGuard.NEVER,
+                CarrierSettings.Relay.OFF,
+                0);
     }
 
     /** Three hosts of four have the settings of their mesh. The others have any, as while these are changed. */
     static Setup of(Plan plan, int host) {
+        if (plan.broken()) {
+            return relaying(plan, host);
+        }
         if (!plan.hasCarriers()) {
             return PLAIN;
         }
@@ -47,6 +61,23 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
                 ? any(List.of(Encrypt.PREFER, Encrypt.REQUIRE), mesh)
                 : any(List.of(Encrypt.values()), own);
         return new Setup(carriers, plan.encrypts() ? encrypt : Encrypt.OFF, own.nextInt(4) / 3);
+    }
+
+    /** One host in five refuses to relay, and one in four has no WireGuard for direct paths. */
+    private static Setup relaying(Plan plan, int host) {
+        SplittableRandom own = new SplittableRandom(new SplittableRandom(plan.seed()).nextLong() + host);
+        CarrierSettings carriers = new CarrierSettings(
+                Direct.OFF,
+                Udp.AUTO,
+                Links.SHARED,
+                Mode.IPIP,
+                0,
+                Optional.empty(),
+                own.nextInt(4) > 0 ? CarrierSettings.WireGuard.AUTO : CarrierSettings.WireGuard.NEVER,
+                CarrierSettings.Relay.AUTO,
+                own.nextInt(5) > 0 ? 256 : 0);
+        return new Setup(
+                carriers, !plan.encrypts() ? Encrypt.OFF : plan.seed() % 10 == 5 ? Encrypt.PREFER : Encrypt.REQUIRE, 0);
     }
 
     private static <T> T any(List<T> all, SplittableRandom random) {
@@ -63,6 +94,12 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
 
     /** What the host advertises, besides the features of its carriers. */
     Set<Feature> features() {
+        Set<Feature> features = new HashSet<>(encryptionFeatures());
+        features.addAll(Relay.features(carriers, true));
+        return features;
+    }
+
+    private Set<Feature> encryptionFeatures() {
         return switch (encrypt) {
             case OFF -> Set.of();
             case PREFER -> Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT);

@@ -4,6 +4,9 @@ import io.onlink.agent.BareAgent;
 import io.onlink.agent.NodeSettings;
 import io.onlink.agent.PassReport;
 import io.onlink.daemon.Node;
+import io.onlink.fallback.Fallbacks;
+import io.onlink.fallback.Relay;
+import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipIo;
 import io.onlink.gossip.Membership;
@@ -35,8 +38,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
@@ -78,6 +83,9 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     /** Null in a run without carriers. */
     private final @Nullable ModelProbes probes;
+
+    /** Null in a run without broken pairs. */
+    private final @Nullable SimFallbacks fallbacks;
 
     private @Nullable Receiver receiver;
     private final List<Runnable> received = new ArrayList<>();
@@ -121,17 +129,35 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         this.probes = world.plan().hasCarriers() && !searching ? new ModelProbes(world, host, this, encryption) : null;
         NodeSettings settings = host.settings();
         Protection guard = new GuardReconciler(host.guard.open(() -> !ended), host.subnets, was -> {});
+        Relay relay = new Relay(host.relay, host.setup.carriers().relayLimit());
         this.node = new Node(
                 settings,
                 kernel,
-                Selection.of(host.setup.carriers(), host.setup.encrypt(), settings.links(), true),
-                encryption == null ? List.of(guard) : List.of(encryption.protection, guard),
+                Selection.of(
+                        host.setup.carriers(),
+                        host.setup.encrypt(),
+                        settings.links(),
+                        true,
+                        Optional.of(host.nodeKey.wireGuard())),
+                encryption == null ? List.of(guard, relay) : List.of(encryption.protection, guard, relay),
                 new NodeStateFile(host.disk(), host.name),
                 cachedPeers,
                 random);
         node.reconciler().with(unreachable);
         this.agent = new BareAgent(node, this::now);
         this.membership = node.gossip(this, rejoinStore(), this);
+        this.fallbacks = probes == null || !world.plan().broken()
+                ? null
+                : new SimFallbacks(
+                        host,
+                        this,
+                        node.self(),
+                        relay,
+                        new Fallbacks.Surroundings(
+                                probes,
+                                (to, message) -> membership.send(to.boot(), FrameType.FALLBACK, message),
+                                this::pathsChanged),
+                        random.split());
     }
 
     /** Creates the tunnel and joins the mesh. Returns false if the tunnel cannot be created. */
@@ -181,6 +207,13 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         if (probes != null) {
             probes.afterPass(report);
         }
+        if (fallbacks != null) {
+            fallbacks.afterPass(report);
+        }
+    }
+
+    Optional<SimFallbacks> fallbacks() {
+        return Optional.ofNullable(fallbacks);
     }
 
     @Nullable
@@ -257,6 +290,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     BareAgent agent() {
         return agent;
+    }
+
+    long declaredDead() {
+        return membership.suspicions().declaredDead();
     }
 
     int memberCount() {
@@ -365,6 +402,32 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     public int send(Contact to, Message message) {
         world.network().send(host, new Contact(node.self().nodeIp(), 5114, boot()), to, message);
         return 0;
+    }
+
+    @Override
+    public void send(Contact to, FrameType type, byte[] payload) {
+        Contact from = new Contact(node.self().nodeIp(), 5114, boot());
+        world.network()
+                .send(
+                        host,
+                        to.ip(),
+                        target -> Optional.ofNullable(target.agent)
+                                .filter(peer -> peer.boot() == to.boot())
+                                .ifPresent(peer -> peer.fromKernel(() -> peer.frame(from, type, payload))));
+    }
+
+    private void frame(Contact from, FrameType type, byte[] payload) {
+        Receiver to = Objects.requireNonNull(receiver);
+        to.heard(from);
+        if (!(type == FrameType.DETOUR ? to.detour(from, payload) : deliver(from, type, payload))) {
+            world.invariants().violated(host + " rejects a frame of type " + type);
+        }
+    }
+
+    @Override
+    public boolean deliver(Contact from, FrameType type, byte[] payload) {
+        fallbacks().ifPresent(own -> own.receive(from.boot(), payload));
+        return type == FrameType.FALLBACK;
     }
 
     @Override

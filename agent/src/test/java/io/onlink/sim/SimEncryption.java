@@ -87,7 +87,8 @@ final class SimEncryption implements EspReconciler.Network {
 
     private void passed(EspReconciler.Result result) {
         boolean changed = result.pairs().entrySet().stream()
-                .anyMatch(pair -> pair.getValue().sendsEsp() != sendsEsp(pair.getKey()));
+                .anyMatch(pair -> pair.getValue().sendsEsp() != sendsEsp(pair.getKey())
+                        || (pair.getValue().kind() == PairStatus.Kind.BLOCKED) != isBlocked(pair.getKey()));
         pairs = result.pairs();
         dueAt = result.nextPass();
         long due = dueAt;
@@ -104,6 +105,10 @@ final class SimEncryption implements EspReconciler.Network {
     boolean sendsEsp(Ipv4 peer) {
         PairStatus status = pairs.get(peer);
         return status != null && status.sendsEsp();
+    }
+
+    boolean isBlocked(Ipv4 peer) {
+        return pairs.getOrDefault(peer, PairStatus.EXCHANGING).kind() == PairStatus.Kind.BLOCKED;
     }
 
     /** Whether the agent reports the pair as encrypted. */

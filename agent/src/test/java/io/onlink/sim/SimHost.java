@@ -51,6 +51,7 @@ final class SimHost {
     ModelKernel kernel;
     ModelGuard guard;
     FakeEspKernel ipsec;
+    ModelRelay relay = new ModelRelay();
     final Setup setup;
 
     /** The state file with the subnets of peers. Faults of the disk leave it alone. */
@@ -93,7 +94,7 @@ final class SimHost {
     private final Path disk;
 
     private final AgentVersion version;
-    private final NodeKeyPair nodeKey;
+    final NodeKeyPair nodeKey;
 
     SimHost(World world, int number, boolean nexthopObjects, Path disk) {
         this.world = world;
@@ -103,7 +104,7 @@ final class SimHost {
         this.nodeKey = NodeKeyPair.generate(new SplittableRandom(number));
         AgentVersion any = AgentVersion.any(world.random());
         boolean auto = world.plan().auto();
-        this.version = auto && any == AgentVersion.OLDER ? AgentVersion.CURRENT : any;
+        this.version = (auto || world.plan().broken()) && any == AgentVersion.OLDER ? AgentVersion.CURRENT : any;
         this.name = new NodeName(auto && world.plan().seed() % 2 == 0 ? sameHash(number) : "n" + number);
         this.ip = ip(number);
         Prefix first = Prefix.parse("10.42." + number + ".0/24");
@@ -181,6 +182,7 @@ final class SimHost {
         kernel = newKernel();
         guard = new ModelGuard(world.invariants().watcher(this));
         ipsec = newIpsec();
+        relay = new ModelRelay();
         world.invariants().rebooted(this);
         linkUp = true;
         world.network().hostChanged(this);

@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs simulations: {@code Simulation [SEEDS [FROM [HOSTS [auto]]]]}.
+ * Runs simulations: {@code Simulation [SEEDS [FROM [HOSTS [auto|broken|hub]]]]}.
  *
  * <p>SEEDS is the number of seeds, FROM the first one, and HOSTS the maximum number of hosts, 50 by default. HOSTS 0
- * selects the short runs of the unit tests. With {@code auto}, the hosts choose their subnets. A single seed prints all
+ * selects the short runs of the unit tests. With {@code auto}, the hosts choose their subnets; with {@code broken}, some pairs never reach each other. A single seed prints all
  * events.
  */
 public final class Simulation {
@@ -33,10 +33,15 @@ public final class Simulation {
         long seeds = args.length > 0 ? Long.parseLong(args[0]) : 1;
         long from = args.length > 1 ? Long.parseLong(args[1]) : 0;
         int hosts = args.length > 2 ? Integer.parseInt(args[2]) : MAX_HOSTS;
-        boolean auto = args.length > 3 && args[3].equals("auto");
+        String mode = args.length > 3 ? args[3] : "";
         Totals totals = new Totals();
         for (long seed = from; seed < from + seeds; seed++) {
-            Plan plan = auto ? plan(seed, hosts).withAutoSubnets() : plan(seed, hosts);
+            Plan plan = switch (mode) {
+                case "auto" -> plan(seed, hosts).withAutoSubnets();
+                case "hub" -> Plan.hub(seed);
+                case "broken" -> Plan.broken(seed, hosts);
+                default -> plan(seed, hosts);
+            };
             World.Result result = run(plan, seeds == 1 ? System.out::println : World.NO_LOG);
             totals.add(result);
             if (!result.passed()) {
@@ -107,7 +112,10 @@ public final class Simulation {
     static String report(World.Result result, int hosts) {
         return "seed " + result.plan().seed() + ", " + result.plan().hosts() + " hosts:\n"
                 + String.join("\n", result.violations()) + "\nrepeat with: lab/measure/simulate 1 "
-                + result.plan().seed() + " " + hosts + (result.plan().auto() ? " auto" : "");
+                + result.plan().seed() + " " + hosts
+                + (result.plan().auto()
+                        ? " auto"
+                        : result.plan().isHub() ? " hub" : result.plan().broken() ? " broken" : "");
     }
 
     /** Runs a plan without event output. */

@@ -39,6 +39,18 @@ class SimulationTest {
         }
     }
 
+    @Test
+    void pairsWithACommonNeighbourAreConnected() {
+        for (long seed = 0; seed < 10; seed++) {
+            assertInvariantsHold(Plan.broken(seed, 5), 5);
+        }
+    }
+
+    @Test
+    void spokesOfAHubStayAlive() {
+        assertInvariantsHold(Plan.hub(1), 10);
+    }
+
     /** Ten virtual minutes with 2 to 8 hosts. */
     @Tag("slow")
     @ParameterizedTest

@@ -13,6 +13,7 @@ import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.PeerView;
+import io.onlink.mesh.key.WireGuardKeyPair;
 import io.onlink.route.Carriers;
 import io.onlink.route.Change;
 import io.onlink.route.DevicePlan;
@@ -123,20 +124,32 @@ public final class HostSetup {
      * @param guarded whether the packet guard can check other carriers than the tunnel, or is off
      * @throws StartupException if this host cannot have them
      */
-    public Carriers carriers(TunnelSettings links, boolean guarded) throws StartupException, KernelException {
+    public Carriers carriers(TunnelSettings links, boolean guarded, WireGuardKeyPair keys)
+            throws StartupException, KernelException {
         CarrierSettings settings = config.carriers();
         boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;
         if (always && !linux.hasUdpPorts()) {
             throw StartupException.unavailable("udp: always needs the kernel module fou; run 'modprobe fou'");
         }
+        boolean wireGuardAlways = settings.wireGuard() == CarrierSettings.WireGuard.ALWAYS;
+        boolean wireGuard =
+                settings.usesWireGuard() && config.probe() && (guarded || wireGuardAlways) && linux.hasWireGuard();
+        if (wireGuardAlways && !wireGuard) {
+            throw StartupException.unavailable(
+                    "wireguard: always needs the kernel module wireguard, which Linux has since 5.6; run 'modprobe wireguard'");
+        }
         Carriers carriers = Selection.of(
-                settings, config.encrypt(), links, always || (guarded && config.probe() && linux.hasUdpPorts()));
+                settings,
+                config.encrypt(),
+                links,
+                always || (guarded && config.probe() && linux.hasUdpPorts()),
+                Optional.of(keys).filter(any -> wireGuard));
         if (guarded) {
             return carriers;
         }
         if (!carriers.list().stream().allMatch(SharedIpip.class::isInstance)) {
             throw StartupException.config(
-                    "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
+                    "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always, wireguard: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
         }
         // Nothing would check the packets of links that an earlier run has left.
         for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
@@ -150,7 +163,7 @@ public final class HostSetup {
         return guarded
                 && config.probe()
                 && !linux.hasUdpPorts()
-                && Selection.of(config.carriers(), config.encrypt(), links, true)
+                && Selection.of(config.carriers(), config.encrypt(), links, true, Optional.empty())
                         .features()
                         .contains(Feature.UDP);
     }

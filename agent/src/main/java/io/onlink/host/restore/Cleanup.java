@@ -8,6 +8,7 @@ import io.onlink.linux.GuardBackend;
 import io.onlink.linux.firewall.Firewall;
 import io.onlink.linux.nft.ForwardRules;
 import io.onlink.linux.nft.NatTable;
+import io.onlink.linux.nft.RelayTable;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.route.Change;
@@ -215,10 +216,13 @@ public class Cleanup {
         }
     }
 
-    /** Removes masquerading, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
+    /** Removes masquerading, relaying, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
     public static int workloads(AgentLocation agent) throws KernelException {
         if (NatTable.remove()) {
             System.out.println("removed: masquerading");
+        }
+        if (RelayTable.remove()) {
+            System.out.println("removed: the rules for relaying");
         }
         if (ForwardRules.remove()) {
             System.out.println("removed: the chain " + ForwardRules.CHAIN + " of iptables");

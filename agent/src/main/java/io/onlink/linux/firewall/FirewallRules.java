@@ -7,6 +7,7 @@ import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.nft.NatTable;
 import io.onlink.linux.nft.NftGuard;
 import io.onlink.linux.nft.NftUapi;
+import io.onlink.linux.nft.RelayTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -166,8 +167,8 @@ final class FirewallRules {
             return;
         }
         Table table = new Table(message.u8(0), NftUapi.findName(attributes, NftUapi.NFTA_TABLE));
-        // The guard has a chain for each peer.
-        if (table.name().equals(NftGuard.TABLE)) {
+        // The guard has a chain for each peer, and the relay one for each pair.
+        if (table.name().equals(NftGuard.TABLE) || table.name().equals(RelayTable.NAME)) {
             return;
         }
         switch (message.type()) {

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -114,8 +113,7 @@ public final class ForwardRules implements AutoCloseable {
             boolean ipv4 = forward.remove(Family.IPV4);
             return forward.remove(Family.IPV6) || ipv4;
         } catch (KernelException e) {
-            // The kernel has no nf_tables, or this process could not have written any rules.
-            if (Set.of("EPROTONOSUPPORT", "EINVAL", "EOPNOTSUPP", "EPERM").contains(e.errno())) {
+            if (NftReader.isUnavailable(e)) {
                 return false;
             }
             throw e;

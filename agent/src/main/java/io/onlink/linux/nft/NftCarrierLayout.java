@@ -107,11 +107,14 @@ final class NftCarrierLayout {
         if (!content.rulesOf(GuardRule.WithoutTunnel.class).isEmpty()) {
             layout.countDirect(content.direct());
         }
-        if (!peerLinks.isEmpty() || !shared.isEmpty()) {
+        List<String> authenticated = content.rulesOf(GuardRule.Authenticated.class).stream()
+                .map(GuardRule.Authenticated::link)
+                .toList();
+        if (!peerLinks.isEmpty() || !shared.isEmpty() || !authenticated.isEmpty()) {
             layout.checkDestination(content.addresses().own());
             layout.checkTag();
-            layout.checkSource(peerLinks, shared);
-            layout.countTraffic();
+            layout.checkSource(peerLinks, shared, authenticated);
+            layout.countTraffic(authenticated.contains(Device.WIREGUARD_LINK));
         }
         if (!shared.isEmpty()) {
             layout.baseChains.add(OUTER);
@@ -179,9 +182,10 @@ final class NftCarrierLayout {
                 : setTag(match, tag(reason)).accept();
     }
 
-    private void checkSource(List<PeerLink> peerLinks, List<Shared> shared) {
+    private void checkSource(List<PeerLink> peerLinks, List<Shared> shared, List<String> authenticated) {
         addChain(CHECK_SOURCE);
         Map<String, String> chainByLink = addLinkChains(peerLinks);
+        authenticated.forEach(link -> chainByLink.put(link, CHECK_DESTINATION));
         // The table ip onlink checks the destination of packets from any ipip link.
         shared.stream().filter(rule -> !rule.link().isEmpty()).forEach(rule -> chainByLink.put(rule.link(), CHECK_TAG));
         sets.put(
@@ -267,9 +271,11 @@ final class NftCarrierLayout {
     }
 
     /** The table ip onlink counts plain IPIP. */
-    private void countTraffic() {
+    private void countTraffic(boolean wireGuard) {
         baseChains.addAll(List.of(RECEIVED, SENT));
-        for (Outer outer : Outer.ALL) {
+        List<Outer> outers = new ArrayList<>(Outer.ALL);
+        outers.addAll(wireGuard ? List.of(Outer.WIREGUARD) : List.of());
+        for (Outer outer : outers) {
             if (!outer.equals(Outer.IPIP)) {
                 add(
                         RECEIVED.name(),

@@ -53,17 +53,23 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
 
     /** The outer source of a pair. */
     Ipv4 outer() {
-        return new Ipv4(HexFormat.fromHexDigits(key, 0, IPV4_DIGITS));
+        return addressAt(0);
     }
 
     /** The inner source of a pair. */
     Ipv4 inner() {
-        return new Ipv4(HexFormat.fromHexDigits(key, key.length() - IPV4_DIGITS, key.length()));
+        return address();
     }
 
     /** The address, in a set of single addresses. */
     Ipv4 address() {
-        return new Ipv4(HexFormat.fromHexDigits(key, key.length() - IPV4_DIGITS, key.length()));
+        return addressAt(Math.max(0, key.length() - IPV4_DIGITS));
+    }
+
+    /** Pads a short key with zeros: another program may have replaced the set with one of another type. */
+    private Ipv4 addressAt(int digit) {
+        return new Ipv4(
+                HexFormat.fromHexDigits(key.length() < IPV4_DIGITS ? key + NO_KEY : key, digit, digit + IPV4_DIGITS));
     }
 
     /**
@@ -156,10 +162,10 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
                 : "";
     }
 
-    /** Pads short keys with zeros: a catch-all element has no key, and another program may have replaced the set with one of another type. */
+    /** A catch-all element has no key. */
     private static String key(AttributeReader data) throws NetlinkException {
         byte[] bytes = data.next() ? data.bytes() : new byte[0];
-        return HexFormat.of().formatHex(Arrays.copyOf(bytes, Math.max(bytes.length, Integer.BYTES)));
+        return bytes.length == 0 ? NO_KEY : HexFormat.of().formatHex(bytes);
     }
 
     /** The packets or bytes of a counter. 0 if there is none. */

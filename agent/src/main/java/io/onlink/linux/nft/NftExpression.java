@@ -17,6 +17,9 @@ import java.util.function.Consumer;
  * @param attributes writes the content of NFTA_EXPR_DATA
  */
 record NftExpression(String name, Consumer<MessageWriter> attributes) {
+    private static final int IPV4_CHECKSUM_AT = 10;
+    private static final int UDP_CHECKSUM_AT = 6;
+
     private static byte[] inHostOrder(int value) {
         return ByteBuffer.allocate(Integer.BYTES)
                 .order(ByteOrder.nativeOrder())
@@ -68,6 +71,38 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
                         .be32(NftUapi.NFTA_PAYLOAD_BASE, base)
                         .be32(NftUapi.NFTA_PAYLOAD_OFFSET, offset)
                         .be32(NftUapi.NFTA_PAYLOAD_LEN, length));
+    }
+
+    /** Writes the first register to an address of the IPv4 header, and corrects the checksums of IPv4 and UDP. */
+    static NftExpression storeAddress(int offset) {
+        return store(
+                NftUapi.NFT_PAYLOAD_NETWORK_HEADER,
+                offset,
+                Integer.BYTES,
+                IPV4_CHECKSUM_AT,
+                NftUapi.NFT_PAYLOAD_L4CSUM_PSEUDOHDR);
+    }
+
+    /** Writes the first register to a port of the UDP header, and corrects its checksum. */
+    static NftExpression storePort(int offset) {
+        return store(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, offset, Short.BYTES, UDP_CHECKSUM_AT, 0);
+    }
+
+    private static NftExpression store(int base, int offset, int length, int checksumAt, int flags) {
+        return new NftExpression(
+                "payload",
+                message -> message.be32(NftUapi.NFTA_PAYLOAD_SREG, NftUapi.NFT_REG_1)
+                        .be32(NftUapi.NFTA_PAYLOAD_BASE, base)
+                        .be32(NftUapi.NFTA_PAYLOAD_OFFSET, offset)
+                        .be32(NftUapi.NFTA_PAYLOAD_LEN, length)
+                        .be32(NftUapi.NFTA_PAYLOAD_CSUM_TYPE, NftUapi.NFT_PAYLOAD_CSUM_INET)
+                        .be32(NftUapi.NFTA_PAYLOAD_CSUM_OFFSET, checksumAt)
+                        .be32(NftUapi.NFTA_PAYLOAD_CSUM_FLAGS, flags));
+    }
+
+    /** Exempts the packet from connection tracking. */
+    static NftExpression noTrack() {
+        return new NftExpression("notrack", message -> {});
     }
 
     /** Loads a number into the first register, in host byte order. */

@@ -77,6 +77,11 @@ final class NftReader {
         this.retryInterrupted = retryInterrupted;
     }
 
+    /** Whether the kernel has no nf_tables, or this process could not have written any rules. */
+    static boolean isUnavailable(KernelException e) {
+        return Set.of("EPROTONOSUPPORT", "EINVAL", "EOPNOTSUPP", "EPERM").contains(e.errno());
+    }
+
     /** Starts a request about the table. */
     private MessageWriter request(int type, int flags) {
         return connection.request().start(type, flags).bytes(family, 0, 0, 0).text(NftUapi.NFTA_TABLE, table);

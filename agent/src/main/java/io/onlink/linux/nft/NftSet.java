@@ -36,6 +36,7 @@ record NftSet(String name, Kind kind, Key key) {
         IPV4(NftUapi.TYPE_IPADDR, ADDRESS_BYTES),
         IPV4_AND_MARK(NftUapi.TYPE_IPADDR_MARK, ADDRESS_BYTES + Integer.BYTES),
         IPV6(NftUapi.TYPE_IP6ADDR, 16),
+        PORT(NftUapi.TYPE_INET_SERVICE, Short.BYTES),
         LINK(NftUapi.TYPE_IFNAME, Uapi.IFNAMSIZ);
 
         private final int type;

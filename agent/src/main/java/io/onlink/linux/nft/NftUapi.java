@@ -94,6 +94,12 @@ public final class NftUapi {
     public static final int NFTA_PAYLOAD_BASE = 2;
     public static final int NFTA_PAYLOAD_OFFSET = 3;
     public static final int NFTA_PAYLOAD_LEN = 4;
+    static final int NFTA_PAYLOAD_SREG = 5;
+    static final int NFTA_PAYLOAD_CSUM_TYPE = 6;
+    static final int NFTA_PAYLOAD_CSUM_OFFSET = 7;
+    static final int NFTA_PAYLOAD_CSUM_FLAGS = 8;
+    static final int NFT_PAYLOAD_CSUM_INET = 1;
+    static final int NFT_PAYLOAD_L4CSUM_PSEUDOHDR = 1;
     public static final int NFTA_BITWISE_SREG = 1;
     public static final int NFTA_BITWISE_DREG = 2;
     public static final int NFTA_BITWISE_LEN = 3;
@@ -198,6 +204,7 @@ public final class NftUapi {
     public static final int TYPE_INTEGER = 4;
     public static final int TYPE_IPADDR = 7;
     public static final int TYPE_IP6ADDR = 8;
+    static final int TYPE_INET_SERVICE = 13;
     public static final int TYPE_MARK = 19;
     public static final int TYPE_IFNAME = 41;
     public static final int TYPE_IPADDR_MARK = (TYPE_IPADDR << 6) | TYPE_MARK;

@@ -9,6 +9,7 @@ import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
+import io.onlink.route.Device;
 import io.onlink.route.Dump;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
@@ -53,7 +54,8 @@ record KernelDump(
      * Dumps links and addresses, then nexthop objects, then routes. In this order every nexthop object that our routes
      * refer to is in the dump.
      */
-    static KernelDump take(NetlinkConnection connection, String tunnel, Set<Integer> udpPorts) throws KernelException {
+    static KernelDump take(NetlinkConnection connection, String tunnel, Set<Integer> udpPorts, WireGuardLinks wireGuard)
+            throws KernelException {
         List<LinkMessage> links = links(connection);
         Map<String, Integer> indexes = new HashMap<>();
         Map<Integer, LinkMessage> byIndex = new HashMap<>();
@@ -64,7 +66,13 @@ record KernelDump(
         int oif = indexes.getOrDefault(tunnel, 0);
         List<AddressMessage> addresses = new ArrayList<>(addresses(connection));
         addresses.addAll(ipv6Addresses(connection));
-        List<Link> withAddresses = withAddresses(links, addresses);
+        List<Link> withAddresses = new ArrayList<>();
+        for (Link link : withAddresses(links, addresses)) {
+            withAddresses.add(
+                    link.tunnel().device().filter(Device::isWireGuard).isPresent()
+                            ? link.with(wireGuard.read(link.name()))
+                            : link);
+        }
 
         NexthopMessage.requestDump(connection.request());
         NetlinkConnection.Answer<NexthopMessage> nexthops =

@@ -96,6 +96,9 @@ public record LinkMessage(
     /** Relies on the kernel's order: IFLA_IFNAME comes before IFLA_LINKINFO. */
     private static Kind kind(String link, AttributeReader attributes) throws NetlinkException {
         String kind = kindName(attributes);
+        if (kind.equals(Device.WIREGUARD)) {
+            return new Kind(kind, Device.wireGuard(link));
+        }
         return new Kind(
                 kind, attributes.find(Uapi.IFLA_INFO_DATA) ? TunnelData.read(link, kind, attributes.nest()) : null);
     }
@@ -132,10 +135,12 @@ public record LinkMessage(
         start(writer, Uapi.RTM_NEWLINK, exists ? 0 : Uapi.NLM_F_CREATE | Uapi.NLM_F_EXCL, 0)
                 .text(Uapi.IFLA_IFNAME, device.name())
                 .u32(Uapi.IFLA_GROUP, Route.PROTOCOL)
-                .nest(
-                        Uapi.IFLA_LINKINFO,
-                        info -> info.text(Uapi.IFLA_INFO_KIND, device.kind())
-                                .nest(Uapi.IFLA_INFO_DATA, data -> TunnelData.write(data, device)));
+                .nest(Uapi.IFLA_LINKINFO, info -> {
+                    info.text(Uapi.IFLA_INFO_KIND, device.kind());
+                    if (!device.isWireGuard()) {
+                        info.nest(Uapi.IFLA_INFO_DATA, data -> TunnelData.write(data, device));
+                    }
+                });
     }
 
     public static void requestDump(MessageWriter writer) {

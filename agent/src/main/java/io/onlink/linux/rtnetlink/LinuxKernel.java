@@ -37,6 +37,7 @@ public final class LinuxKernel implements Kernel, Links {
     private final NetlinkConnection connection;
     private final LinkChanges links;
     private final @Nullable UdpPorts udpPorts = UdpPorts.open();
+    private final WireGuardLinks wireGuard = new WireGuardLinks();
     private KernelDump last = KernelDump.NONE;
 
     private LinuxKernel(String tunnel, NetlinkConnection connection) {
@@ -66,7 +67,7 @@ public final class LinuxKernel implements Kernel, Links {
 
     @Override
     public Dump dump() throws KernelException {
-        last = KernelDump.take(connection, tunnel, udpPorts == null ? Set.of() : udpPorts.ours());
+        last = KernelDump.take(connection, tunnel, udpPorts == null ? Set.of() : udpPorts.ours(), wireGuard);
         return last.dump();
     }
 
@@ -91,7 +92,9 @@ public final class LinuxKernel implements Kernel, Links {
                 }
                 next++;
             } else {
-                links.apply(changes.get(next)).ifPresent(failures::add);
+                Change change = changes.get(next);
+                (WireGuardLinks.handles(change) ? wireGuard.apply(change) : links.apply(change))
+                        .ifPresent(failures::add);
                 next++;
             }
         }
@@ -193,6 +196,11 @@ public final class LinuxKernel implements Kernel, Links {
         return udpPorts != null;
     }
 
+    /** Whether the kernel has WireGuard. Loads its module, and creates no link. */
+    public boolean hasWireGuard() {
+        return wireGuard.isAvailable();
+    }
+
     /** Whether a new connection would have them, because the module fou is loaded. Any thread. */
     public static boolean hasUdpPortsNow() {
         // The question alone would make the kernel run modprobe.
@@ -214,6 +222,7 @@ public final class LinuxKernel implements Kernel, Links {
     @Override
     public void close() {
         connection.close();
+        wireGuard.close();
         if (udpPorts != null) {
             udpPorts.close();
         }

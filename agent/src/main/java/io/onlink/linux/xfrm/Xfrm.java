@@ -74,6 +74,16 @@ public final class Xfrm implements EspKernel, AutoCloseable {
         }
     }
 
+    /** Whether the kernel has IPsec policies. It can have them without ESP. */
+    public static boolean hasPolicies() {
+        try (Xfrm xfrm = open()) {
+            var unused = xfrm.policies();
+            return true;
+        } catch (KernelException e) {
+            return false;
+        }
+    }
+
     /** Whether an agent has left states or policies. False if the kernel cannot tell. */
     public static boolean isInstalled() {
         try (Xfrm xfrm = open()) {

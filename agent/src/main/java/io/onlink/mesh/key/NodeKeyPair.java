@@ -1,5 +1,6 @@
 package io.onlink.mesh.key;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
@@ -42,6 +43,11 @@ public final class NodeKeyPair {
 
     public NodeKey key() {
         return key;
+    }
+
+    /** The node's WireGuard keys. They are the same in each run, and do not reveal the node key. */
+    public WireGuardKeyPair wireGuard() {
+        return new WireGuardKeyPair(Sha256.of("onlink wireguard\n".getBytes(StandardCharsets.US_ASCII), secret));
     }
 
     /** Returns {@value NodeKey#SIGNATURE} bytes. */

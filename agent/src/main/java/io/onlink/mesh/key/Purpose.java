@@ -9,7 +9,17 @@ public enum Purpose {
     CLAIM,
     ESP,
     ORDER,
-    RECEIPT;
+    RECEIPT,
+    FALLBACK;
+
+    /** What is signed of a message that is valid only from the run with one boot id to the run with another. */
+    public static byte[] between(long from, long to, byte[] message) {
+        return ByteBuffer.allocate(2 * Long.BYTES + message.length)
+                .putLong(from)
+                .putLong(to)
+                .put(message)
+                .array();
+    }
 
     byte[] before(byte[] message) {
         byte[] head = ("onlink " + name().toLowerCase(Locale.ROOT) + "\n").getBytes(StandardCharsets.US_ASCII);

@@ -23,8 +23,9 @@ import java.util.Set;
  *
  * @param always whether this node asks for it on all paths
  * @param fallback whether it serves blocked paths. If not, it serves pairs in which a node asks for it always
+ * @param encrypts whether this node encrypts with peers that do
  */
-record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback) implements Carrier {
+record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, boolean encrypts) implements Carrier {
     private static final Format FORMAT = new Format(3, "udp", 28, Set.of(Family.IPV4), Optional.of(Outer.FOU));
 
     @Override
@@ -51,10 +52,18 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback) im
         boolean wanted = fallback
                 ? facts.blocked(peer.name(), Family.IPV4)
                         || links.isRouted(device.name())
+                        || usesSlowerFallback(peer, facts, links)
                         || (facts.trial(peer.name(), Family.IPV4, FORMAT.id()).passes()
                                 && facts.trial(peer.name(), Family.IPV4, SharedIpip.FORMAT.id()) != Trial.STABLE)
                 : always || peer.features().contains(Feature.UDP_ALWAYS);
         return wanted ? Optional.of(Way.through(this, device)) : Optional.empty();
+    }
+
+    /** WireGuard or a relay may have passed its trials first. With ESP, this carrier fails wherever the tunnel does. */
+    private boolean usesSlowerFallback(Peer peer, PathFacts facts, PeerLinks links) {
+        return (links.isRouted(Device.WIREGUARD_LINK, peer) || links.isRouted(Device.RELAY_LINK, peer))
+                && !(encrypts && peer.features().contains(Feature.ENCRYPT))
+                && facts.fallback(peer.name()).filter(agreed -> !agreed.first()).isPresent();
     }
 
     /** An open port receives from any host. */

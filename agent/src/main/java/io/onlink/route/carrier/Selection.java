@@ -5,12 +5,14 @@ import io.onlink.config.Config;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
+import io.onlink.mesh.key.WireGuardKeyPair;
 import io.onlink.route.Carrier;
 import io.onlink.route.Carriers;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Turns the settings into carriers. This is the only class that knows all of them. */
 public final class Selection {
@@ -20,9 +22,14 @@ public final class Selection {
      * The carriers of a node.
      *
      * @param udpWorks whether this host can probe, send and guard IPIP in UDP
+     * @param keys empty unless this host can probe, send and guard WireGuard
      */
     public static Carriers of(
-            CarrierSettings settings, Config.Encrypt encrypt, TunnelSettings links, boolean udpWorks) {
+            CarrierSettings settings,
+            Config.Encrypt encrypt,
+            TunnelSettings links,
+            boolean udpWorks,
+            Optional<WireGuardKeyPair> keys) {
         Ipv4 nodeIp = links.nodeIp();
         OuterHeader header = settings.header().orElse(OuterHeader.DEFAULT);
         boolean perPeer = settings.links() == CarrierSettings.Links.PER_PEER;
@@ -31,7 +38,11 @@ public final class Selection {
         boolean encrypts = encrypt != Config.Encrypt.OFF;
         boolean required = encrypt == Config.Encrypt.REQUIRE;
 
+        Optional<WireGuardKeyPair> wireGuard =
+                keys.filter(any -> settings.wireGuard() != CarrierSettings.WireGuard.NEVER);
+        boolean wireGuardAlways = settings.wireGuard() == CarrierSettings.WireGuard.ALWAYS;
         List<Carrier> list = new ArrayList<>();
+        wireGuard.ifPresent(pair -> list.add(new WireGuardDirect(nodeIp, pair, true, wireGuardAlways)));
         if (settings.direct() == CarrierSettings.Direct.AUTO && !required) {
             links.subnet(Family.IPV4)
                     .ifPresent(
@@ -48,17 +59,22 @@ public final class Selection {
                     });
         }
         if (udp) {
-            list.add(new Fou(nodeIp, header, always, false));
+            list.add(new Fou(nodeIp, header, always, false, encrypts));
         }
         list.add(new SharedIpip());
         if (udp) {
-            list.add(new Fou(nodeIp, header, always, true));
+            list.add(new Fou(nodeIp, header, always, true, encrypts));
         }
         list.add(new SharedGre(nodeIp, header));
+        wireGuard.ifPresent(pair -> list.add(new WireGuardDirect(nodeIp, pair, false, wireGuardAlways)));
+        // The packets to a relay go between IPv4 tunnel addresses.
+        keys.filter(any -> settings.relay() == CarrierSettings.Relay.AUTO
+                        && links.subnet(Family.IPV4).isPresent())
+                .ifPresent(pair -> list.add(new Relayed(nodeIp, pair)));
         list.removeIf(carrier -> carrier.format().families().stream()
                 .allMatch(family -> links.subnet(family).isEmpty()));
-        List<Carrier> idle =
-                new ArrayList<>(List.of(new Fou(nodeIp, header, always, true), new SharedGre(nodeIp, header)));
+        List<Carrier> idle = new ArrayList<>(
+                List.of(new Fou(nodeIp, header, always, true, encrypts), new SharedGre(nodeIp, header)));
         idle.removeAll(list);
         return new Carriers(List.copyOf(list), settings.header(), encrypts, required, List.copyOf(idle));
     }

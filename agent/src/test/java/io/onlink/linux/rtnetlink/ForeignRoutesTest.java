@@ -75,9 +75,11 @@ class ForeignRoutesTest {
             try (Counted before = new Counted(NetlinkConnection.connect());
                     Counted after = new Counted(NetlinkConnection.connect())) {
                 run("ip route add 10.42.2.0/24 via 172.16.0.2 dev tunl1 onlink proto 114");
-                KernelDump few = KernelDump.take(new NetlinkConnection(() -> before), Namespace.TUNNEL, Set.of());
+                KernelDump few = KernelDump.take(
+                        new NetlinkConnection(() -> before), Namespace.TUNNEL, Set.of(), new WireGuardLinks());
                 addForeign();
-                KernelDump many = KernelDump.take(new NetlinkConnection(() -> after), Namespace.TUNNEL, Set.of());
+                KernelDump many = KernelDump.take(
+                        new NetlinkConnection(() -> after), Namespace.TUNNEL, Set.of(), new WireGuardLinks());
                 assertThat(few.dump().table().routes()).containsExactly(OURS);
                 assertThat(many.dump().table()).isEqualTo(few.dump().table());
                 assertThat(after.bytes).isEqualTo(before.bytes);

@@ -1,0 +1,131 @@
+package io.onlink.fallback;
+
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Advertisement;
+import io.onlink.route.Fallback;
+import io.onlink.route.Fallback.Need;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offers of this node and one peer. An offer holds until the next one, also while its agent is stopped. So a node keeps a carrier until
+ * the peer has said that it no longer sends by it.
+ */
+final class Pairing {
+    /** How long a need outlasts its reason, and a pairing its needs. A path has no result just after it has changed its carrier. */
+    static final long LINGER = TimeUnit.SECONDS.toNanos(8);
+
+    /** Short enough for gossip to take a detour, see {@code gossip.Detours}. */
+    private static final long RETRY = TimeUnit.MILLISECONDS.toNanos(450);
+
+    private static final long SLOW_RETRY = TimeUnit.SECONDS.toNanos(5);
+    private static final int FAST_RETRIES = 20;
+
+    final RelaySearch search = new RelaySearch();
+
+    private Need need = Need.NONE;
+    private long neededAt;
+    private long activeAt;
+
+    private @Nullable Offer ours;
+    private long sequence;
+    private boolean acknowledged;
+    private boolean owesReply;
+    private long retryAt;
+    private int retries;
+
+    /** The peer's latest run. */
+    private @Nullable Advertisement run;
+
+    private @Nullable Offer theirs;
+    private long theirSequence;
+
+    Pairing(long now) {
+        neededAt = now;
+        activeAt = now;
+    }
+
+    /** A new run of the peer gets this node's offer again. That of its last run holds until then, unless the node key is another one. */
+    void heard(Advertisement agent, long now) {
+        if (run == null || run.boot() != agent.boot()) {
+            theirs = run != null && run.key().equals(agent.key()) ? theirs : null;
+            theirSequence = 0;
+            repeat(now);
+        }
+        run = agent;
+    }
+
+    private void repeat(long now) {
+        acknowledged = false;
+        retries = 0;
+        retryAt = now;
+    }
+
+    /** Takes what this node needs now, and returns what it offers. */
+    Need need(Need wanted, long now) {
+        if (wanted.includes(need) || now - neededAt >= LINGER) {
+            need = wanted;
+            neededAt = now;
+        }
+        activeAt = both() == Need.NONE ? activeAt : now;
+        return need;
+    }
+
+    /** The larger one of the two needs. */
+    Need both() {
+        return theirs == null ? need : need.or(theirs.need());
+    }
+
+    /** Sets this node's offer. {@code numbers} grows during the whole run. */
+    void offer(Offer offer, LongSupplier numbers, long now) {
+        if (!offer.equals(ours)) {
+            ours = offer;
+            sequence = numbers.getAsLong();
+            repeat(now);
+        }
+    }
+
+    void receive(Message.Tell tell, long now) {
+        if (tell.sequence() >= theirSequence) {
+            theirSequence = tell.sequence();
+            theirs = tell.offer();
+            acknowledged |= ours != null && tell.acknowledged() == sequence;
+            owesReply |= tell.wantsReply();
+            activeAt = now;
+        }
+    }
+
+    /** The message to send now. */
+    Optional<Message> due(long now) {
+        boolean retry = !acknowledged && now - retryAt >= 0;
+        if (ours == null || !(retry || owesReply)) {
+            return Optional.empty();
+        }
+        owesReply = false;
+        retryAt = now + (retries++ < FAST_RETRIES ? RETRY : SLOW_RETRY);
+        return Optional.of(new Message.Tell(sequence, theirSequence, !acknowledged, ours));
+    }
+
+    /** The peer's IPv4 tunnel address, once it has told it. */
+    Optional<Ipv4> address() {
+        return theirs == null ? Optional.empty() : theirs.address();
+    }
+
+    /** Empty until the peer has answered. */
+    Optional<Fallback> agreed() {
+        return ours == null || theirs == null
+                ? Optional.empty()
+                : Optional.of(new Fallback(
+                        both(),
+                        ours.first() || theirs.first(),
+                        theirs.key(),
+                        ours.relay().or(theirs::relay)));
+    }
+
+    /** Whether neither node needs anything, and the peer knows. One that has never answered repeats its own offer if it has one. */
+    boolean isOver(long now) {
+        return now - activeAt >= LINGER && (acknowledged || theirs == null);
+    }
+}

@@ -1,0 +1,79 @@
+package io.onlink.route.carrier;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.key.WireGuardKey;
+import io.onlink.mesh.key.WireGuardKeyPair;
+import io.onlink.route.Carrier;
+import io.onlink.route.Device;
+import io.onlink.route.Fallback;
+import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
+import io.onlink.route.UdpEndpoint;
+import io.onlink.route.Way;
+import io.onlink.route.WireGuardPeer;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * WireGuard between two nodes that do not reach each other. Its packets go through the mesh to a port of a third node, which forwards
+ * them and cannot read them. It has a link of its own, because packets of the direct one would move the endpoint back.
+ */
+public record Relayed(Ipv4 nodeIp, WireGuardKeyPair keys) implements Carrier {
+    public static final Format FORMAT = new Format(10, "relay", 60, Set.of(Family.values()), Optional.empty());
+
+    @Override
+    public Format format() {
+        return FORMAT;
+    }
+
+    /** Enough for GRE with a key inside ESP. */
+    @Override
+    public int headroom() {
+        return 64;
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return Set.of(Feature.RELAYED);
+    }
+
+    @Override
+    public boolean isFallback() {
+        return true;
+    }
+
+    @Override
+    public Optional<WireGuard> wireGuard() {
+        return Optional.of(new WireGuard(keys, Device.RELAY_PORT));
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
+        if (!peer.features().contains(Feature.RELAYED)) {
+            return Optional.empty();
+        }
+        Optional<WireGuardPeer> installed =
+                links.installed(Device.RELAY_LINK, peer).map(PeerLinks.Installed::peer);
+        Optional<Fallback> agreed = facts.fallback(peer.name());
+        Optional<WireGuardKey> key = agreed.isEmpty()
+                ? installed.map(WireGuardPeer::key)
+                : agreed.filter(both -> both.need() == Fallback.Need.RELAY || links.isRouted(Device.RELAY_LINK, peer))
+                        .map(Fallback::key);
+        // While trials pass, the endpoint that the kernel has learned is right, whatever was agreed.
+        Optional<UdpEndpoint> learned = installed.flatMap(WireGuardPeer::endpoint);
+        Optional<UdpEndpoint> endpoint = agreed.flatMap(Fallback::relay)
+                .filter(port -> links.owner(port.address()).isPresent())
+                .filter(any -> learned.isEmpty()
+                        || !facts.trial(peer.name(), Family.IPV4, FORMAT.id()).passes());
+        return key.map(theirs -> Way.through(
+                this,
+                Device.RELAY_LINK,
+                nodeIp,
+                peer,
+                new Way.Remote(
+                        theirs, endpoint, endpoint.or(() -> learned).flatMap(port -> links.owner(port.address())))));
+    }
+}

@@ -1,0 +1,70 @@
+package io.onlink.route.carrier;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.Peer;
+import io.onlink.mesh.key.WireGuardKey;
+import io.onlink.mesh.key.WireGuardKeyPair;
+import io.onlink.route.Carrier;
+import io.onlink.route.Device;
+import io.onlink.route.Fallback;
+import io.onlink.route.Outer;
+import io.onlink.route.PathFacts;
+import io.onlink.route.PeerLinks;
+import io.onlink.route.UdpEndpoint;
+import io.onlink.route.Way;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * WireGuard between two node IPs, through one link for all peers and both families. The link exists only while a pair needs it.
+ *
+ * @param first whether it serves the pairs that rank it above the tunnel. If not, it serves the others as a fallback
+ * @param always whether this node asks for it on all paths
+ */
+record WireGuardDirect(Ipv4 nodeIp, WireGuardKeyPair keys, boolean first, boolean always) implements Carrier {
+    /** Headers of IPv4 (20), UDP (8) and WireGuard (16), and its tag (16). */
+    private static final Format FORMAT =
+            new Format(9, "wireguard", 60, Set.of(Family.values()), Optional.of(Outer.WIREGUARD));
+
+    @Override
+    public Format format() {
+        return FORMAT;
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return Set.of(Feature.WIREGUARD);
+    }
+
+    @Override
+    public boolean isFallback() {
+        return !always;
+    }
+
+    @Override
+    public Optional<WireGuard> wireGuard() {
+        return Optional.of(new WireGuard(keys, Outer.WIREGUARD.port()));
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
+        if (!peer.features().contains(Feature.WIREGUARD)) {
+            return Optional.empty();
+        }
+        boolean routed = links.isRouted(Device.WIREGUARD_LINK, peer);
+        Fallback agreed = facts.fallback(peer.name()).orElse(null);
+        if (first != (agreed == null ? routed : agreed.first())) {
+            return Optional.empty();
+        }
+        Optional<WireGuardKey> key = agreed == null
+                ? links.installed(Device.WIREGUARD_LINK, peer)
+                        .map(found -> found.peer().key())
+                : Optional.of(agreed.key())
+                        .filter(any -> routed || agreed.need().includes(Fallback.Need.WIREGUARD));
+        Optional<UdpEndpoint> endpoint = Optional.of(new UdpEndpoint(peer.nodeIp(), Outer.WIREGUARD.port()));
+        return key.map(theirs -> Way.through(
+                this, Device.WIREGUARD_LINK, nodeIp, peer, new Way.Remote(theirs, endpoint, Optional.empty())));
+    }
+}

@@ -1,0 +1,244 @@
+package io.onlink.subsystem;
+
+import io.onlink.agent.PassReport;
+import io.onlink.config.CarrierSettings;
+import io.onlink.config.Config;
+import io.onlink.fallback.Fallbacks;
+import io.onlink.fallback.Relay;
+import io.onlink.gossip.FrameType;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Membership;
+import io.onlink.gossip.RunKeys;
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.linux.nft.RelayTable;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.NodeName;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
+import io.onlink.route.Carriers;
+import io.onlink.route.Device;
+import io.onlink.route.Fallback;
+import io.onlink.route.Hop;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Protection;
+import io.onlink.route.ReconcileResult;
+import io.onlink.route.Trial;
+import io.onlink.route.TunnelSettings;
+import io.onlink.route.Way;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
+import io.onlink.thread.Job;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects {@link Fallbacks} and the {@link Relay} to the agent. Has a thread only while one of them has something to do. */
+public final class FallbackPaths implements Subsystem {
+    /** Most messages that wait for the thread. Their senders repeat the others. */
+    private static final int MAX_WAITING = 1000;
+
+    private static final int MAX_MESSAGE_BYTES = 512;
+
+    private static final Logger LOG = LoggerFactory.getLogger(FallbackPaths.class);
+
+    private final Config config;
+    private final Optional<Ipv4> address;
+    private final Set<Feature> features;
+    private final Runnable passSoon;
+    private final Relay relay;
+    private final ProblemLog problems;
+    private final Job job = new Job("onlink-fallback", this::run);
+    private final BlockingQueue<Received> inbox = new ArrayBlockingQueue<>(MAX_WAITING);
+
+    private PathFacts facts = PathFacts.NONE;
+
+    /** Null before the start, and if the settings have neither WireGuard nor a relay. */
+    private volatile @Nullable Fallbacks fallbacks;
+
+    /** One for each peer whose traffic a relay forwards. */
+    private volatile Map<NodeName, Way> relayed = Map.of();
+
+    private volatile boolean lacksModule;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Received(long boot, byte[] payload) {}
+
+    /** {@code passSoon} asks for a pass. */
+    public FallbackPaths(Config config, TunnelSettings links, Carriers carriers, Runnable passSoon, History history) {
+        this.config = config;
+        this.address =
+                links.subnet(Family.IPV4).map(subnet -> subnet.tunnelAddress().v4());
+        this.features = Stream.concat(
+                        carriers.features().stream(), Relay.features(config.carriers(), address.isPresent()).stream())
+                .collect(Collectors.toSet());
+        this.passSoon = passSoon;
+        this.problems = new ProblemLog(history);
+        // Direct routes arrive on any link.
+        List<String> inputs = config.carriers().direct() == CarrierSettings.Direct.AUTO
+                ? List.of("+")
+                : List.of(config.tunnel(), Device.PREFIX + "+");
+        this.relay = new Relay(
+                new RelayTable(address.orElse(Ipv4.ANY), inputs),
+                features.contains(Feature.RELAYS) ? config.carriers().relayLimit() : 0);
+    }
+
+    public Protection protection() {
+        return relay;
+    }
+
+    /** Sets what is known about paths. Before {@link #start}. */
+    public void facts(PathFacts known) {
+        facts = known;
+    }
+
+    /** See {@link PathFacts#fallback}. */
+    public Optional<Fallback> with(NodeName peer) {
+        Fallbacks running = fallbacks;
+        return running == null ? Optional.empty() : running.with(peer);
+    }
+
+    @Override
+    public void start(GossipSockets sockets, Membership membership) {
+        if (!config.carriers().usesWireGuard()) {
+            return;
+        }
+        RunKeys keys = sockets.keys().orElseThrow();
+        fallbacks = new Fallbacks(
+                new Fallbacks.Self(
+                        new NodeName(config.nodeName()),
+                        keys.boot(),
+                        keys.node(),
+                        address,
+                        features,
+                        config.carriers().wireGuard() == CarrierSettings.WireGuard.ALWAYS),
+                relay,
+                new Fallbacks.Surroundings(
+                        facts, (to, message) -> membership.send(to.boot(), FrameType.FALLBACK, message), passSoon),
+                new SecureRandom());
+        sockets.handle(FrameType.FALLBACK, (from, boot, payload) -> {
+            if (payload.length <= MAX_MESSAGE_BYTES && inbox.offer(new Received(boot, payload))) {
+                wake();
+            }
+            return payload.length <= MAX_MESSAGE_BYTES;
+        });
+    }
+
+    /** Has the paths looked at again. Any thread; never waits. */
+    public void wake() {
+        if (fallbacks != null) {
+            job.runWithin(Duration.ZERO);
+        }
+    }
+
+    private void run() {
+        Fallbacks running = Objects.requireNonNull(fallbacks);
+        List<Received> messages = new ArrayList<>();
+        inbox.drainTo(messages);
+        messages.forEach(message -> running.receive(message.boot, message.payload, System.nanoTime()));
+        if (running.tick(System.nanoTime())) {
+            job.runWithin(Fallbacks.TICK);
+        }
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        ReconcileResult result = report.result();
+        Fallbacks running = fallbacks;
+        if (result == null || running == null) {
+            return;
+        }
+        running.observe(result, report.news().alive());
+        wake();
+        warn(result.hops());
+        lacksModule = config.probe()
+                && !features.contains(Feature.WIREGUARD)
+                && !features.contains(Feature.RELAYED)
+                && result.hops().stream()
+                        .anyMatch(hop -> report.paths().inUse(hop.peer().name(), hop.family()) == Trial.FAILS
+                                && !Collections.disjoint(
+                                        hop.peer().features(), Set.of(Feature.WIREGUARD, Feature.RELAYED)));
+        String trouble = relay.state().trouble();
+        problems.update(trouble.isEmpty() ? List.of() : List.of(Code.RELAY.note("this host cannot relay: " + trouble)));
+    }
+
+    private void warn(List<Hop> hops) {
+        Map<NodeName, Way> now = new TreeMap<>();
+        hops.stream()
+                .filter(hop -> hop.way().isRelayed())
+                .forEach(hop -> now.putIfAbsent(hop.peer().name(), hop.way()));
+        now.forEach((peer, way) -> {
+            if (!relayed.containsKey(peer)) {
+                LOG.warn("{}", problem(peer, way));
+            }
+        });
+        relayed = now;
+    }
+
+    private static Problem problem(NodeName peer, Way way) {
+        return Code.RELAYED
+                .note("no carrier passes between this host and " + peer + ", so their traffic goes via "
+                        + way.relay().map(NodeName::text).orElse("a relay"))
+                .about(peer)
+                .advise("unless that is intended, check the routes and firewalls between this host and "
+                        + way.endpoint());
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        relayed.forEach((peer, way) -> to.problem(problem(peer, way)));
+        problems.current().forEach(to::problem);
+        Relay.State state = relay.state();
+        if (state.pairs() > 0) {
+            to.fact(
+                    "relay",
+                    "forwards for " + state.pairs() + (state.pairs() == 1 ? " pair" : " pairs") + " of at most "
+                            + state.limit());
+        }
+        if (state.refused() > 0 && state.limit() > 0 && state.pairs() >= state.limit()) {
+            to.problem(Code.RELAY
+                    .note("this host has refused to relay, because it has reached its limit")
+                    .advise("raise relay-limit"));
+        }
+        if (lacksModule) {
+            to.problem(Code.NO_WIREGUARD
+                    .note(
+                            "this host cannot try WireGuard or a relay; they need the module wireguard, and a guard other than tc")
+                    .advise("install the kernel's extra modules, and restart the agent"));
+        }
+    }
+
+    @Override
+    public void measure(Readings to) {
+        Relay.State state = relay.state();
+        to.set(Metric.RELAY_PAIRS, state.pairs());
+        to.set(Metric.RELAY_REFUSED, (double) state.refused());
+        to.set(Metric.RELAYED_PEERS, relayed.size());
+        if (to.perPeer()) {
+            relayed.forEach(
+                    (peer, way) -> way.relay().ifPresent(via -> to.set(Metric.PEER_RELAY, 1, peer.text(), via.text())));
+        }
+    }
+
+    @Override
+    public void close() {
+        job.close();
+    }
+}

@@ -1,0 +1,123 @@
+package io.onlink.fallback;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Advertisements;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
+import io.onlink.route.Hop;
+import io.onlink.route.Hops;
+import io.onlink.route.PathFacts;
+import io.onlink.route.Trial;
+import io.onlink.route.UdpEndpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** The search for a relay to z. The peers b and c relay, and answer probes. */
+class RelaySearchTest implements PathFacts {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final List<String> NAMES = List.of("z", "b", "c");
+
+    private final RelaySearch search = new RelaySearch();
+    private Peers peers = peers("z", "b", "c");
+    private Optional<UdpEndpoint> installed = Optional.empty();
+    private Trial trial = Trial.UNKNOWN;
+    private long now;
+
+    private static Peers peers(String... names) {
+        List<Hop> hops = new ArrayList<>();
+        List<Advertisement> alive = new ArrayList<>();
+        for (String name : names) {
+            int number = NAMES.indexOf(name) + 1;
+            Peer peer = new Peer(
+                    new NodeName(name),
+                    Ipv4.parse("192.0.2." + number),
+                    List.of(Prefix.of(port(name).address(), 24)),
+                    0,
+                    Set.of(Feature.RELAYS));
+            hops.add(Hops.ipip(peer));
+            alive.add(Advertisements.of(peer.name(), number, 1, peer.nodeIp(), 5114, peer.subnets(), 0, ""));
+        }
+        return new Peers(hops, alive);
+    }
+
+    private static UdpEndpoint port(String name) {
+        return new UdpEndpoint(Ipv4.parse("10.42." + NAMES.indexOf(name) + ".0"), 20_000);
+    }
+
+    @Override
+    public Trial inUse(NodeName peer, Family family) {
+        return Trial.PASSES;
+    }
+
+    @Override
+    public Trial trial(NodeName peer, Family family, int carrier) {
+        return trial;
+    }
+
+    private List<String> askedAfter(int seconds) {
+        now += seconds * SECOND;
+        return search.due(peers.all().iterator().next(), installed, peers, this, new Random(1), now).stream()
+                .map(peer -> peer.name().text())
+                .sorted()
+                .toList();
+    }
+
+    private void agrees(String name) {
+        search.answered(new NodeName(name), port(name), now);
+    }
+
+    @Test
+    void firstToAgreeIsKeptAndRenewed() {
+        assertThat(askedAfter(0)).containsExactly("b", "c");
+        agrees("c");
+        agrees("b");
+        trial = Trial.PASSES;
+        assertThat(search.relay()).contains(port("c"));
+        assertThat(askedAfter(9)).isEmpty();
+        assertThat(askedAfter(1)).containsExactly("c");
+    }
+
+    @Test
+    void relayThatDropsPacketsIsReplaced() {
+        askedAfter(0);
+        agrees("b");
+        trial = Trial.FAILS;
+        assertThat(askedAfter(8)).isEmpty();
+        assertThat(askedAfter(1)).containsExactly("b", "c");
+        agrees("b");
+        agrees("c");
+        assertThat(search.relay()).contains(port("c"));
+        assertThat(askedAfter(9)).as("b is avoided for a while").containsExactly("c");
+        assertThat(askedAfter(6)).containsExactly("b", "c");
+    }
+
+    @Test
+    void relayOfTheLastRunIsRenewed() {
+        installed = Optional.of(port("b"));
+        assertThat(askedAfter(0)).containsExactly("b");
+        assertThat(search.relay()).isEqualTo(installed);
+    }
+
+    @Test
+    void departedRelayCausesNoFloodOfRequests() {
+        installed = Optional.of(port("b"));
+        trial = Trial.STABLE;
+        askedAfter(0);
+        peers = peers("z", "c");
+        assertThat(askedAfter(1)).containsExactly("c");
+        agrees("c");
+        assertThat(askedAfter(0)).isEmpty();
+        assertThat(search.relay()).contains(port("c"));
+    }
+}

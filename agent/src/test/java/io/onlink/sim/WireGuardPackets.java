@@ -1,0 +1,102 @@
+package io.onlink.sim;
+
+import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
+import io.onlink.route.Change;
+import io.onlink.route.Device;
+import io.onlink.route.Link;
+import io.onlink.route.Outer;
+import io.onlink.route.Route;
+import io.onlink.route.UdpEndpoint;
+import io.onlink.route.WireGuardPeer;
+import io.onlink.route.WireGuardState;
+import java.util.Optional;
+
+/** Follows a packet through a WireGuard link, and through a relay. It reports packets that loop. Handshakes take no time. */
+final class WireGuardPackets {
+    /** Without a loop, a packet is in the relay link of each host once at most. */
+    private static final int MAX_DEPTH = 50;
+
+    private final World world;
+    private final Packets packets;
+    private int depth;
+
+    WireGuardPackets(World world, Packets packets) {
+        this.world = world;
+        this.packets = packets;
+    }
+
+    static boolean carries(Route route) {
+        return route.via().link().equals(Device.WIREGUARD_LINK)
+                || route.via().link().equals(Device.RELAY_LINK);
+    }
+
+    boolean arrives(SimHost from, Route route, SimHost to, boolean roam) {
+        String link = route.via().link();
+        WireGuardPeer remote = peer(from, link, route.dst()).orElse(null);
+        UdpEndpoint endpoint = remote == null ? null : remote.endpoint().orElse(null);
+        if (remote == null || endpoint == null || !passes(from, link, endpoint, to)) {
+            return false;
+        }
+        WireGuardPeer sender = peer(to, link, from.subnet())
+                .filter(known -> state(from, link).key().equals(Optional.of(known.key()))
+                        && state(to, link).key().equals(Optional.of(remote.key())))
+                .orElse(null);
+        if (sender != null
+                && roam
+                && link.equals(Device.RELAY_LINK)
+                && !sender.endpoint().equals(remote.endpoint())) {
+            to.kernel.roam(new Change.SetWireGuardEndpoint(link, sender.key(), endpoint));
+        }
+        return sender != null;
+    }
+
+    private boolean passes(SimHost from, String link, UdpEndpoint endpoint, SimHost to) {
+        if (link.equals(Device.WIREGUARD_LINK)) {
+            return endpoint.address().equals(to.ip) && world.network().carries(from, to, Outer.WIREGUARD);
+        }
+        SimHost relay = world.hosts().stream()
+                .filter(host -> address(host).equals(endpoint.address()))
+                .findFirst()
+                .orElse(null);
+        return relay != null
+                && leg(from, relay)
+                && relay.relay.target(address(from), endpoint.port()).equals(Optional.of(address(to)))
+                && leg(relay, to);
+    }
+
+    /** The packet of a relay link on its way through the mesh. */
+    private boolean leg(SimHost from, SimHost to) {
+        Route route = from.kernel.route(to.subnet());
+        if (route != null && route.via().link().equals(Device.RELAY_LINK) && from.relay.isInstalled()) {
+            return false;
+        }
+        if (depth >= MAX_DEPTH) {
+            world.invariants().violated("I17: a packet from " + from + " to its relay " + to + " loops");
+            return false;
+        }
+        depth++;
+        boolean arrives = packets.arrives(from, route, to);
+        depth--;
+        return arrives;
+    }
+
+    private static Ipv4 address(SimHost host) {
+        return host.subnet().tunnelAddress().v4();
+    }
+
+    private static WireGuardState state(SimHost host, String link) {
+        return host.kernel
+                .state()
+                .link(link)
+                .filter(Link::up)
+                .map(up -> up.tunnel().wireGuard())
+                .orElse(WireGuardState.NONE);
+    }
+
+    private static Optional<WireGuardPeer> peer(SimHost host, String link, Prefix subnet) {
+        return state(host, link).peers().stream()
+                .filter(peer -> peer.allowed().contains(subnet))
+                .findFirst();
+    }
+}
