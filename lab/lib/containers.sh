@@ -32,6 +32,23 @@ answered() { grep -qE -- "$1" <<<"$ANSWER"; }
 not() { ! "$@"; }
 quiet() { "$@" >/dev/null 2>&1; }
 
+# own_files HOST: gives the host its own name, /run, /etc and /var/lib, for at and enter.
+own_files() {
+  start_on "$1" unshare --mount --uts sleep infinity
+  KEEPER[$1]=$STARTED
+  within 30 grep -qx sleep "/proc/$STARTED/comm" || die "cannot create the namespaces of $1"
+  at "$1" "hostname $1
+    mount -t tmpfs -o mode=755 none /run
+    for directory in /etc /var/lib; do
+      mkdir -p /run/changes\$directory/{upper,work}
+      mount -t overlay -o lowerdir=\$directory,upperdir=/run/changes\$directory/upper,workdir=/run/changes\$directory/work none \$directory
+    done
+    for directory in /dev/shm /etc/{onlink,cni,docker,containers/networks} /var/lib/{onlink,cni,docker,containers}; do
+      mkdir -p \$directory
+      mount -t tmpfs -o mode=755 none \$directory
+    done"
+}
+
 make_machines() {
   local host
   make_router
@@ -41,20 +58,8 @@ make_machines() {
   on r sysctl -qw net.ipv6.conf.all.forwarding=1
   for host in a b; do
     make_host "$host"
-    start_on "$host" unshare --mount --uts sleep infinity
-    KEEPER[$host]=$STARTED
-    within 30 grep -qx sleep "/proc/$STARTED/comm" || die "cannot create the namespaces of $host"
-    at "$host" "hostname $host
-      mount -t tmpfs -o mode=755 none /run
-      for directory in /etc /var/lib; do
-        mkdir -p /run/changes\$directory/{upper,work}
-        mount -t overlay -o lowerdir=\$directory,upperdir=/run/changes\$directory/upper,workdir=/run/changes\$directory/work none \$directory
-      done
-      for directory in /dev/shm /etc/{onlink,cni,docker,containers/networks} /var/lib/{onlink,cni,docker,containers}; do
-        mkdir -p \$directory
-        mount -t tmpfs -o mode=755 none \$directory
-      done
-      ip address add ${NODE_IP6[$host]}/64 dev eth0 nodad
+    own_files "$host"
+    at "$host" "ip address add ${NODE_IP6[$host]}/64 dev eth0 nodad
       ip route add default via ${NODE_IP6[$host]%::*}::1"
   done
 }

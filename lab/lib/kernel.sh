@@ -17,6 +17,7 @@ ip fou add port 5117 ipproto 4
 ip link add probe-udp type ipip $ends encap fou encap-dport 5117
 ip xfrm state add src 192.0.2.1 dst 192.0.2.2 proto esp spi 256 aead 'rfc4106(gcm(aes))' "0x$(printf %072d 1)" 128
 for kind in gre sit vti; do ip link add "probe-$kind" type "$kind" $ends; done
+ip link add probe-wg type wireguard
 ip link add probe0 up type bridge
 ip link add probe1 link probe0 type vlan id 1
 ip route add fd42::/64 encap ip dst 192.0.2.2 dev probe0
@@ -33,8 +34,8 @@ uml_kernel() {
   if [[ ${LAB_KERNEL:-} == */* ]]; then
     [[ -f $LAB_KERNEL && -x $LAB_KERNEL ]] || die "LAB_KERNEL=$LAB_KERNEL is not an executable file"
     realpath "$LAB_KERNEL"
-  elif [[ $(linux.uml --showconfig 2>/dev/null) == *CONFIG_NET_FOU_IP_TUNNELS=y*CONFIG_NF_TABLES_IPV4=y* ]]; then
-    # Debian's package user-mode-linux lacks these two options.
+  elif [[ $(linux.uml --showconfig 2>/dev/null) == *CONFIG_NET_FOU_IP_TUNNELS=y*CONFIG_NF_TABLES_IPV4=y*CONFIG_WIREGUARD=y* ]]; then
+    # Debian's package user-mode-linux lacks the first two options.
     realpath "$(command -v linux.uml)"
   else
     "$LAB/build-kernel"

@@ -2,6 +2,7 @@
 
 traffic.py ping NAMESPACE,ADDRESS...               pings at 100 Hz until SIGTERM; prints LOST/SENT for each argument
 traffic.py transfer FROM TO ADDRESS MEGABYTES      sends a known text over TCP; prints Mbit/s
+traffic.py stream FROM TO ADDRESS                  the same slowly, on one connection until SIGTERM; prints the bytes
 traffic.py inject FROM TO CARRIER NODE_IP SRC DST  sends 10 unencrypted tunnel packets; prints how many arrive
 """
 import ctypes
@@ -69,14 +70,42 @@ def ping(*paths):
     print(*(f"{sent - len(replies)}/{sent}" for replies in answered.values()), f"in {seconds:.0f} s")
 
 
-def transfer(sender, receiver, address, megabytes):
-    socket.setdefaulttimeout(60)
+def connect(sender: str, receiver: str, address: str) -> tuple[socket.socket, socket.socket]:
     server = socket_in(receiver, family(address))
     server.bind((address, 0))
     server.listen()
     client = socket_in(sender, family(address))
     client.connect(server.getsockname())
-    connection, _ = server.accept()
+    return client, server.accept()[0]
+
+
+def stream(sender: str, receiver: str, address: str) -> None:
+    socket.setdefaulttimeout(200)
+    client, connection = connect(sender, receiver, address)
+    block = b"TOP-SECRET" * 1000
+    stop = threading.Event()
+    signal.signal(signal.SIGTERM, lambda *_: stop.set())
+    sent: list[int] = []
+
+    def send():
+        with client:
+            while not stop.wait(0.2):
+                client.sendall(block)
+                sent.append(len(block))
+
+    threading.Thread(target=send, daemon=True).start()
+    print("started", flush=True)
+    received = bytearray()
+    while data := connection.recv(1 << 16):
+        received += data
+    if not stop.is_set() or received != block * len(sent):
+        sys.exit(f"{len(received)} of {sum(sent)} bytes arrived, or not as they were sent")
+    print(len(received))
+
+
+def transfer(sender, receiver, address, megabytes):
+    socket.setdefaulttimeout(60)
+    client, connection = connect(sender, receiver, address)
     megabyte = b"TOP-SECRET" * 100_000
 
     def send():
@@ -123,4 +152,4 @@ def inject(sender, receiver, carrier, node_ip, source, destination):
     print(arrived)
 
 
-{"ping": ping, "transfer": transfer, "inject": inject}[sys.argv[1]](*sys.argv[2:])
+{"ping": ping, "transfer": transfer, "stream": stream, "inject": inject}[sys.argv[1]](*sys.argv[2:])

@@ -84,7 +84,7 @@ def on_underlay(packet):
 
 
 def routed(packet):
-    return "b", IN_A[4], packet
+    return "b", IN_A[packet[0] >> 4], packet
 
 
 def from_peer(send, version, when_nested="nested"):
@@ -110,6 +110,13 @@ def per_peer(wrap, *versions):
         yield f"IPv{version} inside IPIP", tunnelled("b", ipip(nested(wrap(spoofed(version))))), "lost"
 
 
+def wireguard(when_nested: str) -> list[tuple[str, tuple[str, str, bytes], str]]:
+    """WireGuard itself drops other sources, so no counter shows them."""
+    cases = [case for version in (4, 6) for case in from_peer(routed, version, when_nested)]
+    cases.append(("GRE inside", routed(nested(gre(spoofed(6)))), "lost"))
+    return [(name, packet, "lost" if why == "spoofed" else why) for name, packet, why in cases]
+
+
 MATRICES = {
     "ipip": shared(ipip, 4),
     "udp": shared(fou, 4),
@@ -128,6 +135,9 @@ MATRICES = {
         ("from C's subnet", on_underlay(spoofed(4)), "spoofed"),
         ("IPIP inside", on_underlay(nested(ipip(spoofed(4)))), "stranger"),
     ],
+    "wireguard": wireguard("nested"),
+    # The IPsec policies drop plain IPIP too.
+    "wireguard-require": [*wireguard("lost"), ("without a tunnel", on_underlay(good(4)), "spoofed")],
     "vti": [*from_peer(routed, 4, when_nested="lost"), ("without a tunnel", on_underlay(good(4)), "spoofed")],
 }
 
@@ -140,7 +150,7 @@ def enter(namespace):
 
 def send(prefix, host, towards, packet):
     enter(prefix + host)
-    with socket.socket(type=socket.SOCK_RAW, proto=socket.IPPROTO_RAW) as raw:
+    with socket.socket(socket.AF_INET6 if ":" in towards else socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW) as raw:
         raw.sendto(packet, (towards, 0))
     enter(prefix + "a")
 
@@ -178,7 +188,7 @@ def main():
             right = "arrives" not in seen if expected == "lost" else seen == [expected]
             failed |= not right
             if guarded or not right:
-                print(f"{matrix:11}{name:30}{', '.join(seen) or 'lost':10}", "" if right else f"EXPECTED {expected}")
+                print(f"{matrix:18}{name:30}{', '.join(seen) or 'lost':10}", "" if right else f"EXPECTED {expected}")
     sys.exit(failed)
 
 
