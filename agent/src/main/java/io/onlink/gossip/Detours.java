@@ -37,6 +37,9 @@ final class Detours {
     /** A question that comes this long after an unanswered one is a new one. */
     private static final long FORGOTTEN = TimeUnit.SECONDS.toNanos(12);
 
+    /** The same frame after a longer time is a renewal. */
+    private static final long RETRY_WITHIN = TimeUnit.SECONDS.toNanos(6);
+
     static final long LIFETIME = TimeUnit.SECONDS.toNanos(30);
 
     private static final int HEADER_BYTES = 16;
@@ -70,6 +73,9 @@ final class Detours {
     /** When the first question was sent since the member was last heard, by boot id. */
     private final Map<Long, Long> waitingSince = new LinkedHashMap<>();
 
+    /** When questions other than pings were last sent. */
+    private final Map<Question, Long> askedAt = new LinkedHashMap<>();
+
     /** The last helper that worked for each member. */
     private final Map<Long, Detour> known = new LinkedHashMap<>();
 
@@ -77,6 +83,8 @@ final class Detours {
     private @Nullable Detour latest;
 
     private record Detour(long member, long helper, long at) {}
+
+    private record Question(long member, int hash) {}
 
     /** What the driver knows. */
     interface Members {
@@ -125,7 +133,10 @@ final class Detours {
             waitingSince.put(to.boot(), now);
             trim(waitingSince.keySet(), MAX_KNOWN);
         }
-        boolean needed = question && isOverdue(to.boot());
+        boolean retry = question
+                && type != FrameType.MEMBERSHIP
+                && isRetry(new Question(to.boot(), Arrays.hashCode(payload.get())), now);
+        boolean needed = retry || (question && isOverdue(to.boot()));
         Set<Long> helpers = needed ? toTry(to.boot()) : inUse(to.boot());
         byte[] frame = null;
         for (long helper : helpers) {
@@ -135,6 +146,17 @@ final class Detours {
                 members.send(place, frame);
             }
         }
+    }
+
+    /** Over a one-way path, the member can be heard all the time, although it gets no question. */
+    private boolean isRetry(Question question, long now) {
+        long age = now - askedAt.getOrDefault(question, now - RETRY_WITHIN);
+        if (age >= PATIENCE) {
+            askedAt.remove(question);
+            askedAt.put(question, now);
+            trim(askedAt.keySet(), MAX_KNOWN);
+        }
+        return age >= PATIENCE && age < RETRY_WITHIN;
     }
 
     private boolean isOverdue(long boot) {
@@ -213,7 +235,7 @@ final class Detours {
                 .array();
     }
 
-    private static void trim(Set<Long> oldestFirst, int most) {
+    private static void trim(Set<?> oldestFirst, int most) {
         if (oldestFirst.size() > most) {
             oldestFirst.remove(oldestFirst.iterator().next());
         }

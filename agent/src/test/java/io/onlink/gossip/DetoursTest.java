@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,22 @@ class DetoursTest {
         assertThat(askTwice()).isEqualTo("1>2, 2>3, 3 has it from 192.0.2.1");
         assertThat(send(3, 1, FrameType.MEMBERSHIP, false)).isEqualTo("3>2, 2>1, 1 has it from 192.0.2.3");
         assertThat(ask()).startsWith("1>2");
+    }
+
+    @Test
+    void otherFramesOverAOneWayPathAreNoAnswer() {
+        assertThat(send(1, 3, FrameType.FALLBACK, true)).isEmpty();
+        now += Detours.PATIENCE;
+        nodes.get(1L).heard(at(3));
+        assertThat(send(1, 3, FrameType.FALLBACK, true)).isEqualTo("1>2, 2>3, 3 has it from 192.0.2.1");
+    }
+
+    @Test
+    void requestThatIsRenewedTakesNoDetour() {
+        assertThat(send(1, 3, FrameType.FALLBACK, true)).isEmpty();
+        nodes.get(1L).heard(at(3));
+        now += TimeUnit.SECONDS.toNanos(10);
+        assertThat(send(1, 3, FrameType.FALLBACK, true)).isEmpty();
     }
 
     @Test
