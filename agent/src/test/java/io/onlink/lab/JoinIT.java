@@ -48,7 +48,9 @@ class JoinIT extends OnHosts {
         agent(1);
         net.awaitLog(1, "connected to the mesh");
         String join = command(1, "invite") + " | " + command(2, "join") + " --subnet 10.42.2.0/24";
-        assertThat(shell(join)).startsWith("0: created ").contains("    onlink agent --config ");
+        assertThat(shell(join))
+                .containsPattern("^0: (note: the kernel cannot load the module wireguard.*\n)?created ")
+                .contains("    onlink agent --config ");
         agent(2);
         net.awaitRoutes(1, OVERLAY + net.routesTo(2));
         await().atMost(Netns.SOON)
