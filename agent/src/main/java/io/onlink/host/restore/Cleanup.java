@@ -12,6 +12,7 @@ import io.onlink.linux.nft.RelayTable;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.route.Change;
+import io.onlink.route.Device;
 import io.onlink.route.DevicePlan;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
@@ -166,6 +167,11 @@ public class Cleanup {
     private void restoreSysctls() throws KernelException {
         if (original.sysctls().keySet().stream().anyMatch(ForwardingUse::isSwitch)) {
             ForwardingUse.find(kernel.dump(), tunnel, hasForeignNat()).ifPresent(this::keepForwarding);
+        }
+        // The WireGuard link of another program needs the same value as ours did.
+        if (kernel.dump().links().stream()
+                .anyMatch(link -> link.up() && link.kind().equals(Device.WIREGUARD))) {
+            original.forgetSysctl(RecordingKernel.SEND_REDIRECTS);
         }
         original.sysctls().forEach((name, value) -> {
             String command = "sysctl -w " + ProcFiles.sysctl(name) + "=" + value;

@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * dumps tell who added an address, on older kernels too.
  */
 public final class RecordingKernel implements Kernel {
+    /** The kernel sets this sysctl to 0 when any WireGuard link goes up ({@code wg_open}). */
+    static final String SEND_REDIRECTS = "conf/all/send_redirects";
+
     private static final Logger LOG = LoggerFactory.getLogger(RecordingKernel.class);
 
     private final Kernel kernel;
@@ -65,8 +68,11 @@ public final class RecordingKernel implements Kernel {
                 original.noteSysctl(enable.path(), 0);
             } else if (change instanceof Change.SetLooseFilter set
                     && !set.link().startsWith(Device.PREFIX)) {
-                String name = "conf/" + set.link() + "/rp_filter";
-                ProcFiles.read(name).ifPresent(value -> original.noteSysctl(name, value));
+                note("conf/" + set.link() + "/rp_filter");
+            } else if (change instanceof Change.WriteDevice write
+                    && write.device().isWireGuard()) {
+                note(SEND_REDIRECTS);
+
             } else if (change instanceof Change.EnableIpv6Forwarding enable) {
                 noteIpv6Forwarding(enable.bridge());
             } else if (change instanceof Change.AddAddress add && !add.link().startsWith(Device.PREFIX)) {
@@ -98,15 +104,16 @@ public final class RecordingKernel implements Kernel {
         } catch (IOException e) {
             LOG.warn("cannot read which links forward packets: {}", IoErrors.text(e));
         }
-        String redirects = "conf/all/accept_redirects";
-        ProcFiles.read(redirects).ifPresent(value -> original.noteSysctl(redirects, value));
+        note("conf/all/accept_redirects");
+    }
+
+    private void note(String sysctl) {
+        ProcFiles.read(sysctl).ifPresent(value -> original.noteSysctl(sysctl, value));
     }
 
     private void noteIpv6Forwarding(String bridge) {
         try {
-            for (String name : Ipv6Forwarding.sysctls(bridge).keySet()) {
-                ProcFiles.read(name).ifPresent(value -> original.noteSysctl(name, value));
-            }
+            Ipv6Forwarding.sysctls(bridge).keySet().forEach(this::note);
         } catch (IOException e) {
             LOG.warn("cannot read the IPv6 settings of the links: {}", IoErrors.text(e));
         }
