@@ -83,7 +83,7 @@ final class PathProblems {
                         .error(text + path.text())
                         .advise(
                                 "connect their networks, so that 'ping " + endpoint
-                                        + "' works and gossip passes, or set relay to auto on both and on a host that reaches both");
+                                        + "' works and gossip passes; a relay needs 'relay: auto' and the module wireguard on both, and 'relay: auto' on a host that reaches both");
             case NO_KEYS ->
                 Code.NO_KEYS.error(text + path.text()).advise("wait, or see 'onlink status' on " + path.peer());
             case GUARD_DROPS ->
