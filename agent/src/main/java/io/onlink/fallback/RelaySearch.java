@@ -1,6 +1,7 @@
 package io.onlink.fallback;
 
 import io.onlink.inet.Family;
+import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.PathFacts;
@@ -44,6 +45,10 @@ final class RelaySearch {
     private final Map<NodeName, Failure> failures = new HashMap<>();
     private OptionalLong askedAt = OptionalLong.empty();
     private OptionalLong provingSince = OptionalLong.empty();
+
+    /** The boot id of the peer's run; 0 while its agent is silent. */
+    private long run;
+
     private boolean searching;
     private int rounds;
 
@@ -78,7 +83,10 @@ final class RelaySearch {
             relay = installed;
         }
         Optional<Peers.Entry> present = node(relay, peers);
-        provingSince = trial.passes() ? OptionalLong.empty() : provingSince;
+        long boot = peer.agent().map(Advertisement::boot).orElse(0L);
+        // Trials have failed while the peer's agent restarted.
+        provingSince = trial.passes() ? OptionalLong.empty() : boot == run ? provingSince : OptionalLong.of(now);
+        run = boot;
         // If many relays have failed, the fault is probably at an end.
         long patience = PATIENCE * (1 + Math.min(MAX_FAILURES, failures.size() / ASKED_AT_ONCE));
         boolean fails = trial == Trial.FAILS && now - provingSince.orElse(now - patience) >= patience;

@@ -103,6 +103,26 @@ class RelaySearchTest implements PathFacts {
     }
 
     @Test
+    void relayOutlastsARestartOfThePeer() {
+        askedAfter(0);
+        agrees("b");
+        trial = Trial.PASSES;
+        askedAfter(1);
+        Peers all = peers;
+        peers = new Peers(
+                all.all().stream().flatMap(peer -> peer.hops().stream()).toList(),
+                all.all().stream()
+                        .skip(1)
+                        .flatMap(peer -> peer.agent().stream())
+                        .toList());
+        trial = Trial.FAILS;
+        assertThat(askedAfter(60)).containsExactly("b");
+        peers = all;
+        assertThat(askedAfter(60)).as("the trials have had no time to pass").containsExactly("b");
+        assertThat(askedAfter(9)).containsExactly("b", "c");
+    }
+
+    @Test
     void relayOfTheLastRunIsRenewed() {
         installed = Optional.of(port("b"));
         assertThat(askedAfter(0)).containsExactly("b");
