@@ -1,6 +1,7 @@
 package io.onlink.fallback;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -98,6 +99,12 @@ class RelayTest implements RelayKernel {
         relay.grant(A, D, true, 0);
         relay.narrow(routesTo(A, D));
         assertThat(read()).containsExactly(new RelayedPair(A, D, 20_001));
+    }
+
+    @Test
+    void pairHasAValidPort() {
+        assertThatIllegalArgumentException().isThrownBy(() -> new RelayedPair(A, C, 0));
+        assertThatIllegalArgumentException().isThrownBy(() -> new RelayedPair(A, C, 65_536));
     }
 
     @Test
