@@ -73,13 +73,15 @@ public final class DevicePlan {
      * The changes that delete unused links after {@link #LINGER}, or at once if a wanted link needs their endpoints.
      *
      * @param remaining our routes that stay although no peer wants them; they keep their links
+     * @param peers deletions of WireGuard peers, which wait as long as those of links
      */
-    List<Change> delete(Dump dump, Set<Device> wanted, List<Route> remaining, long now) {
+    List<Change> delete(Dump dump, Set<Device> wanted, List<Route> remaining, List<Change> peers, long now) {
         Set<String> used = new HashSet<>();
         wanted.forEach(device -> used.add(device.name()));
         remaining.forEach(route -> used.add(route.via().link()));
         Map<String, String> wantedNames = namesByEndpoints(wanted);
         Map<Change, Duration> unused = new LinkedHashMap<>();
+        peers.forEach(change -> unused.put(change, LINGER));
         Set<Integer> usedPorts = new HashSet<>(ports(wanted));
         for (Device device : dump.devices()) {
             if (!wantedNames.getOrDefault(device.endpoints(), device.name()).equals(device.name())) {

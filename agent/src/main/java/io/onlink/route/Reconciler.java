@@ -113,10 +113,11 @@ public final class Reconciler {
         if (up) {
             apply(RouteDiff.between(dump.table(), desired, mayDelete), applied, failures);
             List<Route> remaining = remaining(dump.table(), desired, applied, failures);
-            apply(WireGuardPlan.delete(dump, plan, remaining), applied, failures);
+            WireGuardPlan.Deletions unused = WireGuardPlan.delete(dump, plan, remaining);
+            apply(unused.now(), applied, failures);
             List<Change> deletions = now.isEmpty()
                     ? List.of()
-                    : devicePlan.delete(dump, plan.devices().keySet(), remaining, now.getAsLong());
+                    : devicePlan.delete(dump, plan.devices().keySet(), remaining, unused.later(), now.getAsLong());
             apply(deletions, applied, failures);
             plan = (deletions.isEmpty() ? plan : plan.over(dump(), carriers)).keeping(remaining);
             narrow(plan);

@@ -16,6 +16,14 @@ import java.util.stream.Collectors;
 
 /** Computes the changes that give the WireGuard links their keys, ports and peers. */
 final class WireGuardPlan {
+    /**
+     * Changes that delete WireGuard peers.
+     *
+     * @param now for nodes that have left, or lost a prefix
+     * @param later for members, which may still send there
+     */
+    record Deletions(List<Change> now, List<Change> later) {}
+
     private WireGuardPlan() {}
 
     /** The changes that the plan's ways need, for the links that exist. */
@@ -55,8 +63,8 @@ final class WireGuardPlan {
      *
      * @param remaining our routes that stay although no peer wants them; they keep their WireGuard peers
      */
-    static List<Change> delete(Dump dump, Plan plan, List<Route> remaining) {
-        List<Change> changes = new ArrayList<>();
+    static Deletions delete(Dump dump, Plan plan, List<Route> remaining) {
+        Deletions changes = new Deletions(new ArrayList<>(), new ArrayList<>());
         for (Link link : dump.links()) {
             List<WireGuardPeer> installed = link.tunnel().wireGuard().peers();
             if (installed.isEmpty()) {
@@ -69,9 +77,22 @@ final class WireGuardPlan {
                     .collect(Collectors.toSet());
             installed.stream()
                     .filter(peer -> !wanted.contains(peer.key()) && Collections.disjoint(routed, peer.allowed()))
-                    .forEach(peer -> changes.add(new Change.DeleteWireGuardPeer(link.name(), peer.key())));
+                    .forEach(peer -> (isMember(peer, plan) ? changes.later : changes.now)
+                            .add(new Change.DeleteWireGuardPeer(link.name(), peer.key())));
         }
         return changes;
+    }
+
+    /** Whether the node at its endpoint still has all its prefixes. */
+    private static boolean isMember(WireGuardPeer peer, Plan plan) {
+        Set<Prefix> owned = plan.peers().stream()
+                .map(Plan.Candidates::peer)
+                .filter(node -> peer.endpoint()
+                        .filter(at -> at.address().equals(node.nodeIp()))
+                        .isPresent())
+                .flatMap(node -> node.destinations().stream())
+                .collect(Collectors.toSet());
+        return !owned.isEmpty() && owned.containsAll(peer.allowed());
     }
 
     /** One peer for both families of a node. */

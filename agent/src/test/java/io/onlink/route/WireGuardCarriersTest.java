@@ -199,6 +199,19 @@ class WireGuardCarriersTest implements PathFacts {
     }
 
     @Test
+    void peerCanStillSendAfterARestartWithoutWireGuard() throws Exception {
+        trials(Trial.STABLE, Trial.PASSES, Trial.UNKNOWN);
+        agreed = Optional.of(new Fallback(Need.WIREGUARD, true, KEY, Optional.empty()));
+        assertThat(carrier()).isEqualTo("wireguard");
+        restart();
+        assertThat(carrier()).isEqualTo("ipip");
+        assertThat(wg()).isEqualTo("ol-wg peer C endpoint 192.0.2.3:5118 allowed-ips 10.42.3.0/24\n");
+        now += DevicePlan.LINGER.toNanos();
+        pass();
+        assertThat(kernel.state().devices()).isEmpty();
+    }
+
+    @Test
     void linksGoWithoutTheSettings() throws Exception {
         relay();
         restart();
