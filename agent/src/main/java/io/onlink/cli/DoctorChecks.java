@@ -95,7 +95,7 @@ final class DoctorChecks {
         checkGuard();
         Encryption.obstacle(config)
                 .ifPresent(why ->
-                        problems.add(Encryption.withoutEsp(why.text(), Encryption.hasWireGuard(config, kernel))));
+                        problems.add(Encryption.withoutEsp(why.text(), Encryption.wireGuardSuffices(config, kernel))));
         checkManagers(config.tunnel(), config.tunnel());
         config.bridge().ifPresent(bridge -> checkManagers(bridge, bridge));
         dump.devices().stream().findFirst().ifPresent(link -> checkManagers(link.name(), Device.PREFIX + "*"));

@@ -64,7 +64,8 @@ public interface Platform {
                 passSoon,
                 () -> shared.watchdog().passed("the encryption thread"),
                 () -> startup.keyProofs().isPending() || startup.exclusions().hasRemovedLately(System.nanoTime()));
-        Encryption encryption = list.add(new Encryption(config, links, startup.encryption(), loop, history));
+        Encryption encryption =
+                list.add(new Encryption(config, links, startup.encryption().with(carriers.features()), loop, history));
         PathProbing.Others others = new PathProbing.Others(
                 startup.keys()::keyring,
                 guard::traffic,

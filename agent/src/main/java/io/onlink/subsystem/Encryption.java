@@ -89,7 +89,22 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
      * @param obstacle why it cannot encrypt although it should, or empty
      * @param wireGuard whether WireGuard can take the place of ESP
      */
-    public record Support(Set<Feature> features, String obstacle, boolean wireGuard) {}
+    public record Support(Set<Feature> features, String obstacle, boolean wireGuard) {
+        /**
+         * The same for a host whose carriers have these features. They lack WireGuard if the guard has fallen back to tc.
+         *
+         * @throws StartupException if encryption is required, and nothing can do it
+         */
+        public Support with(Set<Feature> carriers) throws StartupException {
+            if (!wireGuard || carriers.contains(Feature.WIREGUARD)) {
+                return this;
+            }
+            if (features.contains(Feature.ENCRYPT_REQUIRED)) {
+                throw StartupException.unavailable("encrypt: " + obstacle);
+            }
+            return new Support(features, obstacle, false);
+        }
+    }
 
     /**
      * The rest of the agent.
@@ -138,10 +153,8 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
             throws StartupException, KernelException {
         boolean vti = config.carriers().mode() == CarrierSettings.Mode.VTI;
         Optional<KernelException> obstacle = obstacle(config);
-        boolean wireGuard = obstacle.isPresent() && !vti && hasWireGuard(config, kernel);
-        // Without ESP, policies still keep plain text off the tunnel.
-        Optional<KernelException> fatal =
-                obstacle.filter(any -> vti || (required(config) && !(wireGuard && Xfrm.hasPolicies())));
+        boolean wireGuard = obstacle.isPresent() && wireGuardSuffices(config, kernel);
+        Optional<KernelException> fatal = obstacle.filter(any -> vti || (required(config) && !wireGuard));
         if (fatal.isEmpty() && required(config)) {
             fatal = XfrmSwitches.problem(kernel.dump(), nodeIp).map(text -> new KernelException(text, ""));
         }
@@ -164,12 +177,14 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
                 Set.copyOf(features), obstacle.map(KernelException::text).orElse(""), wireGuard);
     }
 
-    /** Whether settings and kernel allow WireGuard. */
-    public static boolean hasWireGuard(Config config, LinuxKernel kernel) {
+    /** Whether settings and kernel let WireGuard take the place of ESP. With {@code require}, policies must keep plain text off the tunnel. */
+    public static boolean wireGuardSuffices(Config config, LinuxKernel kernel) {
         return config.carriers().wireGuard() != CarrierSettings.WireGuard.NEVER
                 && config.probe()
                 && config.guard() != Config.PacketGuard.TC
-                && kernel.hasWireGuard();
+                && config.carriers().mode() != CarrierSettings.Mode.VTI
+                && kernel.hasWireGuard()
+                && (!required(config) || Xfrm.hasPolicies());
     }
 
     /** The problem of a host that cannot use ESP for this reason. */
