@@ -82,6 +82,18 @@ save_log() {
   at "$1" 'journalctl --sync; journalctl -q -o cat --cursor-file /run/cursor _SYSTEMD_UNIT=onlink.service' >>"$LAB_RUN/$1/log"
 }
 
+# An agent that gets a signal logs nothing. Only systemd and the kernel know why it has ended.
+show_logs() {
+  local host
+  tail -n 30 "$LAB_RUN"/*/log
+  for host in "${!INIT[@]}"; do
+    say "==> systemd of ${host^^} <=="
+    at "$host" 'journalctl -q -n 10 _PID=1 UNIT=onlink.service' || true
+  done
+  say "==> kernel <=="
+  dmesg | tail -n 30
+}
+
 finish() {
   local status=$? host log
   trap - EXIT
@@ -92,7 +104,7 @@ finish() {
   done
   claim "no agent has logged a stack trace" no_stack_traces "$LAB_RUN"/*/log
   keep_logs "$LAB_RUN"
-  ((!status && !${#FAILED[@]})) || tail -n 30 "$LAB_RUN"/*/log
+  ((!status && !${#FAILED[@]})) || show_logs
   ((!${#FAILED[@]})) || die "${#FAILED[@]} of $CLAIMS claims are false"
   ((!status)) || die "a command failed after $CLAIMS claims"
   printf '\nAll %d claims are true.\n' "$CLAIMS"
