@@ -1,6 +1,7 @@
 """Test traffic between the lab's network namespaces, from one process: processes are expensive in User-Mode Linux.
 
 traffic.py ping NAMESPACE,ADDRESS...               pings at 100 Hz until SIGTERM; prints LOST/SENT for each argument
+traffic.py reach BYTES NAMESPACE,ADDRESS...        one ping of that size each, without fragments; fails if one has no answer in 5 s
 traffic.py transfer FROM TO ADDRESS MEGABYTES      sends a known text over TCP; prints Mbit/s
 traffic.py stream FROM TO ADDRESS                  the same slowly, on one connection until SIGTERM; prints the bytes
 traffic.py inject FROM TO CARRIER NODE_IP SRC DST  sends 10 unencrypted tunnel packets; prints how many arrive
@@ -17,6 +18,8 @@ import time
 PORT = 7777
 FOU_PORT = 5117
 IP_XFRM_POLICY = 17
+IP_MTU_DISCOVER = 10
+IP_PMTUDISC_DO = 2
 SO_RCVBUFFORCE = 33
 
 
@@ -68,6 +71,18 @@ def ping(*paths):
     seconds = time.monotonic() - start
     receive(time.monotonic() + 1)
     print(*(f"{sent - len(replies)}/{sent}" for replies in answered.values()), f"in {seconds:.0f} s")
+
+
+def reach(size: str, *paths: str) -> None:
+    request = with_checksum(struct.pack("!BBHHH", 8, 0, 0, 2, 0).ljust(int(size) - 20, b"x"), 2)
+    for namespace, address in (path.split(",") for path in paths):
+        with socket_in(namespace, socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP) as one:
+            one.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DO)
+            one.settimeout(5)
+            one.connect((address, 0))
+            one.send(request)
+            while (reply := one.recv(int(size)))[20] != 0 or reply[24:] != request[4:]:
+                pass
 
 
 def connect(sender: str, receiver: str, address: str) -> tuple[socket.socket, socket.socket]:
@@ -152,4 +167,4 @@ def inject(sender, receiver, carrier, node_ip, source, destination):
     print(arrived)
 
 
-{"ping": ping, "transfer": transfer, "stream": stream, "inject": inject}[sys.argv[1]](*sys.argv[2:])
+{"ping": ping, "reach": reach, "transfer": transfer, "stream": stream, "inject": inject}[sys.argv[1]](*sys.argv[2:])
