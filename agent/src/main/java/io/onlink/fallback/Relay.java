@@ -11,6 +11,7 @@ import io.onlink.route.Protection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -34,6 +35,9 @@ public final class Relay implements Protection {
 
     /** When each pair was last asked for; empty if that time begins with the next {@link #expire}. */
     private final Map<RelayedPair, OptionalLong> pairs = new LinkedHashMap<>();
+
+    /** The plan of the last pass. It can be newer than what the caller of {@link #grant} knows. */
+    private Plan latest = Plan.EMPTY;
 
     private boolean adopted;
 
@@ -75,6 +79,7 @@ public final class Relay implements Protection {
     /** A failure does not end the pass: the routes of this node do not depend on these rules. */
     @Override
     public synchronized void widen(Plan plan) {
+        latest = limit > 0 ? plan : Plan.EMPTY;
         relayed = plan.devices().containsKey(Device.wireGuard(Device.RELAY_LINK))
                 || plan.kept().routes().stream()
                         .anyMatch(route -> route.via().link().equals(Device.RELAY_LINK));
@@ -91,12 +96,18 @@ public final class Relay implements Protection {
             return;
         }
         if (!pairs.isEmpty()) {
-            Set<Ip> routed = new HashSet<>();
-            plan.peers().forEach(to -> to.peer().subnets().forEach(subnet -> routed.add(subnet.tunnelAddress())));
-            plan.kept().routes().forEach(route -> routed.add(route.dst().tunnelAddress()));
+            Set<Ip> routed = routed();
             pairs.keySet().removeIf(pair -> !routed.contains(pair.one()) || !routed.contains(pair.other()));
         }
         write();
+    }
+
+    /** The tunnel addresses to which this node has routes. */
+    private Set<Ip> routed() {
+        Set<Ip> routed = new HashSet<>();
+        latest.peers().forEach(to -> to.peer().subnets().forEach(subnet -> routed.add(subnet.tunnelAddress())));
+        latest.kept().routes().forEach(route -> routed.add(route.dst().tunnelAddress()));
+        return routed;
     }
 
     @Override
@@ -137,6 +148,9 @@ public final class Relay implements Protection {
         if (pair == null) {
             if (!adopted || !reachable || pairs.size() >= limit) {
                 refused += adopted && reachable ? 1 : 0;
+                return OptionalInt.empty();
+            }
+            if (!routed().containsAll(List.of(one, other))) {
                 return OptionalInt.empty();
             }
             pair = new RelayedPair(one, other, freePort());

@@ -102,6 +102,15 @@ class RelayTest implements RelayKernel {
     }
 
     @Test
+    void lateRequestDoesNotBringAPairBack() {
+        Relay relay = start(5);
+        relay.grant(A, C, true, 0);
+        relay.narrow(routesTo(A, D));
+        assertThat(relay.grant(A, C, true, 0)).isEmpty();
+        assertThat(table).isEmpty();
+    }
+
+    @Test
     void pairHasAValidPort() {
         assertThatIllegalArgumentException().isThrownBy(() -> new RelayedPair(A, C, 0));
         assertThatIllegalArgumentException().isThrownBy(() -> new RelayedPair(A, C, 65_536));
