@@ -72,7 +72,6 @@ public final class RecordingKernel implements Kernel {
             } else if (change instanceof Change.WriteDevice write
                     && write.device().isWireGuard()) {
                 note(SEND_REDIRECTS);
-
             } else if (change instanceof Change.EnableIpv6Forwarding enable) {
                 noteIpv6Forwarding(enable.bridge());
             } else if (change instanceof Change.AddAddress add && !add.link().startsWith(Device.PREFIX)) {
