@@ -110,6 +110,7 @@ public final class Daemon implements ControlApi.Agent {
     /** Whether the agent leaves because of {@code onlink renumber}. */
     private volatile boolean renumbering;
 
+    private volatile boolean joined;
     private volatile boolean startAgain;
     private boolean nodeIpChanged;
 
@@ -153,6 +154,7 @@ public final class Daemon implements ControlApi.Agent {
     /** Runs until stopped; returns the exit status. */
     public int run() {
         Logging.begin(given.logLevel().name(), given.logFormat() == Config.LogFormat.JSON);
+        Runtime.getRuntime().addShutdownHook(Worker.thread("shutdown", this::stopOnSignal));
         Shared shared = new Shared(resources, subsystems, events, history, watchdog, this::restart);
         try (resources) {
             subsystems.add(new LoopStatus(
@@ -340,7 +342,7 @@ public final class Daemon implements ControlApi.Agent {
                 self.subnets(),
                 version.version(),
                 given.seeds().size());
-        stopOnSignal();
+        joined = true;
         return mesh;
     }
 
@@ -503,9 +505,9 @@ public final class Daemon implements ControlApi.Agent {
         return 0;
     }
 
-    /** On SIGTERM and SIGINT, stops the loop and waits until everything is closed. */
+    /** On SIGTERM and SIGINT, stops the loop and waits until everything is closed. Before the loop runs, it waits for nothing. */
     private void stopOnSignal() {
-        Runtime.getRuntime().addShutdownHook(Worker.thread("shutdown", () -> {
+        if (joined) {
             events.stop();
             try {
                 if (!ended.await(STOP_SECONDS, TimeUnit.SECONDS)) {
@@ -515,6 +517,9 @@ public final class Daemon implements ControlApi.Agent {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-        }));
+        } else if (ended.getCount() > 0) {
+            LOG.info("stopped by a signal before this host had joined the mesh");
+            Logging.end();
+        }
     }
 }

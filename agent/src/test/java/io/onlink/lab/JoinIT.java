@@ -27,8 +27,8 @@ class JoinIT extends OnHosts {
         return Netns.ended("bash", "-c", command);
     }
 
-    private void agent(int host) throws Exception {
-        net.start(
+    private Process agent(int host) throws Exception {
+        return net.start(
                 host,
                 Netns.LAUNCHER,
                 "agent",
@@ -78,10 +78,12 @@ class JoinIT extends OnHosts {
     void overlayIsUnreachableBeforeThereIsASubnet() throws Exception {
         assertThat(shell(command(1, "init") + " --overlay-cidr 10.42.0.0/16 --seed 172.31.7.2"))
                 .startsWith("0: ");
-        agent(1);
+        Process agent = agent(1);
         net.awaitRoutes(1, OVERLAY);
         net.ip(1, "route flush proto 114");
         net.awaitRoutes(1, OVERLAY);
+        agent.destroy();
+        net.awaitLog(1, "stopped by a signal before this host had joined the mesh");
         net.stopAgents();
         assertThat(net.ended(1, Netns.LAUNCHER, "cleanup", "--config", net.dir(1) + "/onlink.yaml"))
                 .startsWith("0: removed: 1 unreachable route\n");
