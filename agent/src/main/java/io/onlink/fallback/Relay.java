@@ -39,6 +39,9 @@ public final class Relay implements Protection {
     /** The plan of the last pass. It can be newer than what the caller of {@link #grant} knows. */
     private Plan latest = Plan.EMPTY;
 
+    /** The number of pairs for which the kernel has rules. */
+    private int forwarded;
+
     private boolean adopted;
 
     /** Whether this node has the relay link itself. */
@@ -73,7 +76,7 @@ public final class Relay implements Protection {
     }
 
     public synchronized State state() {
-        return new State(pairs.size(), limit, refused, trouble);
+        return new State(forwarded, limit, refused, trouble);
     }
 
     /** A failure does not end the pass: the routes of this node do not depend on these rules. */
@@ -89,6 +92,7 @@ public final class Relay implements Protection {
                         .sorted(Comparator.comparingInt(RelayedPair::port))
                         .limit(limit)
                         .forEach(pair -> pairs.put(pair, OptionalLong.empty()));
+                forwarded = pairs.size();
             }
             adopted = true;
         } catch (KernelException e) {
@@ -114,6 +118,8 @@ public final class Relay implements Protection {
     public synchronized void narrow(Plan plan) {
         if (mayBeInstalled) {
             widen(plan);
+        } else if (limit > 0) {
+            latest = plan;
         }
     }
 
@@ -126,6 +132,7 @@ public final class Relay implements Protection {
                 kernel.delete();
                 mayBeInstalled = false;
             }
+            forwarded = pairs.size();
             trouble = "";
         } catch (KernelException e) {
             trouble = e.text();

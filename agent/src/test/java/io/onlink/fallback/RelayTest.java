@@ -111,6 +111,14 @@ class RelayTest implements RelayKernel {
     }
 
     @Test
+    void lateRequestDoesNotAddTheFirstPair() {
+        Relay relay = start(5);
+        relay.narrow(routesTo(A, D));
+        assertThat(relay.grant(A, C, true, 0)).isEmpty();
+        assertThat(table).isEmpty();
+    }
+
+    @Test
     void pairHasAValidPort() {
         assertThatIllegalArgumentException().isThrownBy(() -> new RelayedPair(A, C, 0));
         assertThatIllegalArgumentException().isThrownBy(() -> new RelayedPair(A, C, 65_536));
@@ -122,7 +130,9 @@ class RelayTest implements RelayKernel {
         refuses = true;
         assertThat(relay.grant(A, C, true, 0)).isEmpty();
         assertThat(relay.state().trouble()).contains("no nf_tables");
+        assertThat(relay.state().pairs()).isZero();
         refuses = false;
         assertThat(relay.grant(A, C, true, 0)).isPresent();
+        assertThat(relay.state().pairs()).isOne();
     }
 }
