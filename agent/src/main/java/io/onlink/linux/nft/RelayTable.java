@@ -16,7 +16,6 @@ import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The table {@code inet onlink-relay}. It forwards the WireGuard packets of pairs, and keeps this host's own from being relayed twice.
@@ -81,22 +81,27 @@ public final class RelayTable implements RelayKernel {
     @Override
     public Set<RelayedPair> read() throws KernelException {
         try (NetlinkConnection connection = connect()) {
-            Set<RelayedPair> pairs = new HashSet<>();
-            for (String chain : reader(connection).installed().chains()) {
-                Matcher name = PAIR.matcher(chain);
-                if (name.matches()) {
-                    pairs.add(new RelayedPair(
-                            Ipv4.parse(name.group(1)), Ipv4.parse(name.group(2)), Integer.parseInt(name.group(3))));
-                }
-            }
-            return pairs;
-        } catch (IllegalArgumentException renamed) {
-            return Set.of(); // the ends ask again
+            return reader(connection).installed().chains().stream()
+                    .flatMap(chain -> pair(chain).stream())
+                    .collect(Collectors.toSet());
         } catch (KernelException e) {
             if (NftReader.isUnavailable(e)) {
                 return Set.of();
             }
             throw e;
+        }
+    }
+
+    /** The pair in a chain's name. Empty for other chains, also for one that another program has renamed. */
+    static Optional<RelayedPair> pair(String chain) {
+        Matcher name = PAIR.matcher(chain);
+        try {
+            return name.matches()
+                    ? Optional.of(new RelayedPair(
+                            Ipv4.parse(name.group(1)), Ipv4.parse(name.group(2)), Integer.parseInt(name.group(3))))
+                    : Optional.empty();
+        } catch (IllegalArgumentException renamed) {
+            return Optional.empty();
         }
     }
 
