@@ -170,7 +170,9 @@ public class Cleanup {
         }
         // The WireGuard link of another program needs the same value as ours did.
         if (kernel.dump().links().stream()
-                .anyMatch(link -> link.up() && link.kind().equals(Device.WIREGUARD))) {
+                .anyMatch(link -> link.up()
+                        && link.kind().equals(Device.WIREGUARD)
+                        && link.tunnel().device().isEmpty())) {
             original.forgetSysctl(RecordingKernel.SEND_REDIRECTS);
         }
         original.sysctls().forEach((name, value) -> {
