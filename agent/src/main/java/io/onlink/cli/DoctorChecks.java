@@ -92,10 +92,10 @@ final class DoctorChecks {
                     .error("the kernel cannot load the module ipip, so the agent cannot create the tunnel")
                     .run("install the kernel's extra modules, or run", "modprobe ipip"));
         }
-        checkGuard();
+        boolean guarded = checkGuard();
         Encryption.obstacle(config)
-                .ifPresent(why ->
-                        problems.add(Encryption.withoutEsp(why.text(), Encryption.wireGuardSuffices(config, kernel))));
+                .ifPresent(why -> problems.add(
+                        Encryption.withoutEsp(why.text(), guarded && Encryption.wireGuardSuffices(config, kernel))));
         checkManagers(config.tunnel(), config.tunnel());
         config.bridge().ifPresent(bridge -> checkManagers(bridge, bridge));
         dump.devices().stream().findFirst().ifPresent(link -> checkManagers(link.name(), Device.PREFIX + "*"));
@@ -193,19 +193,20 @@ final class DoctorChecks {
         }
     }
 
-    private void checkGuard() throws StartupException {
+    /** Returns whether the guard allows other carriers than plain IPIP. */
+    private boolean checkGuard() throws StartupException {
         if (config.guard() == Config.PacketGuard.OFF) {
-            return;
+            return true;
         }
         checked.add("packet guard");
-        try {
-            PacketGuard.choose(config, List.of(), new History(InstantSource.system()))
-                    .close();
+        try (PacketGuard guard = PacketGuard.choose(config, List.of(), new History(InstantSource.system()))) {
+            return guard.coversCarriers();
         } catch (StartupException e) {
             if (e.status() == StartupException.NO_PERMISSION) {
                 throw e;
             }
             problems.add(Code.GUARD.error(e.text().replaceFirst("^guard: ", "")));
+            return false;
         }
     }
 

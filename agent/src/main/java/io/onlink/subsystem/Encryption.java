@@ -125,6 +125,12 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
         this.history = history;
         this.problems = new ProblemLog(history);
         this.features = support.features;
+        if (!support.obstacle.isEmpty()) {
+            LOG.warn(
+                    "{}: {}",
+                    support.wireGuard ? "only WireGuard can encrypt" : "traffic is not encrypted",
+                    support.obstacle);
+        }
         List<Outer> ipip = List.of(Outer.IPIP, Outer.FOU);
         List<Outer> shared = links.subnet(Family.IPV6).isPresent() ? List.of(Outer.IPIP, Outer.FOU, Outer.GRE) : ipip;
         // The guard can close the link for IPv6 to strangers without harm to other GRE tunnels.
@@ -162,8 +168,6 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
             throw StartupException.of(
                     fatal.get().errno(), "encrypt: " + fatal.get().text());
         }
-        obstacle.ifPresent(why ->
-                LOG.warn("{}: {}", wireGuard ? "only WireGuard can encrypt" : "traffic is not encrypted", why.text()));
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         features.addAll(required(config) ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of());
         if (obstacle.isEmpty() && config.encrypt() != Config.Encrypt.OFF) {
