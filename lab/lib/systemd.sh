@@ -91,7 +91,7 @@ show_logs() {
     at "$host" 'journalctl -q -n 10 _PID=1 UNIT=onlink.service' || true
   done
   say "==> kernel <=="
-  dmesg | tail -n 30
+  dmesg | sed -E '/: port [0-9]+\(|promiscuous mode|ADDRCONF/d' | tail -n 40
 }
 
 finish() {
