@@ -153,8 +153,12 @@ public final class Daemon implements ControlApi.Agent {
 
     /** Runs until stopped; returns the exit status. */
     public int run() {
+        try {
+            Runtime.getRuntime().addShutdownHook(Worker.thread("shutdown", this::stopOnSignal));
+        } catch (IllegalStateException shuttingDown) {
+            return 0; // the signal came while the previous run ended
+        }
         Logging.begin(given.logLevel().name(), given.logFormat() == Config.LogFormat.JSON);
-        Runtime.getRuntime().addShutdownHook(Worker.thread("shutdown", this::stopOnSignal));
         Shared shared = new Shared(resources, subsystems, events, history, watchdog, this::restart);
         try (resources) {
             subsystems.add(new LoopStatus(
