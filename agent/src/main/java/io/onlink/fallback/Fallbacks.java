@@ -131,9 +131,10 @@ public final class Fallbacks {
                 pairings.remove(peer.name());
             }
         }
-        relay.expire(address -> peers.at(address).flatMap(Peers.Entry::agent).isPresent(), now);
+        boolean relaying = relay.expire(
+                address -> peers.at(address).flatMap(Peers.Entry::agent).isPresent(), now);
         publish();
-        return !pairings.isEmpty() || relay.state().pairs() > 0;
+        return !pairings.isEmpty() || relaying;
     }
 
     private boolean shares(Peers.Entry peer, Feature feature) {

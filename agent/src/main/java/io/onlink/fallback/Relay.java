@@ -154,7 +154,7 @@ public final class Relay implements Protection {
         boolean known = pair != null;
         if (pair == null) {
             if (!adopted || !reachable || pairs.size() >= limit) {
-                refused += adopted && reachable ? 1 : 0;
+                refused += adopted && reachable && forwarded >= limit ? 1 : 0;
                 return OptionalInt.empty();
             }
             if (!routed().containsAll(List.of(one, other))) {
@@ -178,13 +178,14 @@ public final class Relay implements Protection {
         return port;
     }
 
-    /** Ends the pairs whose lease is over. {@code running} says whether gossip hears the agent at a tunnel address. */
-    synchronized void expire(Predicate<Ipv4> running, long now) {
+    /** Ends the pairs whose lease is over; returns whether any are left. {@code running} says whether gossip hears the agent at a tunnel address. */
+    synchronized boolean expire(Predicate<Ipv4> running, long now) {
         pairs.replaceAll((pair, askedAt) -> running.test(pair.one()) && running.test(pair.other())
                 ? OptionalLong.of(askedAt.orElse(now))
                 : OptionalLong.empty());
         if (pairs.values().removeIf(askedAt -> now - askedAt.orElse(now) >= LEASE)) {
             write();
         }
+        return !pairs.isEmpty();
     }
 }

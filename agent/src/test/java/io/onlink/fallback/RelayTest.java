@@ -125,12 +125,22 @@ class RelayTest implements RelayKernel {
     }
 
     @Test
+    void pairWithoutRulesCountsForNothingAndExpires() {
+        Relay relay = start(1);
+        refuses = true;
+        relay.grant(A, C, true, 0);
+        relay.grant(A, D, true, 0);
+        assertThat(relay.state()).isEqualTo(new Relay.State(0, 1, 0, "no nf_tables"));
+        assertThat(relay.expire(any -> true, Relay.LEASE - 1)).isTrue();
+        assertThat(relay.expire(any -> true, Relay.LEASE)).isFalse();
+    }
+
+    @Test
     void noPortWithoutTheRules() {
         Relay relay = start(5);
         refuses = true;
         assertThat(relay.grant(A, C, true, 0)).isEmpty();
         assertThat(relay.state().trouble()).contains("no nf_tables");
-        assertThat(relay.state().pairs()).isZero();
         refuses = false;
         assertThat(relay.grant(A, C, true, 0)).isPresent();
         assertThat(relay.state().pairs()).isOne();
