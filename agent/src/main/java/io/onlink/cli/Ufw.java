@@ -2,6 +2,7 @@ package io.onlink.cli;
 
 import io.onlink.config.StartupException;
 import io.onlink.inet.Family;
+import io.onlink.route.Device;
 import io.onlink.status.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,9 +54,11 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
                 needed.protocols().forEach(number -> rules.add(way + " -p " + number));
             }
             for (int port : needed.families().contains(family) ? needed.inside() : List.<Integer>of()) {
-                needed.tunnels()
-                        .forEach(
-                                link -> rules.add(way + " -" + way.charAt(0) + " " + link + " -p udp --dport " + port));
+                // A relay chooses the port to which the ends of a pair send.
+                String match = way.equals("output") && port == Device.RELAY_PORT ? "--sport " : "--dport ";
+                for (String link : needed.tunnels()) {
+                    rules.add(way + " -" + way.charAt(0) + " " + link + " -p udp " + match + port);
+                }
             }
         }
         if (needed.families().contains(family)) {
