@@ -265,7 +265,7 @@ final class Pair {
         if (active != null) {
             policies.send(active);
         }
-        if ((willing() || settings.required()) && eitherRequires() && (active == null || active.tunnel())) {
+        if ((willing() || settings.wanted()) && eitherRequires() && (active == null || active.tunnel())) {
             policies.block();
         }
         if (enforces()) {

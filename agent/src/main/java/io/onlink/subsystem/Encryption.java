@@ -137,7 +137,9 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
         List<Outer> closed = !required(config) ? List.of() : config.guard() == Config.PacketGuard.OFF ? shared : ipip;
         thread = features.contains(Feature.KEY_EXCHANGE)
                 ? new EncryptionThread(
-                        port -> new EspSettings(nodeIp, features, port, shared, closed), config.tunnel(), this)
+                        port -> new EspSettings(nodeIp, wanted(config), features, port, shared, closed),
+                        config.tunnel(),
+                        this)
                 : null;
     }
 
@@ -170,11 +172,12 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
         }
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         features.addAll(required(config) ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of());
-        if (obstacle.isEmpty() && config.encrypt() != Config.Encrypt.OFF) {
+        if (obstacle.isEmpty() && wanted(config)) {
             features.add(Feature.ENCRYPT);
             features.addAll(vti ? Set.of(Feature.VTI) : Set.of());
         }
-        if (!features.isEmpty() || Xfrm.isInstalled()) {
+        // Without ESP, policies still block plain text to a peer that has require.
+        if (!features.isEmpty() || (wanted(config) ? Xfrm.hasPolicies() : Xfrm.isInstalled())) {
             features.add(Feature.KEY_EXCHANGE);
         }
         return new Support(
@@ -194,6 +197,10 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     /** The problem of a host that cannot use ESP for this reason. */
     public static Problem withoutEsp(String obstacle, boolean wireGuard) {
         return wireGuard ? Code.ENCRYPT.note("only WireGuard can encrypt: " + obstacle) : Code.ENCRYPT.error(obstacle);
+    }
+
+    private static boolean wanted(Config config) {
+        return config.encrypt() != Config.Encrypt.OFF;
     }
 
     private static boolean required(Config config) {

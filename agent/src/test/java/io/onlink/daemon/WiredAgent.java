@@ -181,7 +181,7 @@ final class WiredAgent implements AutoCloseable {
         }
 
         EspReconciler esp = new EspReconciler(
-                new EspSettings(NODE_IP, features, 40_000, List.of(Outer.IPIP), List.of()),
+                new EspSettings(NODE_IP, true, features, 40_000, List.of(Outer.IPIP), List.of()),
                 resources.add(Xfrm.open()),
                 new NoNetwork(),
                 random);

@@ -31,7 +31,7 @@ class EspProtectionTest {
 
     private final EspProtection protection = new EspProtection(
             new EspReconciler(
-                    new EspSettings(Ipv4.parse("192.0.2.1"), Set.of(), 1, List.of(), List.of()),
+                    new EspSettings(Ipv4.parse("192.0.2.1"), false, Set.of(), 1, List.of(), List.of()),
                     null,
                     null,
                     new Random(1)),

@@ -226,6 +226,19 @@ class KeyExchangeTest {
     }
 
     @Test
+    void preferWithoutEspBlocksOnlyPeersThatRequire() {
+        for (Set<Feature> other : List.of(OFF, PREFER, REQUIRE)) {
+            start(1, Set.of(Feature.KEY_EXCHANGE), other);
+            for (Outer outer : Outer.ALL) {
+                var toB = new EspPolicy.Selector(true, a.nodeIp, b.nodeIp, outer.protocol(), 1, outer.port(), 0);
+                assertThat(a.kernel.send(toB).isEmpty())
+                        .as("blocked for %s", other)
+                        .isEqualTo(other.equals(REQUIRE));
+            }
+        }
+    }
+
+    @Test
     void nothingReadableGoesToAPeerThatRequires() {
         start(1, OFF, REQUIRE);
         a.espDropped = true;

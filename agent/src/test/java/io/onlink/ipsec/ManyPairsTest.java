@@ -26,7 +26,10 @@ class ManyPairsTest implements EspReconciler.Network {
 
     private final FakeEspKernel kernel = new FakeEspKernel();
     private final EspReconciler reconciler = new EspReconciler(
-            new EspSettings(Ipv4.parse("192.0.2.1"), REQUIRE, 1, List.of(), List.of()), kernel, this, new Random(1));
+            new EspSettings(Ipv4.parse("192.0.2.1"), true, REQUIRE, 1, List.of(), List.of()),
+            kernel,
+            this,
+            new Random(1));
     private final Map<Ipv4, EspPeer> peers = IntStream.range(0, 1000)
             .mapToObj(i -> new Advertisement(
                     new NodeName("h" + i),

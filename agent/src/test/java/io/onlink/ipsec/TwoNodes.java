@@ -141,7 +141,10 @@ final class TwoNodes {
             if (!setting.isEmpty() || !kernel.states.isEmpty() || !kernel.policies.isEmpty()) {
                 features.add(Feature.KEY_EXCHANGE);
                 agent = new EspReconciler(
-                        new EspSettings(nodeIp, features, TEST_PORT, List.of(), List.of()), kernel, this, random);
+                        new EspSettings(nodeIp, !setting.isEmpty(), features, TEST_PORT, List.of(), List.of()),
+                        kernel,
+                        this,
+                        random);
             }
             self = new Advertisement(
                     name,

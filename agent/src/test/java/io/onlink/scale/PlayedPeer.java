@@ -90,7 +90,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
                 new Attachment(List.of(), 1480, 5115),
                 Optional.of(new Identity(run.node().key(), 0, Ipv4.ANY)));
         contact = new Contact(nodeIp, PORT, self.boot());
-        EspSettings settings = new EspSettings(nodeIp, features, TEST_PORT, List.of(), List.of());
+        EspSettings settings = new EspSettings(nodeIp, true, features, TEST_PORT, List.of(), List.of());
         keys = features.contains(Feature.ENCRYPT) ? new EspReconciler(settings, esp.kernel, this, mesh.random) : null;
         nextPass = System.nanoTime();
     }
