@@ -68,18 +68,22 @@ public final class EspProtection implements Protection {
         this.listener = listener;
     }
 
-    /** If encryption is required, the policies of all endpoints exist when this returns. On the loop's thread. */
+    /** The policies of all pairs in which a node requires encryption exist when this returns. On the loop's thread. */
     @Override
     public void widen(Plan next) throws KernelException {
         plan = next;
         news.set(true);
-        if (!required) {
-            return;
-        }
-        Set<Ipv4> endpoints = next.endpoints();
+        Set<Ipv4> endpoints = required
+                ? next.endpoints()
+                : next.peers().stream()
+                        .filter(EspProtection::requires)
+                        .flatMap(to -> to.endpoints().stream())
+                        .collect(Collectors.toSet());
         if (!secured.containsAll(endpoints)) {
             for (Map.Entry<Ipv4, PairStatus> pair : pass().pairs().entrySet()) {
-                if (pair.getValue().kind() == PairStatus.Kind.FAILED
+                // With prefer, one pair that the kernel refuses must not stop the routes to all others.
+                if (required
+                        && pair.getValue().kind() == PairStatus.Kind.FAILED
                         && endpoints.contains(pair.getKey())
                         && !secured.contains(pair.getKey())) {
                     throw new KernelException(pair.getValue().detail(), "");
@@ -87,6 +91,10 @@ public final class EspProtection implements Protection {
             }
         }
         secured = endpoints;
+    }
+
+    private static boolean requires(Plan.Candidates to) {
+        return to.peer().features().contains(Feature.ENCRYPT_REQUIRED);
     }
 
     @Override
@@ -176,7 +184,7 @@ public final class EspProtection implements Protection {
                         .filter(run -> run.nodeIp().equals(endpoint))
                         .reduce((one, other) -> other.supersedes(one) ? other : one)
                         .orElse(null);
-                all.put(endpoint, new EspPeer(newest, down, now.onVti.contains(endpoint)));
+                all.put(endpoint, new EspPeer(newest, requires(to), down, now.onVti.contains(endpoint)));
             }
         }
         return all;

@@ -325,7 +325,7 @@ final class Pair {
     }
 
     private boolean eitherRequires() {
-        return settings.required() || peerHas(Feature.ENCRYPT_REQUIRED);
+        return settings.required() || peer.requires() || peerHas(Feature.ENCRYPT_REQUIRED);
     }
 
     private boolean peerHas(Feature feature) {

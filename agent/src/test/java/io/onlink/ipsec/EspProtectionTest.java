@@ -7,11 +7,13 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Advertisements;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.Hops;
 import io.onlink.route.KernelException;
+import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
 import io.onlink.route.Route;
 import io.onlink.route.Trial;
@@ -54,6 +56,21 @@ class EspProtectionTest {
         protection.observe(
                 null, List.of(run(1, B.nodeIp()), run(2, B.nodeIp()), run(3, ELSEWHERE)), PathFacts.NONE, false);
         assertThat(protection.peers().get(B.nodeIp()).agent()).isEqualTo(run(2, B.nodeIp()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ENCRYPT_REQUIRED, true", "ENCRYPT, false"})
+    void preferBlocksPlainTextBeforeTheRouteExists(Feature theirs, boolean blocked) throws KernelException {
+        Ipv4 self = Ipv4.parse("192.0.2.1");
+        FakeEspKernel kernel = new FakeEspKernel();
+        EspSettings prefer = new EspSettings(self, true, Set.of(Feature.ENCRYPT), 1, List.of(), List.of());
+        Peer peer = new Peer(B.name(), B.nodeIp(), B.subnets(), 0, Set.of(theirs));
+
+        new EspProtection(new EspReconciler(prefer, kernel, null, new Random(1)), () -> 0, result -> {})
+                .widen(Hops.plan(new PeerView(List.of(peer), List.of())));
+
+        var toB = new EspPolicy.Selector(true, self, B.nodeIp(), Outer.IPIP.protocol(), 0, 0, 0);
+        assertThat(kernel.send(toB).isEmpty()).isEqualTo(blocked);
     }
 
     @ParameterizedTest

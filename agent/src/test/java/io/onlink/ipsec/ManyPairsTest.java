@@ -44,7 +44,7 @@ class ManyPairsTest implements EspReconciler.Network {
                     true,
                     Reservations.NONE,
                     REQUIRE))
-            .collect(Collectors.toMap(Advertisement::nodeIp, run -> new EspPeer(run, false, false)));
+            .collect(Collectors.toMap(Advertisement::nodeIp, run -> new EspPeer(run, true, false, false)));
     private final List<Ipv4> told = new ArrayList<>();
 
     private EspReconciler.Result pass(long millis) throws KernelException {

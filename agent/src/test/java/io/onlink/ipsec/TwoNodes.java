@@ -189,7 +189,8 @@ final class TwoNodes {
 
         private void tick() {
             long now = tick * TimeUnit.SECONDS.toNanos(1) / TICKS_PER_SECOND;
-            Map<Ipv4, EspPeer> peers = routed ? Map.of(other().nodeIp, new EspPeer(heard, pathDown, onVti)) : Map.of();
+            Map<Ipv4, EspPeer> peers =
+                    routed ? Map.of(other().nodeIp, new EspPeer(heard, false, pathDown, onVti)) : Map.of();
             if (agent != null && (woken || !inbox.isEmpty() || !peers.equals(lastPeers) || now >= result.nextPass())) {
                 woken = false;
                 lastPeers = peers;

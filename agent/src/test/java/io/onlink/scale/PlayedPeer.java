@@ -221,7 +221,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
         }
         try {
             EspReconciler.Result result = keys.reconcile(
-                    Map.of(agent.nodeIp(), new EspPeer(agent, false, false)),
+                    Map.of(agent.nodeIp(), new EspPeer(agent, true, false, false)),
                     message.map(one -> Map.of(agent.nodeIp(), one)).orElse(Map.of()),
                     System.nanoTime());
             pair = result.pairs().get(agent.nodeIp());
