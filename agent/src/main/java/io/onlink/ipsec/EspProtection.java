@@ -68,7 +68,11 @@ public final class EspProtection implements Protection {
         this.listener = listener;
     }
 
-    /** The policies of all pairs in which a node requires encryption exist when this returns. On the loop's thread. */
+    /**
+     * Installs the policies of all pairs in which a node requires encryption. On the loop's thread.
+     *
+     * @throws KernelException if that fails, and this node requires it
+     */
     @Override
     public void widen(Plan next) throws KernelException {
         plan = next;
@@ -80,17 +84,27 @@ public final class EspProtection implements Protection {
                         .flatMap(to -> to.endpoints().stream())
                         .collect(Collectors.toSet());
         if (!secured.containsAll(endpoints)) {
-            for (Map.Entry<Ipv4, PairStatus> pair : pass().pairs().entrySet()) {
-                // With prefer, one pair that the kernel refuses must not stop the routes to all others.
-                if (required
-                        && pair.getValue().kind() == PairStatus.Kind.FAILED
-                        && endpoints.contains(pair.getKey())
-                        && !secured.contains(pair.getKey())) {
-                    throw new KernelException(pair.getValue().detail(), "");
+            try {
+                secure(endpoints);
+            } catch (KernelException e) {
+                // With prefer, the routes to all other peers must not wait. The thread repeats the pass, and reports
+                // its failure.
+                if (required) {
+                    throw e;
                 }
             }
         }
         secured = endpoints;
+    }
+
+    private void secure(Set<Ipv4> endpoints) throws KernelException {
+        for (Map.Entry<Ipv4, PairStatus> pair : pass().pairs().entrySet()) {
+            if (pair.getValue().kind() == PairStatus.Kind.FAILED
+                    && endpoints.contains(pair.getKey())
+                    && !secured.contains(pair.getKey())) {
+                throw new KernelException(pair.getValue().detail(), "");
+            }
+        }
     }
 
     private static boolean requires(Plan.Candidates to) {

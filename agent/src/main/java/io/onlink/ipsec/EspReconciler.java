@@ -114,6 +114,9 @@ public final class EspReconciler {
         @Nullable
         Received message;
 
+        /** Whether the peer has begun to require encryption, so that its policies cannot wait for another pass. */
+        boolean urgent;
+
         long dueAt;
         OptionalLong forgetAt = OptionalLong.empty();
 
@@ -179,7 +182,7 @@ public final class EspReconciler {
             }
         }
         for (Entry entry : List.copyOf(waiting)) {
-            if (messages < MAX_MESSAGES || entry.dumped != null) {
+            if (messages < MAX_MESSAGES || entry.dumped != null || entry.urgent) {
                 visit(entry, now);
             }
         }
@@ -213,6 +216,7 @@ public final class EspReconciler {
         for (Entry entry : entries.values()) {
             EspPeer peer = peers.get(entry.address);
             if (!Objects.equals(peer, entry.peer)) {
+                entry.urgent |= peer != null && peer.requires() && (entry.peer == null || !entry.peer.requires());
                 entry.peer = peer;
                 waiting.add(entry);
             }
@@ -225,6 +229,7 @@ public final class EspReconciler {
         Timers timers = new Timers(now, 2 * RESYNC);
         Installed there = entry.dumped != null ? entry.dumped : new Installed(entry.own.states(), entry.own.policies());
         entry.dumped = null;
+        entry.urgent = false;
         entry.forgetAt =
                 entry.peer != null ? OptionalLong.empty() : OptionalLong.of(entry.forgetAt.orElse(now + LINGER));
         if (entry.forgetAt.isPresent() && (!linger || timers.reached(entry.forgetAt.getAsLong()))) {

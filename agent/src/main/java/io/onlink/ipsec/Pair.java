@@ -265,7 +265,9 @@ final class Pair {
         if (active != null) {
             policies.send(active);
         }
-        if ((willing() || settings.wanted()) && eitherRequires() && (active == null || active.tunnel())) {
+        if ((willing() || settings.wanted())
+                && (eitherRequires() || peer.requires())
+                && (active == null || active.tunnel())) {
             policies.block();
         }
         if (enforces()) {
@@ -325,7 +327,7 @@ final class Pair {
     }
 
     private boolean eitherRequires() {
-        return settings.required() || peer.requires() || peerHas(Feature.ENCRYPT_REQUIRED);
+        return settings.required() || peerHas(Feature.ENCRYPT_REQUIRED);
     }
 
     private boolean peerHas(Feature feature) {

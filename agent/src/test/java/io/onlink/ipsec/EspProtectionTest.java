@@ -1,6 +1,7 @@
 package io.onlink.ipsec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
@@ -15,8 +16,10 @@ import io.onlink.route.Hops;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.Plan;
 import io.onlink.route.Route;
 import io.onlink.route.Trial;
+import io.onlink.status.PairStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -28,17 +31,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EspProtectionTest {
     private static final Peer B =
             new Peer(new NodeName("b"), Ipv4.parse("192.0.2.2"), List.of(Prefix.parse("10.42.2.0/24")));
+    private static final Ipv4 SELF = Ipv4.parse("192.0.2.1");
     private static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.3");
     private static final PeerView VIEW = new PeerView(List.of(B), List.of());
 
     private final EspProtection protection = new EspProtection(
             new EspReconciler(
-                    new EspSettings(Ipv4.parse("192.0.2.1"), false, Set.of(), 1, List.of(), List.of()),
-                    null,
-                    null,
-                    new Random(1)),
+                    new EspSettings(SELF, false, Set.of(), 1, List.of(), List.of()), null, null, new Random(1)),
             () -> 0,
             result -> {});
+
+    private final FakeEspKernel kernel = new FakeEspKernel();
+
+    private EspProtection prefer(EspProtection.Listener listener) {
+        EspSettings settings = new EspSettings(SELF, true, Set.of(Feature.ENCRYPT), 1, List.of(), List.of());
+        return new EspProtection(new EspReconciler(settings, kernel, null, new Random(1)), () -> 0, listener);
+    }
+
+    private static Plan planWith(Feature ofB) {
+        return Hops.plan(new PeerView(List.of(new Peer(B.name(), B.nodeIp(), B.subnets(), 0, Set.of(ofB))), List.of()));
+    }
 
     private static Advertisement run(long generation, Ipv4 nodeIp) {
         return Advertisements.of(B.name(), generation, generation, nodeIp, 5114, B.subnets(), 1, "test");
@@ -61,16 +73,28 @@ class EspProtectionTest {
     @ParameterizedTest
     @CsvSource({"ENCRYPT_REQUIRED, true", "ENCRYPT, false"})
     void preferBlocksPlainTextBeforeTheRouteExists(Feature theirs, boolean blocked) throws KernelException {
-        Ipv4 self = Ipv4.parse("192.0.2.1");
-        FakeEspKernel kernel = new FakeEspKernel();
-        EspSettings prefer = new EspSettings(self, true, Set.of(Feature.ENCRYPT), 1, List.of(), List.of());
-        Peer peer = new Peer(B.name(), B.nodeIp(), B.subnets(), 0, Set.of(theirs));
+        prefer(result -> {}).widen(planWith(theirs));
 
-        new EspProtection(new EspReconciler(prefer, kernel, null, new Random(1)), () -> 0, result -> {})
-                .widen(Hops.plan(new PeerView(List.of(peer), List.of())));
-
-        var toB = new EspPolicy.Selector(true, self, B.nodeIp(), Outer.IPIP.protocol(), 0, 0, 0);
+        var toB = new EspPolicy.Selector(true, SELF, B.nodeIp(), Outer.IPIP.protocol(), 0, 0, 0);
         assertThat(kernel.send(toB).isEmpty()).isEqualTo(blocked);
+    }
+
+    @Test
+    void failedPassStopsNoRouteWithPrefer() {
+        EspProtection failing = prefer(result -> {
+            throw new KernelException("cannot turn the offload off", "");
+        });
+
+        assertThatNoException().isThrownBy(() -> failing.widen(planWith(Feature.ENCRYPT_REQUIRED)));
+    }
+
+    @Test
+    void peerThatTurnsRequireOnIsNotRefused() throws KernelException {
+        EspProtection prefer = prefer(result -> {});
+        prefer.observe(null, List.of(run(1, B.nodeIp())), PathFacts.NONE, false);
+        prefer.widen(planWith(Feature.ENCRYPT_REQUIRED));
+
+        assertThat(prefer.pass().pairs().get(B.nodeIp()).kind()).isEqualTo(PairStatus.Kind.PEER_OFF);
     }
 
     @ParameterizedTest

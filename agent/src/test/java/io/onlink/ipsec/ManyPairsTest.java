@@ -10,6 +10,7 @@ import io.onlink.mesh.Reservations;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.route.KernelException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -67,6 +68,24 @@ class ManyPairsTest implements EspReconciler.Network {
 
         assertThat(told).hasSize(1000).doesNotHaveDuplicates();
         assertThat(kernel.dumps).isEqualTo(1);
+    }
+
+    @Test
+    void peerThatBeginsToRequireIsBlockedAtOnce() throws KernelException {
+        Ipv4 self = Ipv4.parse("192.0.2.1");
+        Ipv4 late = Ipv4.parse("192.0.2.2");
+        EspSettings prefer = new EspSettings(self, true, Set.of(Feature.ENCRYPT), 1, List.of(), List.of());
+        EspReconciler busy = new EspReconciler(prefer, kernel, this, new Random(1));
+        Map<Ipv4, EspPeer> all = new HashMap<>(Map.of(late, EspPeer.SILENT));
+        busy.reconcile(Map.copyOf(all), Map.of(), 0);
+        all.putAll(peers);
+        busy.reconcile(Map.copyOf(all), Map.of(), MILLI);
+
+        all.put(late, new EspPeer(null, true, false, false));
+        busy.reconcile(all, Map.of(), 2 * MILLI);
+
+        assertThat(kernel.send(new EspPolicy.Selector(true, self, late, 4, 0, 0, 0)))
+                .isEmpty();
     }
 
     @Test
