@@ -65,6 +65,9 @@ final class Pair {
     /** What the peer advertised when it was last heard; null before that. */
     private @Nullable Set<Feature> peerFeatures;
 
+    /** Whether the peer's claim has had {@code require} since it was last heard. A route can outlast its claim. */
+    private boolean claimRequires;
+
     private long epoch;
     private long epochStart;
     private boolean tunnel;
@@ -117,6 +120,7 @@ final class Pair {
         peer = now;
         installed = inKernel;
         Advertisement agent = now.agent();
+        claimRequires = now.requires() || (claimRequires && agent == null);
         if (agent != null && agent.boot() != channel.boot) {
             channel = new KeyChannel(agent.boot());
             peerFeatures = agent.features();
@@ -266,7 +270,7 @@ final class Pair {
             policies.send(active);
         }
         if ((willing() || settings.wanted())
-                && (eitherRequires() || peer.requires())
+                && (eitherRequires() || claimRequires)
                 && (active == null || active.tunnel())) {
             policies.block();
         }

@@ -48,6 +48,11 @@ class EspProtectionTest {
         return new EspProtection(new EspReconciler(settings, kernel, null, new Random(1)), () -> 0, listener);
     }
 
+    private boolean plainTextIsBlocked() {
+        var toB = new EspPolicy.Selector(true, SELF, B.nodeIp(), Outer.IPIP.protocol(), 0, 0, 0);
+        return kernel.send(toB).isEmpty();
+    }
+
     private static Plan planWith(Feature ofB) {
         return Hops.plan(new PeerView(List.of(new Peer(B.name(), B.nodeIp(), B.subnets(), 0, Set.of(ofB))), List.of()));
     }
@@ -75,8 +80,30 @@ class EspProtectionTest {
     void preferBlocksPlainTextBeforeTheRouteExists(Feature theirs, boolean blocked) throws KernelException {
         prefer(result -> {}).widen(planWith(theirs));
 
-        var toB = new EspPolicy.Selector(true, SELF, B.nodeIp(), Outer.IPIP.protocol(), 0, 0, 0);
-        assertThat(kernel.send(toB).isEmpty()).isEqualTo(blocked);
+        assertThat(plainTextIsBlocked()).isEqualTo(blocked);
+    }
+
+    @Test
+    void blockOutlastsTheRouteOfAPeerThatWasNeverHeard() throws KernelException {
+        EspProtection prefer = prefer(result -> {});
+        prefer.widen(planWith(Feature.ENCRYPT_REQUIRED));
+
+        prefer.widen(Plan.EMPTY.keeping(List.of(Route.plain(B.subnets().get(0), B.nodeIp()))));
+        prefer.pass();
+
+        assertThat(plainTextIsBlocked()).isTrue();
+    }
+
+    @Test
+    void blockEndsWhenThePeerIsHeardWithoutRequire() throws KernelException {
+        EspProtection prefer = prefer(result -> {});
+        prefer.widen(planWith(Feature.ENCRYPT_REQUIRED));
+
+        prefer.widen(Hops.plan(VIEW));
+        prefer.observe(null, List.of(run(1, B.nodeIp())), PathFacts.NONE, false);
+        prefer.pass();
+
+        assertThat(plainTextIsBlocked()).isFalse();
     }
 
     @Test
