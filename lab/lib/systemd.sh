@@ -198,6 +198,16 @@ restarted_by() {
 }
 new_agent_is_ready() { ! service_has "$1" MainPID "$2" && ready "$1"; }
 
+# start_during_key_check HOST: whether an agent keeps running that starts while onlink-key.service checks the settings, as in a slow join.
+start_during_key_check() {
+  local agent
+  at "$1" 'systemctl stop onlink onlink-key.path onlink-key.service; systemctl start --no-block onlink-key.service'
+  at "$1" "timeout $PATIENCE sh -c 'until pkill -STOP -f \" config\$\"; do :; done'" || return
+  at "$1" 'systemctl start onlink'
+  agent=$(service_state "$1" MainPID)
+  at "$1" 'systemctl kill --signal CONT onlink-key.service; systemctl start onlink-key.service' && service_has "$1" MainPID "$agent"
+}
+
 # nothing_left HOST: prints the files and network objects of Onlink; succeeds if there are none.
 nothing_left() {
   local left
