@@ -110,12 +110,7 @@ final class NewHost {
             Service.start();
             out.println("started the service " + Service.NAME);
         }
-        new AgentWait(
-                        agent,
-                        out,
-                        AgentWait.PATIENCE,
-                        () -> !service || !Service.state("SubState").matches("running|start.*|stop.*"))
-                .await(needsPeer);
+        new AgentWait(agent, out, AgentWait.PATIENCE, () -> !service || Service.hasEnded()).await(needsPeer);
         if (service
                 && config.bridge().isPresent()
                 && config.masquerade()

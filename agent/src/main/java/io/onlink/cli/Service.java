@@ -59,6 +59,17 @@ final class Service {
         return result.succeeded() ? result.output().replaceFirst(".*=", "") : "";
     }
 
+    /** Whether the agent has stopped or failed. Asks once, because the state can change between two questions. */
+    static boolean hasEnded() {
+        return hasEnded(Programs.run("systemctl", "show", "--property=SubState,Job", NAME)
+                .output());
+    }
+
+    /** A restart passes through the state dead, and only its pending job tells it from an end. */
+    static boolean hasEnded(String properties) {
+        return properties.lines().noneMatch(line -> line.matches("SubState=(running|start.*|stop.*)|Job=[1-9].*"));
+    }
+
     /** Why the service cannot run with these settings, and the way out; empty if it can. */
     static Optional<String> objection(Config config) {
         return Stream.of(Setting.INSECURE, Setting.KEY_FILE, Setting.RUN_DIR, Setting.STATE_DIR)
