@@ -84,7 +84,7 @@ class EspProtectionTest {
     }
 
     @Test
-    void blockOutlastsTheRouteOfAPeerThatWasNeverHeard() throws KernelException {
+    void blockOutlastsTheClaimOfAPeerThatWasNeverHeard() throws KernelException {
         EspProtection prefer = prefer(result -> {});
         prefer.widen(planWith(Feature.ENCRYPT_REQUIRED));
 
