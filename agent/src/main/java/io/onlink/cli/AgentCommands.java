@@ -172,6 +172,15 @@ final class AgentCommands {
         }
     }
 
+    /** The names of the peers with which the running agent encrypts; none if it cannot be asked. */
+    List<String> encryptedPeers() {
+        try {
+            return accepted(ask("GET", "/v1/encrypted")).body().lines().toList();
+        } catch (StartupException e) {
+            return List.of();
+        }
+    }
+
     /** Why the agent did not answer with {@link #OK}. */
     static String refusal(Reply reply) {
         return reply.status() == NOT_FOUND

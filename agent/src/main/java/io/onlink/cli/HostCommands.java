@@ -17,10 +17,12 @@ import io.onlink.route.KernelException;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
+import io.onlink.subsystem.Encryption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -58,16 +60,18 @@ final class HostCommands {
         return call.written(problems.isEmpty() ? 0 : StartupException.CONFIG);
     }
 
-    /** The stored peers that do not encrypt, and those with which a running agent fails to. */
+    /** The stored peers without ESP, unless WireGuard encrypts now and will go on; and those with which a running agent fails. */
     private static List<String> unencryptedPeers(Invocation call, Config config) {
+        AgentCommands agent =
+                new AgentCommands(call, new AgentLocation(config.runDir(), config.stateDir(), config.tunnel()));
+        Set<String> encrypted = Encryption.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
         Stream<String> off = PeerCacheFile.readIfAllowed(config.stateDir()).stream()
                 .filter(peer -> !peer.features().contains(Feature.ENCRYPT))
-                .map(peer -> peer.name().text());
-        Stream<String> failing = new AgentCommands(
-                        call, new AgentLocation(config.runDir(), config.stateDir(), config.tunnel()))
-                .problems().stream()
-                        .filter(problem -> problem.code() == Code.NOT_ENCRYPTED)
-                        .map(Problem::subject);
+                .map(peer -> peer.name().text())
+                .filter(name -> !encrypted.contains(name));
+        Stream<String> failing = agent.problems().stream()
+                .filter(problem -> problem.code() == Code.NOT_ENCRYPTED)
+                .map(Problem::subject);
         return Stream.concat(off, failing).sorted().distinct().toList();
     }
 

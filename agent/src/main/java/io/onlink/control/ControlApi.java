@@ -13,6 +13,7 @@ import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
+import io.onlink.status.PeerStatus;
 import io.onlink.status.Problem;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.MeshKeys;
@@ -107,6 +108,14 @@ public final class ControlApi implements AutoCloseable {
                         "/v1/progress",
                         status -> Response.text(
                                 200, ProgressPage.of(status, config.seeds()).encode())),
+                page(
+                        "/v1/encrypted",
+                        status -> Response.lines(
+                                200,
+                                status.peers().stream()
+                                        .filter(PeerStatus::isEncrypted)
+                                        .map(one -> one.peer().name() + "\n")
+                                        .collect(Collectors.joining()))),
                 page("/v1/mesh", status -> Response.lines(200, MeshPage.text(config, status))),
                 page("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
                 page("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),

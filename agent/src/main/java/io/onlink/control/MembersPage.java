@@ -76,7 +76,7 @@ final class MembersPage {
 
     /** Such as "prefer:7/9": the setting, and with how many of its peers the host encrypts. */
     private static String encryption(Host host) {
-        String mode = host.state() == Survey.State.DEAD ? "" : host.member().encrypt();
+        String mode = host.state() == Survey.State.DEAD ? "" : host.encrypt();
         return mode
                 + host.report()
                         .filter(any -> !mode.equals("off"))
@@ -97,9 +97,7 @@ final class MembersPage {
         for (Host host : survey.withSubnets()) {
             Map<String, String> settings =
                     new HashMap<>(host.report().map(Report::settings).orElse(Map.of()));
-            settings.put(
-                    Setting.ENCRYPT.key(),
-                    settings.getOrDefault(Setting.ENCRYPT.key(), host.member().encrypt()));
+            settings.put(Setting.ENCRYPT.key(), host.encrypt());
             settings.forEach((setting, value) -> all.computeIfAbsent(setting, any -> new TreeMap<>())
                     .computeIfAbsent(value, any -> new ArrayList<>())
                     .add(host.name()));
@@ -109,10 +107,10 @@ final class MembersPage {
     }
 
     private static Require require(Survey survey) {
-        if (names(survey, host -> !host.member().encrypt().equals("require")).isEmpty() && survey.complete()) {
+        if (names(survey, host -> !host.encrypt().equals("require")).isEmpty() && survey.complete()) {
             return new Require("in_use", List.of(), "all hosts require encryption");
         }
-        List<String> off = names(survey, host -> host.member().encrypt().equals("off"));
+        List<String> off = names(survey, host -> host.encrypt().equals("off"));
         if (!off.isEmpty()) {
             return new Require(
                     "no",
@@ -177,7 +175,7 @@ final class MembersPage {
         member.deadSince()
                 .ifPresentOrElse(
                         time -> object.put("dead_since", time),
-                        () -> object.putAll(Json.object("version", member.version(), "encrypt", member.encrypt())));
+                        () -> object.putAll(Json.object("version", member.version(), "encrypt", host.encrypt())));
         host.report()
                 .ifPresent(report -> object.putAll(Json.object(
                         "peers",

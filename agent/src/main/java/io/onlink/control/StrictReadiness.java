@@ -48,11 +48,11 @@ final class StrictReadiness {
         return Optional.empty();
     }
 
-    /** Follows from the settings of both, so it is known before the key exchange has begun. */
+    /** Follows from the settings of both, so it is known before the key exchange has begun. A pair on WireGuard is not refused. */
     private static boolean isRefused(PeerStatus peer, String encrypt) {
         Set<Feature> theirs = peer.peer().features();
         return switch (encrypt) {
-            case "require" -> !theirs.contains(Feature.ENCRYPT);
+            case "require" -> !theirs.contains(Feature.ENCRYPT) && !peer.isEncrypted();
             case "off" -> theirs.contains(Feature.ENCRYPT_REQUIRED) && !peer.isEncrypted();
             default -> false;
         };

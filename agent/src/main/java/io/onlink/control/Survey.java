@@ -1,5 +1,6 @@
 package io.onlink.control;
 
+import io.onlink.config.Setting;
 import io.onlink.status.Member;
 import io.onlink.status.NodeStatus.Line;
 import io.onlink.status.Problem;
@@ -47,6 +48,11 @@ record Survey(List<Host> hosts, boolean complete) {
     record Host(Member member, State state, Optional<Report> report, String problemCode, String problem) {
         String name() {
             return member.name().text();
+        }
+
+        /** Its setting: off, prefer or require. Only the report tells prefer from off if its kernel has no ESP. */
+        String encrypt() {
+            return report.map(one -> one.settings().get(Setting.ENCRYPT.key())).orElse(member.encrypt());
         }
 
         static Host reporting(Member member, Report report) {

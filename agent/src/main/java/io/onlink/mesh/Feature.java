@@ -23,7 +23,7 @@ public enum Feature {
     VTI(5),
     /** It understands the messages of the key exchange. */
     KEY_EXCHANGE(6),
-    /** It encrypts with peers that do so too. */
+    /** It encrypts by ESP with peers that do so too. A node without it may encrypt by {@link #WIREGUARD}. */
     ENCRYPT(7),
     /** It sends and accepts encrypted packets only. */
     ENCRYPT_REQUIRED(8),

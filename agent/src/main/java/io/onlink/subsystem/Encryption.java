@@ -73,7 +73,10 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     private volatile Plan plan = Plan.EMPTY;
     private final AtomicBoolean planChanged = new AtomicBoolean();
 
-    /** The peers whose traffic goes through WireGuard in all families, and since when, in seconds since 1970. */
+    /**
+     * The peers whose traffic goes through WireGuard in all families, and since when, in seconds since 1970. With {@code encrypt: off},
+     * only those that require encryption.
+     */
     private volatile Map<NodeName, Long> byWireGuard = Map.of();
 
     /** The sysctl that makes the kernel ignore the policies, or empty. */
@@ -186,12 +189,15 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
 
     /** Whether settings and kernel let WireGuard take the place of ESP. With {@code require}, policies must keep plain text off the tunnel. */
     public static boolean wireGuardSuffices(Config config, LinuxKernel kernel) {
+        return allowsWireGuard(config) && kernel.hasWireGuard() && (!required(config) || Xfrm.hasPolicies());
+    }
+
+    /** Whether the settings let WireGuard take the place of ESP. */
+    public static boolean allowsWireGuard(Config config) {
         return config.carriers().wireGuard() != CarrierSettings.WireGuard.NEVER
                 && config.probe()
                 && config.guard() != Config.PacketGuard.TC
-                && config.carriers().mode() != CarrierSettings.Mode.VTI
-                && kernel.hasWireGuard()
-                && (!required(config) || Xfrm.hasPolicies());
+                && config.carriers().mode() != CarrierSettings.Mode.VTI;
     }
 
     /** The problem of a host that cannot use ESP for this reason. */
@@ -231,8 +237,7 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
                     .toList());
         }
         plan = result == null ? plan : result.plan();
-        byWireGuard =
-                result == null || config.encrypt() == Config.Encrypt.OFF ? byWireGuard : byWireGuard(result.hops());
+        byWireGuard = result == null ? byWireGuard : byWireGuard(result.hops());
         planChanged.set(true);
         if (thread != null) {
             thread.protection.observe(result, report.news().alive(), report.paths(), loop.expelling.getAsBoolean());
@@ -243,7 +248,8 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     private Map<NodeName, Long> byWireGuard(List<Hop> hops) {
         Map<NodeName, Long> peers = new HashMap<>();
         for (Hop hop : hops) {
-            if (hop.way().wireGuard().isPresent()) {
+            if (hop.way().wireGuard().isPresent()
+                    && (wanted(config) || hop.peer().features().contains(Feature.ENCRYPT_REQUIRED))) {
                 peers.put(
                         hop.peer().name(),
                         byWireGuard.getOrDefault(
@@ -316,7 +322,8 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
         PairStatus pair = last.pairs().getOrDefault(peer.nodeIp(), PairStatus.EXCHANGING);
         return !support.obstacle.isEmpty()
                 || pair.kind() == Kind.BLOCKED
-                || (byWireGuard.containsKey(peer.name())
+                || (wanted(config)
+                        && byWireGuard.containsKey(peer.name())
                         && peer.features().contains(Feature.ENCRYPT)
                         && !pair.sendsEsp());
     }

@@ -123,6 +123,19 @@ class MeshPagesTest {
     }
 
     @Test
+    void hostWithoutEspHasTheSettingOfItsReport() {
+        Set<Feature> noEsp = Set.of(Feature.REPORTS, Feature.WIREGUARD);
+        Map<String, String> prefer = Map.of("encrypt", "prefer");
+        Host usual = host(1, PREFER, prefer, 2, "");
+        Survey byWireGuard = mesh(usual, host(2, noEsp, prefer, 2, ""));
+
+        assertThat(MembersPage.text(byWireGuard)).doesNotContain("off").contains("require is safe");
+        assertThat(MembersPage.json(byWireGuard)).doesNotContain("off");
+        assertThat(MembersPage.text(mesh(usual, host(2, noEsp, prefer, 0, ""))))
+                .contains("prefer:0/2", "require is not safe: some traffic of h2 is not encrypted");
+    }
+
+    @Test
     void smallMeshGetsAMatrix() {
         assertThat(PairsPage.text(mesh(
                         host(
