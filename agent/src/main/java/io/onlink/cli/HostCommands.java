@@ -67,8 +67,9 @@ final class HostCommands {
         Set<String> encrypted = Encryption.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
         Stream<String> off = PeerCacheFile.readIfAllowed(config.stateDir()).stream()
                 .filter(peer -> !peer.features().contains(Feature.ENCRYPT))
-                .map(peer -> peer.name().text())
-                .filter(name -> !encrypted.contains(name));
+                .filter(peer -> !(peer.features().contains(Feature.WIREGUARD)
+                        && encrypted.contains(peer.name().text())))
+                .map(peer -> peer.name().text());
         Stream<String> failing = agent.problems().stream()
                 .filter(problem -> problem.code() == Code.NOT_ENCRYPTED)
                 .map(Problem::subject);

@@ -5,6 +5,7 @@ import io.onlink.control.Survey.Host;
 import io.onlink.http.Json;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.Feature;
 import io.onlink.status.Member;
 import io.onlink.status.NodeStatus.Line;
 import io.onlink.status.Problem;
@@ -131,6 +132,16 @@ final class MembersPage {
                     plain,
                     "require is not safe: some traffic of " + Problem.some(plain)
                             + " is not encrypted; see 'onlink status " + plain.get(0) + "'");
+        }
+        List<String> noPolicies = names(
+                survey,
+                host -> host.member().encrypt().equals("off")
+                        && !host.member().features().contains(Feature.KEY_EXCHANGE));
+        if (!noPolicies.isEmpty()) {
+            return new Require(
+                    "no",
+                    noPolicies,
+                    "require is not safe: it needs the module xfrm_user on " + Problem.some(noPolicies));
         }
         // One end of a pair is enough to judge it.
         List<String> unknown = names(survey, host -> host.report().isEmpty());

@@ -124,7 +124,7 @@ class MeshPagesTest {
 
     @Test
     void hostWithoutEspHasTheSettingOfItsReport() {
-        Set<Feature> noEsp = Set.of(Feature.REPORTS, Feature.WIREGUARD);
+        Set<Feature> noEsp = Set.of(Feature.REPORTS, Feature.WIREGUARD, Feature.KEY_EXCHANGE);
         Map<String, String> prefer = Map.of("encrypt", "prefer");
         Host usual = host(1, PREFER, prefer, 2, "");
         Survey byWireGuard = mesh(usual, host(2, noEsp, prefer, 2, ""));
@@ -133,6 +133,8 @@ class MeshPagesTest {
         assertThat(MembersPage.json(byWireGuard)).doesNotContain("off");
         assertThat(MembersPage.text(mesh(usual, host(2, noEsp, prefer, 0, ""))))
                 .contains("prefer:0/2", "require is not safe: some traffic of h2 is not encrypted");
+        assertThat(MembersPage.text(mesh(usual, host(2, Set.of(Feature.REPORTS, Feature.WIREGUARD), prefer, 2, ""))))
+                .contains("require is not safe: it needs the module xfrm_user on h2");
     }
 
     @Test
