@@ -11,14 +11,16 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Asks hosts whose agents are silent for an answer through the tunnel. The kernel there answers a probe even if no agent
- * runs: it says that nothing listens at the port. A frozen agent still occupies its port, so every second probe goes to
+ * runs: it says that nothing listens at the port. A frozen agent still occupies its port, so two of the probes go to
  * {@link #UNUSED_PORT}.
  *
  * <p>Each host gets {@value #ATTEMPTS} probes, {@value #APART_MILLIS} ms apart. Guarded by the lock of its {@link
  * ProbeThread}; times are in nanoseconds of a monotonic clock.
  */
 final class HostQuestions {
-    static final int ATTEMPTS = 5;
+    /** The last probe comes more than a second after the first: a kernel may send only one ICMP error a second. */
+    static final int ATTEMPTS = 6;
+
     static final int APART_MILLIS = 250;
 
     /** The port "discard" (RFC 863), where normally nothing listens. */
@@ -60,10 +62,18 @@ final class HostQuestions {
             if (question.sent < ATTEMPTS && question.nextAt - now <= 0) {
                 question.sent++;
                 question.nextAt = now + TimeUnit.MILLISECONDS.toNanos(APART_MILLIS);
-                due.add(new Packet(address, question.sent % 2 == 1 ? agentPort : UNUSED_PORT));
+                // A firewall may pass only the agent's port, so the last probe goes there.
+                boolean toAgent = question.sent % 2 == 1 || question.sent == ATTEMPTS;
+                due.add(new Packet(address, toAgent ? agentPort : UNUSED_PORT));
             }
         });
         return due;
+    }
+
+    /** Whether more probes will go to this address. */
+    boolean isAsking(Ip address) {
+        Question question = questions.get(address);
+        return question != null && question.sent < ATTEMPTS && !question.answer.isDone();
     }
 
     /** Nanoseconds until {@link #due} gives something; {@link Long#MAX_VALUE} if nothing is open. */

@@ -53,7 +53,7 @@ public final class ProbeThread implements AutoCloseable {
     private final Prober prober = new Prober(new SecureRandom(), System.nanoTime());
     private final HostQuestions hostQuestions;
     private final Thread thread = Worker.thread("onlink-probe", this::run);
-    private final Trials trials = new Trials(new SecureRandom(), System.nanoTime());
+    private final Trials trials;
     private final FallbackWindows fallbacks = new FallbackWindows();
     /** Tunnel packets to each node IP since {@link #takeSent}. */
     private final Map<Ipv4, Integer> sent = new HashMap<>();
@@ -104,6 +104,7 @@ public final class ProbeThread implements AutoCloseable {
         this.trialMac = new ProbeMac(keys, TRIAL_PURPOSE);
         this.callbacks = callbacks;
         this.hostQuestions = new HostQuestions(place.port());
+        this.trials = new Trials(new SecureRandom(), hostQuestions::isAsking, System.nanoTime());
     }
 
     /** Starts in the calling thread's network namespace, without any peers. */
@@ -419,6 +420,7 @@ public final class ProbeThread implements AutoCloseable {
         @Override
         public void refused(Ip to, int port) {
             hostQuestions.answered(to);
+            trials.refused(to, System.nanoTime());
             if (port == place.port()) {
                 prober.portClosed(to, System.nanoTime());
             }

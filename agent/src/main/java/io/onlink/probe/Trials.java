@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A trial is a small {@link Packet} with the id of the carrier's format in the field {@code heard}. Each carrier gets
  * one a second. Those with a clear result share {@value #RATE} a second. Not thread-safe; times are in nanoseconds.
+ *
+ * <p>A host without an agent answers {@link HostQuestions} with ICMP errors, of which Linux sends one a second to each address
+ * ({@code icmp_ratelimit} in icmp(7)). Trials would use them up, and their sockets receive none. So trials wait during a question, and
+ * count as lost without being sent after a refusal.
  */
 final class Trials {
     static final int RATE = 20;
@@ -32,6 +37,9 @@ final class Trials {
     private static final int DECISIVE = 3;
 
     private static final int STABLE = 10;
+
+    /** How long a refusal stops the trials. A silent host is asked every 2 s. */
+    private static final long AFTER_REFUSAL = 4 * SECOND;
 
     /** A packet to send through a link; that is empty for the tunnel. */
     record Send(String link, Ip to, Packet packet) {}
@@ -66,14 +74,17 @@ final class Trials {
     }
 
     private final RandomGenerator random;
+    private final Predicate<Ip> beingAsked;
     private final TokenBucket replies;
+    private final Map<Ip, Long> refusedAt = new HashMap<>();
     private final Map<Key, State> states = new LinkedHashMap<>();
     private final Map<Ip, Target> byAddress = new HashMap<>();
     private final Set<NodeName> invitations = new HashSet<>();
     private boolean changed;
 
-    Trials(RandomGenerator random, long now) {
+    Trials(RandomGenerator random, Predicate<Ip> beingAsked, long now) {
         this.random = random;
+        this.beingAsked = beingAsked;
         this.replies = new TokenBucket(Prober.REPLY_RATE, Prober.REPLY_RATE, now);
     }
 
@@ -106,8 +117,14 @@ final class Trials {
     /** The trials to send now. A trial is lost if it has no reply when the next one is due. */
     List<Send> due(long now) {
         List<Send> due = new ArrayList<>();
+        refusedAt.values().removeIf(at -> now - at >= AFTER_REFUSAL);
         states.forEach((key, state) -> {
             if (state.dueAt - now > 0) {
+                return;
+            }
+            List<Ip> addresses = state.target.addresses();
+            if (addresses.stream().anyMatch(beingAsked)) {
+                state.dueAt = now + SECOND / 4;
                 return;
             }
             if (state.waiting) {
@@ -116,7 +133,9 @@ final class Trials {
             state.waiting = true;
             state.number++;
             state.dueAt = now + (state.result() == Trial.FAILS ? interval() : SECOND);
-            List<Ip> addresses = state.target.addresses();
+            if (addresses.stream().anyMatch(refusedAt::containsKey)) {
+                return;
+            }
             Ip to = state.address != null
                     ? state.address
                     : addresses.get(Math.floorMod(state.number, addresses.size()));
@@ -134,6 +153,7 @@ final class Trials {
         if (target == null) {
             return Optional.empty();
         }
+        target.addresses().forEach(refusedAt::remove);
         String link = target.link(packet.heard()).orElse(null);
         if (link == null) {
             invitations.add(target.name());
@@ -155,6 +175,14 @@ final class Trials {
                 ? Optional.empty()
                 : Optional.of(
                         new Send(link, from, new Packet(true, packet.size(), packet.heard(), 0, packet.number())));
+    }
+
+    /** The kernel at this address has answered in place of its agent. */
+    void refused(Ip address, long now) {
+        Target target = byAddress.get(address);
+        if (target != null && target.hop().ways().size() > 1) {
+            refusedAt.put(address, now);
+        }
     }
 
     /** Something has changed on the path to this peer: its trials do not wait for their turn. */

@@ -22,7 +22,7 @@ class HostQuestionsTest {
         for (long millis = 0; millis < 5000; millis += 50) {
             questions.due(TimeUnit.MILLISECONDS.toNanos(millis)).forEach(probe -> ports.add(probe.port()));
         }
-        assertThat(ports).containsExactly(5116, 9, 5116, 9, 5116);
+        assertThat(ports).containsExactly(5116, 9, 5116, 9, 5116, 5116);
     }
 
     @Test

@@ -19,8 +19,9 @@ class TrialsTest {
     private static final Target A = target(1, BOTH);
     private static final Target B = target(2, BOTH);
 
-    private final Trials atA = new Trials(new Random(1), 0);
-    private final Trials atB = new Trials(new Random(2), 0);
+    private final HostQuestions questions = new HostQuestions(5116);
+    private final Trials atA = new Trials(new Random(1), questions::isAsking, 0);
+    private final Trials atB = new Trials(new Random(2), any -> false, 0);
     private long now;
 
     private static Target target(int n, Map<Integer, String> links) {
@@ -59,6 +60,36 @@ class TrialsTest {
         assertThat(after(2, "eth0")).containsExactly(Trial.UNKNOWN, Trial.UNKNOWN);
         assertThat(after(2, "eth0")).containsExactly(Trial.FAILS, Trial.PASSES);
         assertThat(after(6, "eth0", "tunl0")).containsExactly(Trial.PASSES, Trial.STABLE);
+    }
+
+    @Test
+    void trialsWaitForTheLastProbeOfAQuestion() {
+        after(5, "eth0", "tunl0");
+        var unused = questions.ask(B.addresses().get(0), now);
+        for (int probe = 0; probe < HostQuestions.ATTEMPTS; probe++) {
+            assertThat(atA.due(now)).isEmpty();
+            assertThat(questions.due(now)).hasSize(1);
+            now += TimeUnit.MILLISECONDS.toNanos(HostQuestions.APART_MILLIS);
+        }
+        assertThat(atA.due(now)).hasSize(2);
+        assertThat(atA.result(B.name(), 1)).isEqualTo(Trial.PASSES);
+    }
+
+    @Test
+    void refusalStopsTrialsForFourSeconds() {
+        atA.refused(B.addresses().get(0), 0);
+        assertThat(IntStream.rangeClosed(1, 4)
+                        .map(second -> atA.due(TimeUnit.SECONDS.toNanos(second)).size()))
+                .containsExactly(0, 0, 0, 2);
+        assertThat(atA.result(B.name(), 1)).isEqualTo(Trial.FAILS);
+    }
+
+    @Test
+    void trialOfThePeerEndsARefusal() {
+        atA.refused(B.addresses().get(0), 0);
+        now = TimeUnit.SECONDS.toNanos(1);
+        atA.received(B.addresses().get(0), atB.due(now).get(0).packet(), now);
+        assertThat(atA.due(now)).hasSize(2);
     }
 
     @Test
