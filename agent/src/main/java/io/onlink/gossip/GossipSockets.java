@@ -186,6 +186,32 @@ public final class GossipSockets implements GossipIo {
         return answer;
     }
 
+    /**
+     * Completes a question with true if that address accepts or refuses a TCP connection. Of the driver's thread.
+     *
+     * @param delay until the first attempt, in nanoseconds; there is none if the question has ended by then
+     */
+    public void askByTcp(CompletableFuture<Boolean> question, Ipv4 from, Ipv4 to, int port, long delay) {
+        Runnable ask = () -> {
+            if (question.isDone()) {
+                return;
+            }
+            CompletableFuture<Answer> attempts = HostReachability.ask(
+                    transport.loop(),
+                    () -> transport.outgoing().localAddress(Sockets.address(from, 0)),
+                    Sockets.address(to, port),
+                    () -> ReachabilityCache.MOST_MILLIS,
+                    millis -> {});
+            FatalErrors.onResult(attempts, answer -> {
+                if (answer == Answer.ACCEPTED_OR_REFUSED) {
+                    question.complete(true);
+                }
+            });
+            FatalErrors.onDone(question, (answered, failure) -> attempts.cancel(false));
+        };
+        var unused = schedule(ask, delay);
+    }
+
     @Override
     public void expect(Predicate<InetAddress> addresses) {
         transport.expect(addresses);

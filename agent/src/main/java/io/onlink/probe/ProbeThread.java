@@ -274,6 +274,11 @@ public final class ProbeThread implements AutoCloseable {
         return prober.address(nodeIp, subnets).map(address -> hostQuestions.ask(address, now));
     }
 
+    /** The address that {@link #ask} asks, if a relay carries the packets to it. */
+    public synchronized Optional<Ip> relayedAddress(Ipv4 nodeIp, List<Prefix> subnets) {
+        return prober.address(nodeIp, subnets).filter(prober::isRelayed);
+    }
+
     private synchronized long untilDue() {
         long now = System.nanoTime();
         return Math.min(prober.next() - now, Math.min(hostQuestions.idle(now), trials.idle(now)));

@@ -177,10 +177,10 @@ final class Trials {
                         new Send(link, from, new Packet(true, packet.size(), packet.heard(), 0, packet.number())));
     }
 
-    /** The kernel at this address has answered in place of its agent. */
+    /** The kernel at this address has answered in place of its agent. While gossip hears the agent, that may be a firewall. */
     void refused(Ip address, long now) {
         Target target = byAddress.get(address);
-        if (target != null && target.hop().ways().size() > 1) {
+        if (target != null && !target.alive() && target.hop().ways().size() > 1) {
             refusedAt.put(address, now);
         }
     }

@@ -62,6 +62,9 @@ public final class PathProbing implements Subsystem {
     /** How often paths with a problem are looked at again. */
     private static final Duration REVIEW = Duration.ofSeconds(2);
 
+    /** How long a relayed host has for its ICMP error before it is asked by TCP too. */
+    private static final Duration BEFORE_TCP = Duration.ofMillis(600);
+
     private final Config config;
     private final TunnelSettings links;
     private final Others others;
@@ -129,7 +132,7 @@ public final class PathProbing implements Subsystem {
         if (!started.isEmpty()) {
             traffic.runWithin(Flows.INTERVAL);
         }
-        sockets.tunnel(this::ask);
+        sockets.tunnel((nodeIp, subnets) -> ask(sockets, nodeIp, subnets));
         sockets.handle(FrameType.HEARD, this::heardThere);
     }
 
@@ -201,11 +204,19 @@ public final class PathProbing implements Subsystem {
     }
 
     /** Asks a host for an answer through the tunnel, with the first family that both have; there is none without one. */
-    private CompletableFuture<Boolean> ask(Ipv4 nodeIp, List<Prefix> subnets) {
-        return probers.values().stream()
+    private CompletableFuture<Boolean> ask(GossipSockets sockets, Ipv4 nodeIp, List<Prefix> subnets) {
+        CompletableFuture<Boolean> question = probers.values().stream()
                 .flatMap(prober -> prober.ask(nodeIp, subnets).stream())
                 .findFirst()
                 .orElseGet(CompletableFuture::new);
+        // A relayed host cannot answer on the underlay, and a firewall or icmp_ratelimit may stop its ICMP errors.
+        ProbeThread ipv4 = probers.get(Family.IPV4);
+        if (ipv4 != null
+                && ipv4.relayedAddress(nodeIp, subnets).orElse(null) instanceof Ipv4 to
+                && links.subnet(Family.IPV4).orElseThrow().tunnelAddress() instanceof Ipv4 from) {
+            sockets.askByTcp(question, from, to, config.gossipPort(), BEFORE_TCP.toNanos());
+        }
+        return question;
     }
 
     @Override

@@ -75,9 +75,20 @@ class TrialsTest {
         assertThat(atA.result(B.name(), 1)).isEqualTo(Trial.PASSES);
     }
 
+    private void refusalOfB(boolean alive) {
+        atA.peers(List.of(new Target(B.hop(), B.addresses(), alive, true, false)), 0);
+        atA.refused(B.addresses().get(0), 0);
+    }
+
+    @Test
+    void firewallOfALivePeerStopsNoTrials() {
+        refusalOfB(true);
+        assertThat(after(3, "tunl0")).startsWith(Trial.PASSES);
+    }
+
     @Test
     void refusalStopsTrialsForFourSeconds() {
-        atA.refused(B.addresses().get(0), 0);
+        refusalOfB(false);
         assertThat(IntStream.rangeClosed(1, 4)
                         .map(second -> atA.due(TimeUnit.SECONDS.toNanos(second)).size()))
                 .containsExactly(0, 0, 0, 2);
@@ -86,7 +97,7 @@ class TrialsTest {
 
     @Test
     void trialOfThePeerEndsARefusal() {
-        atA.refused(B.addresses().get(0), 0);
+        refusalOfB(false);
         now = TimeUnit.SECONDS.toNanos(1);
         atA.received(B.addresses().get(0), atB.due(now).get(0).packet(), now);
         assertThat(atA.due(now)).hasSize(2);
