@@ -2,11 +2,8 @@ package io.onlink.gossip;
 
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import java.net.InetAddress;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -83,7 +80,7 @@ public interface GossipIo {
      * Asks the host for an answer through the tunnel. Completes with true when there is one, and never if this host has no
      * route to the tunnel address through the node IP. Cancelling it ends the question.
      */
-    CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, List<Prefix> subnets);
+    CompletableFuture<Boolean> askThroughTunnel(Advertisement peer);
 
     /** The bytes that say what this node is. */
     default byte[] encode(Advertisement self) {

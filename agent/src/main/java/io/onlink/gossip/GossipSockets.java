@@ -5,13 +5,11 @@ import io.onlink.crypto.RejectReason;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Site;
 import io.onlink.thread.EventLoops;
 import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Timer;
@@ -19,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -36,8 +34,7 @@ public final class GossipSockets implements GossipIo {
     final Transport transport;
     private final Optional<RunKeys> keys;
     private final Site site;
-    private volatile BiFunction<Ipv4, List<Prefix>, CompletableFuture<Boolean>> tunnel =
-            (nodeIp, address) -> new CompletableFuture<>();
+    private volatile Function<Advertisement, CompletableFuture<Boolean>> tunnel = peer -> new CompletableFuture<>();
     private final Map<FrameType, Handler> handlers = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
 
@@ -57,8 +54,8 @@ public final class GossipSockets implements GossipIo {
         new GossipPort(bind, port).tryOut();
     }
 
-    /** Sets what asks a host for an answer through the tunnel, by node IP and tunnel address. Without it, none answers that way. */
-    public void tunnel(BiFunction<Ipv4, List<Prefix>, CompletableFuture<Boolean>> ask) {
+    /** Sets what asks a host for an answer through the tunnel. Without it, none answers that way. */
+    public void tunnel(Function<Advertisement, CompletableFuture<Boolean>> ask) {
         tunnel = ask;
     }
 
@@ -178,8 +175,8 @@ public final class GossipSockets implements GossipIo {
     }
 
     @Override
-    public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, List<Prefix> subnets) {
-        CompletableFuture<Boolean> asked = tunnel.apply(nodeIp, subnets);
+    public CompletableFuture<Boolean> askThroughTunnel(Advertisement peer) {
+        CompletableFuture<Boolean> asked = tunnel.apply(peer);
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         FatalErrors.onResult(asked, answered -> execute(() -> answer.complete(answered)));
         FatalErrors.onDone(answer, (answered, failure) -> asked.cancel(false));

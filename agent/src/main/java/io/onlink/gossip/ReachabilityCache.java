@@ -101,9 +101,7 @@ final class ReachabilityCache {
             this.awaited = awaited;
             this.heardTimer =
                     io.schedule(() -> heardAnother = heardAt - began > 0, TimeUnit.MILLISECONDS.toNanos(HEARD_MILLIS));
-            this.tunnel = peer.subnets().isEmpty()
-                    ? new CompletableFuture<>()
-                    : io.askThroughTunnel(peer.nodeIp(), peer.subnets());
+            this.tunnel = peer.subnets().isEmpty() ? new CompletableFuture<>() : io.askThroughTunnel(peer);
             this.underlay = io.connect(place, this::patience, this::answered);
             this.other = askAnother();
             FatalErrors.onResult(tunnel, answered -> {

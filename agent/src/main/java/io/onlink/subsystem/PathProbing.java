@@ -132,7 +132,7 @@ public final class PathProbing implements Subsystem {
         if (!started.isEmpty()) {
             traffic.runWithin(Flows.INTERVAL);
         }
-        sockets.tunnel((nodeIp, subnets) -> ask(sockets, nodeIp, subnets));
+        sockets.tunnel(peer -> ask(sockets, peer));
         sockets.handle(FrameType.HEARD, this::heardThere);
     }
 
@@ -204,17 +204,17 @@ public final class PathProbing implements Subsystem {
     }
 
     /** Asks a host for an answer through the tunnel, with the first family that both have; there is none without one. */
-    private CompletableFuture<Boolean> ask(GossipSockets sockets, Ipv4 nodeIp, List<Prefix> subnets) {
+    private CompletableFuture<Boolean> ask(GossipSockets sockets, Advertisement peer) {
         CompletableFuture<Boolean> question = probers.values().stream()
-                .flatMap(prober -> prober.ask(nodeIp, subnets).stream())
+                .flatMap(prober -> prober.ask(peer.nodeIp(), peer.subnets()).stream())
                 .findFirst()
                 .orElseGet(CompletableFuture::new);
         // A relayed host cannot answer on the underlay, and a firewall or icmp_ratelimit may stop its ICMP errors.
         ProbeThread ipv4 = probers.get(Family.IPV4);
         if (ipv4 != null
-                && ipv4.relayedAddress(nodeIp, subnets).orElse(null) instanceof Ipv4 to
+                && ipv4.relayedAddress(peer.nodeIp(), peer.subnets()).orElse(null) instanceof Ipv4 to
                 && links.subnet(Family.IPV4).orElseThrow().tunnelAddress() instanceof Ipv4 from) {
-            sockets.askByTcp(question, from, to, config.gossipPort(), BEFORE_TCP.toNanos());
+            sockets.askByTcp(question, from, to, peer.gossipPort(), BEFORE_TCP.toNanos());
         }
         return question;
     }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.gossip.GossipIo.Answer;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Reachability;
@@ -81,7 +79,7 @@ class ReachabilityCacheTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, List<Prefix> subnets) {
+        public CompletableFuture<Boolean> askThroughTunnel(Advertisement peer) {
             tunnel = new CompletableFuture<>();
             return tunnel;
         }

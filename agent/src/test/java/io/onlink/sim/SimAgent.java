@@ -439,12 +439,12 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
      * Sends five packets, 250 ms apart. The peer's kernel answers each one that arrives, whether or not an agent runs.
      */
     @Override
-    public CompletableFuture<Boolean> askThroughTunnel(Ipv4 nodeIp, List<Prefix> subnets) {
-        Ipv4 tunnelAddress = subnets.get(0).tunnelAddress().v4();
+    public CompletableFuture<Boolean> askThroughTunnel(Advertisement peer) {
+        Ipv4 tunnelAddress = peer.subnets().get(0).tunnelAddress().v4();
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         for (int attempt = 0; attempt < 5; attempt++) {
             runAfter(attempt * 250L * VirtualTime.MILLI, () -> {
-                if (!answer.isDone() && world.network().tunnelAnswers(host, nodeIp, tunnelAddress)) {
+                if (!answer.isDone() && world.network().tunnelAnswers(host, peer.nodeIp(), tunnelAddress)) {
                     world.time().in(world.network().roundTrip(), () -> fromKernel(() -> answer.complete(true)));
                 }
             });
