@@ -254,7 +254,7 @@ public final class Fallbacks {
         Peers.Entry peer = peers.at(answer.peer()).orElse(null);
         Pairing pairing = peer == null ? null : pairings.get(peer.name());
         if (peer != null && pairing != null && owns(from, answer.relay().address())) {
-            pairing.search.answered(from.name(), answer.relay(), now);
+            pairing.relayAnswered(from.name(), answer.relay(), now);
             step(peer, now);
         }
     }

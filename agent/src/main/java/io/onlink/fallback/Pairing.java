@@ -2,8 +2,10 @@ package io.onlink.fallback;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.NodeName;
 import io.onlink.route.Fallback;
 import io.onlink.route.Fallback.Need;
+import io.onlink.route.UdpEndpoint;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -32,6 +34,7 @@ final class Pairing {
     private @Nullable Offer ours;
     private long sequence;
     private boolean acknowledged;
+    private boolean offeredInDoubt;
     private boolean owesReply;
     private long retryAt;
     private int retries;
@@ -78,13 +81,23 @@ final class Pairing {
         return theirs == null ? need : need.or(theirs.need());
     }
 
-    /** Sets this node's offer. {@code numbers} grows during the whole run. */
+    /**
+     * Sets this node's offer. The same offer gets a new number when the relay is in doubt: the acknowledgement shows that the peer's agent runs.
+     *
+     * @param numbers grows during the whole run
+     */
     void offer(Offer offer, LongSupplier numbers, long now) {
-        if (!offer.equals(ours)) {
+        if (!offer.equals(ours) || (search.isInDoubt() && !offeredInDoubt)) {
             ours = offer;
             sequence = numbers.getAsLong();
             repeat(now);
         }
+        offeredInDoubt = search.isInDoubt();
+    }
+
+    /** A third node has agreed to relay at this port. */
+    void relayAnswered(NodeName by, UdpEndpoint port, long now) {
+        search.answered(by, port, acknowledged, now);
     }
 
     void receive(Message.Tell tell, long now) {

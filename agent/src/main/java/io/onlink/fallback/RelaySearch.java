@@ -50,10 +50,16 @@ final class RelaySearch {
     private long run;
 
     private boolean searching;
+    private boolean relayIsAlive;
     private int rounds;
 
     Optional<UdpEndpoint> relay() {
         return relay;
+    }
+
+    /** Whether trials fail through a relay whose host is alive. The cause can also be that the peer's agent has just stopped. */
+    boolean isInDoubt() {
+        return searching && relayIsAlive;
     }
 
     /** Forgets everything, because the pair needs no relay. */
@@ -92,6 +98,7 @@ final class RelaySearch {
         boolean fails = trial == Trial.FAILS && now - provingSince.orElse(now - patience) >= patience;
         // Trials need the peer's agent, so their failure means nothing without it.
         boolean search = peer.agent().isPresent() && (present.isEmpty() || fails);
+        relayIsAlive = present.isPresent();
         if (search != searching) {
             searching = search;
             rounds = 0;
@@ -141,11 +148,16 @@ final class RelaySearch {
         return failure != null && now - failure.at < failure.count * AVOID;
     }
 
-    /** A peer has agreed. The present relay may have another port after a reboot. */
-    void answered(NodeName by, UdpEndpoint port, long now) {
+    /**
+     * A peer has agreed. The present relay may have another port after a reboot.
+     *
+     * @param heardOtherEnd whether the agent of the other end has answered since the relay is {@link #isInDoubt in doubt}
+     */
+    void answered(NodeName by, UdpEndpoint port, boolean heardOtherEnd, long now) {
+        boolean mayChange = searching && (heardOtherEnd || !relayIsAlive);
         boolean present =
                 relay.filter(known -> known.address().equals(port.address())).isPresent();
-        if (present ? !relay.get().equals(port) : searching && asked.containsKey(by) && !isAvoided(by, now)) {
+        if (present ? !relay.get().equals(port) : mayChange && asked.containsKey(by) && !isAvoided(by, now)) {
             relay = Optional.of(port);
             provingSince = OptionalLong.of(now);
             searching = false;

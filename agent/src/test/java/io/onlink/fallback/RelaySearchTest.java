@@ -10,6 +10,8 @@ import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
+import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.route.Fallback.Need;
 import io.onlink.route.Hop;
 import io.onlink.route.Hops;
 import io.onlink.route.PathFacts;
@@ -28,7 +30,17 @@ class RelaySearchTest implements PathFacts {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final List<String> NAMES = List.of("z", "b", "c");
 
-    private final RelaySearch search = new RelaySearch();
+    private static final Offer OFFER = new Offer(
+            Need.RELAY,
+            false,
+            NodeKeyPair.generate(new Random(1)).wireGuard().key(),
+            Optional.empty(),
+            Optional.empty());
+
+    private final Pairing pairing = new Pairing(0);
+    private final RelaySearch search = pairing.search;
+    private boolean agentOfZRuns = true;
+    private long numbers;
     private Peers peers = peers("z", "b", "c");
     private Optional<UdpEndpoint> installed = Optional.empty();
     private Trial trial = Trial.UNKNOWN;
@@ -67,14 +79,16 @@ class RelaySearchTest implements PathFacts {
 
     private List<String> askedAfter(int seconds) {
         now += seconds * SECOND;
-        return search.due(peers.all().iterator().next(), installed, peers, this, new Random(1), now).stream()
-                .map(peer -> peer.name().text())
-                .sorted()
-                .toList();
+        List<Peers.Entry> asked = search.due(peers.all().iterator().next(), installed, peers, this, new Random(1), now);
+        pairing.offer(OFFER, () -> ++numbers, now);
+        if (pairing.due(now).isPresent() && agentOfZRuns) {
+            pairing.receive(new Message.Tell(1, numbers, false, OFFER), now);
+        }
+        return asked.stream().map(peer -> peer.name().text()).sorted().toList();
     }
 
     private void agrees(String name) {
-        search.answered(new NodeName(name), port(name), now);
+        pairing.relayAnswered(new NodeName(name), port(name), now);
     }
 
     @Test
@@ -100,6 +114,24 @@ class RelaySearchTest implements PathFacts {
         assertThat(search.relay()).contains(port("c"));
         assertThat(askedAfter(9)).as("b is avoided for a while").containsExactly("c");
         assertThat(askedAfter(6)).containsExactly("b", "c");
+    }
+
+    @Test
+    void relayStaysWhileGossipListsTheStoppedAgentOfThePeer() {
+        askedAfter(0);
+        agrees("b");
+        trial = Trial.PASSES;
+        askedAfter(1);
+        agentOfZRuns = false;
+        trial = Trial.FAILS;
+        assertThat(askedAfter(3)).containsExactly("b", "c");
+        agrees("c");
+        assertThat(search.relay()).contains(port("b"));
+
+        peers = peers("z", "c");
+        askedAfter(1);
+        agrees("c");
+        assertThat(search.relay()).as("the host of b has died").contains(port("c"));
     }
 
     @Test
