@@ -274,9 +274,9 @@ public final class ProbeThread implements AutoCloseable {
         return prober.address(nodeIp, subnets).map(address -> hostQuestions.ask(address, now));
     }
 
-    /** The address that {@link #ask} asks, if a relay carries the packets to it. */
-    public synchronized Optional<Ip> relayedAddress(Ipv4 nodeIp, List<Prefix> subnets) {
-        return prober.address(nodeIp, subnets).filter(prober::isRelayed);
+    /** The address that {@link #ask} asks. */
+    public synchronized Optional<Ip> address(Ipv4 nodeIp, List<Prefix> subnets) {
+        return prober.address(nodeIp, subnets);
     }
 
     private synchronized long untilDue() {

@@ -6,7 +6,6 @@ import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
-import io.onlink.route.Device;
 import io.onlink.route.Trial;
 import io.onlink.route.Via;
 import io.onlink.status.PathStatus;
@@ -468,11 +467,6 @@ public final class Prober {
     boolean isDirect(Ip address) {
         PathState path = byAddress.get(address);
         return path != null && path.target().hop().way().via().form() == Via.Form.GATEWAY;
-    }
-
-    boolean isRelayed(Ip address) {
-        PathState path = byAddress.get(address);
-        return path != null && path.target().link().equals(Device.RELAY_LINK);
     }
 
     Trial inUse(NodeName peer) {

@@ -62,7 +62,7 @@ public final class PathProbing implements Subsystem {
     /** How often paths with a problem are looked at again. */
     private static final Duration REVIEW = Duration.ofSeconds(2);
 
-    /** How long a relayed host has for its ICMP error before it is asked by TCP too. */
+    /** How long a host has for its ICMP error before it is asked by TCP too. */
     private static final Duration BEFORE_TCP = Duration.ofMillis(600);
 
     private final Config config;
@@ -209,12 +209,13 @@ public final class PathProbing implements Subsystem {
                 .flatMap(prober -> prober.ask(peer.nodeIp(), peer.subnets()).stream())
                 .findFirst()
                 .orElseGet(CompletableFuture::new);
-        // A relayed host cannot answer on the underlay, and a firewall or icmp_ratelimit may stop its ICMP errors.
+        // A firewall or icmp_ratelimit may stop the host's ICMP errors.
         ProbeThread ipv4 = probers.get(Family.IPV4);
-        if (ipv4 != null
-                && ipv4.relayedAddress(peer.nodeIp(), peer.subnets()).orElse(null) instanceof Ipv4 to
-                && links.subnet(Family.IPV4).orElseThrow().tunnelAddress() instanceof Ipv4 from) {
-            sockets.askByTcp(question, from, to, peer.gossipPort(), BEFORE_TCP.toNanos());
+        if (ipv4 != null) {
+            Ipv4 from = links.subnet(Family.IPV4).orElseThrow().tunnelAddress().v4();
+            ipv4.address(peer.nodeIp(), peer.subnets())
+                    .ifPresent(
+                            to -> sockets.askByTcp(question, from, to.v4(), peer.gossipPort(), BEFORE_TCP.toNanos()));
         }
         return question;
     }
