@@ -46,7 +46,7 @@ public final class MemberTable {
     /** Most departed nodes whose subnets are remembered. */
     private static final int MAX_FORMER = 1000;
 
-    /** Most hosts asked in a {@link #ROUND}. Each question opens up to six sockets, and larger bursts would delay gossip. */
+    /** Most hosts asked in a {@link #ROUND}. Each question opens up to eleven sockets, and larger bursts would delay gossip. */
     static final int MAX_ASKED = 100;
 
     /** The same for hosts that are asked again while this host may be isolated. One answer is enough to end that. */
