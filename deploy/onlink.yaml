@@ -31,6 +31,9 @@ seed: seed.example.net
 # The prefixes in which the LANs of other hosts must lie to get a route here; at most 64.
 #accept-lans: [none]
 
+# Whether this host is short-lived. When it shuts down or dies, the other hosts forget it as if it had left.
+#ephemeral: false
+
 # The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused, this
 # node's own and a peer's.
 #overlay-cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, fc00::/7]

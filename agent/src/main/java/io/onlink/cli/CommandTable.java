@@ -78,7 +78,13 @@ final class CommandTable {
             Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
             Option.of(Setting.BRIDGE, "Default: " + InitCommand.BRIDGE + "."));
     private static final List<Option> JOIN = with(
-            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.PUBLIC_IP, Setting.LAN, Setting.CONFIG),
+            settings(
+                    Setting.NODE_NAME,
+                    Setting.NODE_IP,
+                    Setting.PUBLIC_IP,
+                    Setting.EPHEMERAL,
+                    Setting.LAN,
+                    Setting.CONFIG),
             OPEN_FIREWALL,
             METRICS,
             Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),
@@ -198,8 +204,14 @@ final class CommandTable {
                         """
                         Take another host out of the mesh, and change the mesh key.
                         All hosts drop it at once. You then confirm the hosts that get the new key. Can be repeated.
+                        If the host has an SSH key that can run 'onlink invite', revoke that key first.
                         $ onlink remove c
                         $ onlink remove c --keep-key"""),
+                new Command("forget", CHANGE, with(PLACE, YES, APPROVER), KeyCommands::forget, """
+                        Forget all hosts that are gone.
+                        Lists the hosts that have lost their routes without leaving. When you confirm, they raise no alert \
+                        and do not stop 'onlink key rotate'. They keep the mesh key and can return; for a stolen host, use 'onlink remove'.
+                        $ onlink forget"""),
                 new Command("rekey", CHANGE, PLACE, AgentCommands::request, """
                         Replace this host's IPsec keys now. Does not change the mesh key.
                         No packet is lost, and no host is expelled. To change the mesh key, run 'onlink key rotate'.

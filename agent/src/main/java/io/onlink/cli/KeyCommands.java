@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/** {@code onlink key} and {@code onlink remove}. The agent does the work; this process asks the operator and signs for the authority. */
+/** {@code onlink key}, {@code remove} and {@code forget}. The agent does the work; this process asks the operator and signs for the authority. */
 final class KeyCommands {
     private static final Duration POLL = Duration.ofMillis(50);
     private static final int RUNNING = 202;
@@ -27,7 +27,14 @@ final class KeyCommands {
     private final Optional<AuthorityKey> authority;
 
     /** A job of the agent that has ended, perhaps with a statement of what is to happen next. */
-    private record Job(String id, Optional<String> statement) {}
+    private record Job(String id, Optional<String> statement, String error) {
+        Job orThrow() throws StartupException {
+            if (!error.isEmpty()) {
+                throw new StartupException(1, error);
+            }
+            return this;
+        }
+    }
 
     private KeyCommands(Invocation call) throws ConfigException, StartupException {
         this.call = call;
@@ -56,7 +63,7 @@ final class KeyCommands {
     static int rotate(Invocation call) throws ConfigException, StartupException {
         KeyCommands commands = new KeyCommands(call);
         commands.carryOut(
-                commands.run("plan/" + (call.has(CommandTable.FORCE) ? "force/" : "rotate/") + commands.signs()));
+                commands.plan("plan/" + (call.has(CommandTable.FORCE) ? "force/" : "rotate/") + commands.signs()));
         return call.written(0);
     }
 
@@ -71,9 +78,9 @@ final class KeyCommands {
         boolean yes = call.has(CommandTable.YES);
         KeyCommands commands = new KeyCommands(call);
         String approval = commands.approve(commands.run("describe/" + name + "/" + commands.signs()));
-        Job removal = commands.run("remove/" + name + "/" + then + "/" + approval);
+        Job removal = commands.plan("remove/" + name + "/" + then + "/" + approval);
         if (removal.statement.isPresent()) {
-            if (!yes && !Questions.atTerminal(call.streams(), false).confirm("Give the new key to these hosts?")) {
+            if (!yes && !commands.confirm("Give the new key to these hosts?")) {
                 throw new StartupException(
                         1,
                         name
@@ -82,6 +89,42 @@ final class KeyCommands {
             commands.carryOut(removal);
         }
         return call.written(0);
+    }
+
+    static int forget(Invocation call) throws ConfigException, StartupException {
+        boolean yes = call.has(CommandTable.YES);
+        KeyCommands commands = new KeyCommands(call);
+        Job listed = commands.run("gone/" + commands.signs());
+        if (listed.statement.isPresent()) {
+            if (!yes && !commands.confirm("Forget these hosts?")) {
+                throw new StartupException(1, "nothing was changed; to forget these hosts, confirm or add --yes");
+            }
+            commands.forget(listed);
+        }
+        return call.written(0);
+    }
+
+    private void forget(Job listed) throws StartupException {
+        var unused = run("forget/" + listed.id + "/" + approve(listed));
+    }
+
+    /** Runs a job that plans a rotation. If hosts that are gone stop it, the person at the terminal can go on without them. */
+    private Job plan(String request) throws StartupException {
+        Job job = attempt(request);
+        if (job.statement.equals(Optional.of(Transcript.HOSTS_ARE_GONE))
+                && call.streams().terminal()
+                && !call.has(CommandTable.YES)) {
+            Job listed = run("gone/" + signs());
+            if (listed.statement.isPresent() && confirm("Forget these hosts, and go on without them?")) {
+                forget(listed);
+                return run(request);
+            }
+        }
+        return job.orThrow();
+    }
+
+    private boolean confirm(String question) {
+        return Questions.atTerminal(call.streams(), false).confirm(question);
     }
 
     static int save(Invocation call) throws ConfigException, StartupException {
@@ -112,8 +155,12 @@ final class KeyCommands {
         var unused = run("rotate/" + plan.id + "/" + approve(plan));
     }
 
-    /** Starts a job, and prints its output until it ends. */
     private Job run(String request) throws StartupException {
+        return attempt(request).orThrow();
+    }
+
+    /** Starts a job, and prints its output until it ends. */
+    private Job attempt(String request) throws StartupException {
         String id = accepted(agent.ask("POST", "/v1/keys/" + request)).body().strip();
         List<String> errors = new ArrayList<>();
         Optional<String> statement = Optional.empty();
@@ -132,10 +179,7 @@ final class KeyCommands {
             }
             call.out().flush();
         } while (reply.status() == RUNNING);
-        if (!errors.isEmpty()) {
-            throw new StartupException(1, String.join("\n", errors));
-        }
-        return new Job(id, statement);
+        return new Job(id, statement, String.join("\n", errors));
     }
 
     private static ControlClient.Reply accepted(ControlClient.Reply reply) throws StartupException {

@@ -26,6 +26,8 @@ final class ResetCommand {
             "fingerprints",
             "dead",
             "nodes",
+            "former",
+            "forgotten",
             "removed",
             StoredKeys.FILE,
             NodeKeyFile.FILE,

@@ -56,6 +56,7 @@ public record Config(
         List<Prefix> lans,
         List<Prefix> acceptLans,
         List<Seed> seeds,
+        boolean ephemeral,
         List<Prefix> overlay,
         boolean overlayUnreachable,
         PrefixLengths minPrefixLength,

@@ -179,6 +179,7 @@ public final class ConfigReader {
                 prefixes(values, Setting.LAN, Config.MAX_LANS),
                 prefixes(values, Setting.ACCEPT_LANS, Config.MAX_PREFIXES),
                 seeds.stream().map(Located::value).distinct().toList(),
+                values.one(Setting.EPHEMERAL, ValueParser::bool, false),
                 overlay.stream().map(Located::value).toList(),
                 values.one(Setting.OVERLAY_UNREACHABLE, ValueParser::bool, false),
                 lengths(values, Setting.MIN_PREFIX_LENGTH, ValueParser::prefixLength, MIN_LENGTHS),

@@ -51,6 +51,10 @@ public enum Setting {
             "A node through which this node joins the mesh: IPv4 address or DNS name, port 5114 unless given; at most"
                     + " 256.",
             "Two or three long-lived nodes, the same list on every node. The first node of a mesh needs none."),
+    EPHEMERAL(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether this host is short-lived. When it shuts down or dies, the other hosts forget it as if it had left.",
+            "true on hosts that an autoscaler starts and ends. Their end then raises no alert, and does not stop a change of the mesh key."),
     OVERLAY_CIDR(
             Form.many("PREFIX", "", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7"),
             "The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused,"

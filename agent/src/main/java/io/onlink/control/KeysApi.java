@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The pages of {@code onlink key} and {@code onlink remove}. A POST starts a job and returns its id; the command then fetches its
+ * The pages of {@code onlink key}, {@code remove} and {@code forget}. A POST starts a job and returns its id; the command then fetches its
  * {@link Transcript}. A job goes on if the command ends. No page shows a key.
  */
 final class KeysApi {
@@ -48,7 +48,7 @@ final class KeysApi {
             return Response.text(503, "this host has not joined the mesh yet; see 'onlink status'");
         }
         String[] words = request.split("/", -1);
-        if (mesh.hasAuthority() && request.matches("(plan|describe)/.*/" + KnownNode.NONE)) {
+        if (mesh.hasAuthority() && request.matches("(plan/.*|describe/.*|gone)/" + KnownNode.NONE)) {
             return Response.text(409, "this mesh has an authority, which has to sign this; add --authority DIR");
         }
         BiConsumer<Coordinator, Transcript> command;
@@ -59,6 +59,11 @@ final class KeysApi {
         } else if (request.matches("rotate/[^/]+/" + APPROVAL)) {
             Transcript planned = jobs.getOrDefault(words[1], new Transcript());
             command = (host, out) -> host.rotate(planned, words[2], out);
+        } else if (request.matches("gone/(-|signed)")) {
+            command = Coordinator::listGone;
+        } else if (request.matches("forget/[^/]+/" + APPROVAL)) {
+            Transcript listed = jobs.getOrDefault(words[1], new Transcript());
+            command = (host, out) -> host.forget(listed, words[2], out);
         } else if (request.matches("describe/" + NAME + "/(-|signed)")) {
             command = (host, out) -> host.describe(new NodeName(words[1]), out);
         } else if (request.matches("remove/" + NAME + "/(keep|rotate|force)/" + APPROVAL)) {

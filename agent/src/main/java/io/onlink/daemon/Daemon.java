@@ -296,7 +296,7 @@ public final class Daemon implements ControlApi.Agent {
                 () -> MeshWide.of(
                         given, startup.keys().keyring(), startup.grants().authority()),
                 driver::send));
-        subsystems.add(meshKeys(startup, host.node.self()));
+        subsystems.add(meshKeys(startup, host.node.self(), roster));
         HistoryRecorder recorder = new HistoryRecorder(history, attribution);
         Consumer<PassReport> nodeIpWatch = watchNodeIp(startup);
 
@@ -350,7 +350,7 @@ public final class Daemon implements ControlApi.Agent {
         return mesh;
     }
 
-    private MeshKeys meshKeys(Startup startup, Advertisement run) {
+    private MeshKeys meshKeys(Startup startup, Advertisement run, Roster roster) {
         Self self = new Self(
                 new Host(KnownNode.of(run, 0), Host.State.ALIVE, run.boot()),
                 startup.nodeKey(),
@@ -361,7 +361,7 @@ public final class Daemon implements ControlApi.Agent {
                 startup.keys(),
                 startup.exclusions(),
                 given.stateDir(),
-                new MeshKeys.Loop(events::pathsChanged, events::leave),
+                new MeshKeys.Loop(events::pathsChanged, events::leave, roster::hasLeftUnseen, !given.kubernetes()),
                 history);
     }
 

@@ -230,7 +230,8 @@ public record Startup(
                                 Relay.features(
                                         config.carriers(),
                                         !Family.IPV4.among(subnets).isEmpty()),
-                                Set.of(Feature.REPORTS))
+                                config.ephemeral() ? Set.of(Feature.EPHEMERAL) : Set.<Feature>of(),
+                                Set.of(Feature.REPORTS, Feature.FORGETS))
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),

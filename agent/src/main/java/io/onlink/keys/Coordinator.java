@@ -2,6 +2,7 @@ package io.onlink.keys;
 
 import io.onlink.config.Suggestions;
 import io.onlink.crypto.Key;
+import io.onlink.mesh.Forgetting;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
 import io.onlink.proto.v1.Order;
@@ -16,11 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The commands {@code onlink key list}, {@code key rotate} and {@code remove}, in the agent of the host that runs them. */
+/** The commands {@code onlink key list}, {@code key rotate}, {@code remove} and {@code forget}, in the agent of the host that runs them. */
 public final class Coordinator {
     /** So many hosts tell a new one of the removals, on average. */
     private static final int WITNESSES = 8;
@@ -95,6 +97,19 @@ public final class Coordinator {
                         () -> out.fail("the agent no longer has the plan; run the command again"));
     }
 
+    /** Ends with the hosts for {@link #forget}, if any is gone. */
+    public void listGone(Transcript out) {
+        new Forget(parts, out).list();
+    }
+
+    /** Forgets the hosts with which {@code listed} has ended. {@code approval} is as in {@link Forgetting}. */
+    public void forget(Transcript listed, String approval, Transcript out) {
+        listed.forgetting()
+                .ifPresentOrElse(
+                        run -> new Forget(parts, out).carryOut(new Forgetting(run.number(), run.names(), approval)),
+                        () -> out.fail("the agent no longer has the list; run the command again"));
+    }
+
     /** Ends with the statement that the authority signs for {@link #remove}. */
     public void describe(NodeName name, Transcript out) {
         target(name, out).ifPresent(host -> out.propose(Removal.statement(host.node())));
@@ -110,6 +125,7 @@ public final class Coordinator {
                 .or(() -> parts.hosts.refused().stream()
                         .filter(host -> host.name().equals(name))
                         .findFirst())
+                .or(() -> parts.hosts.findFormer(name))
                 .or(() -> parts.hosts.exclusions.removals().stream()
                         .filter(removal -> removal.node().name().equals(name))
                         .reduce((older, newer) -> newer)
@@ -119,7 +135,8 @@ public final class Coordinator {
                     name.text(),
                     parts.hosts.all().stream().map(host -> host.name().text()).toList());
             out.fail("this host knows no host '" + name + "'"
-                    + (similar.isEmpty() ? "; 'onlink key list' shows all" : similar));
+                    + (similar.isEmpty() ? "; 'onlink key list' shows all" : similar)
+                    + "\nIf that host has gone with the mesh key, run 'onlink key rotate'.");
         }
         return found;
     }
@@ -148,10 +165,11 @@ public final class Coordinator {
             if (then == Then.KEEP) {
                 out.say(name + " still has the mesh key. 'onlink key rotate' changes it.");
                 out.end();
-            } else if (!parts.self.acceptsKeys() || !parts.store.keyring().secret()) {
-                out.say(name + " still has the mesh key, and can join under another name."
-                        + (parts.store.keyring().secret() ? "\n" + STEPS : ""));
+            } else if (!parts.store.keyring().secret()) {
+                out.say(name + " can join under another name, because this mesh has no key.");
                 out.end();
+            } else if (!parts.self.acceptsKeys()) {
+                out.fail(name + " still has the mesh key, and can join under another name.\n" + STEPS);
             } else {
                 new Planning(parts, new Plan.Options(then == Then.FORCE, true), out).start(others);
             }
@@ -175,24 +193,41 @@ public final class Coordinator {
         return parts.orders.sign(Order.newBuilder().setStep(Order.Step.REMOVE).setRemovals(Wire.lines(removals)));
     }
 
-    /** Tells hosts that have joined or returned of all removals, also removed hosts. */
+    /** Tells hosts that have joined or returned which hosts were removed or forgotten. */
     public void spread(List<NodeName> gained, int meshSize) {
+        List<Host> arrived = reachable(
+                gained.stream().flatMap(name -> parts.hosts.find(name).stream()).toList());
+        spreadRemovals(arrived, meshSize);
+        List<Forgetting> runs = parts.hosts.forgettings.all();
+        if (!runs.isEmpty()) {
+            tell(
+                    arrived.stream().filter(host -> !parts.hosts.cannotForget(host.name())),
+                    meshSize,
+                    () -> Forget.order(parts, runs));
+        }
+    }
+
+    /** Removed hosts are told too. */
+    private void spreadRemovals(List<Host> arrived, int meshSize) {
         List<Removal> removals = parts.hosts.exclusions.removals();
         if (removals.isEmpty()) {
             return;
         }
         List<Host> removed = parts.hosts.removed();
-        List<Host> some = Stream.concat(
-                        reachable(gained.stream()
-                                        .flatMap(name -> parts.hosts.find(name).stream())
-                                        .toList())
-                                .stream(),
-                        removed.stream().filter(host -> host.node().key().isPresent() && !told.contains(host.boot())))
-                .filter(any -> random.nextInt(Math.max(1, meshSize)) < WITNESSES)
-                .toList();
+        tell(
+                Stream.concat(
+                        arrived.stream(),
+                        removed.stream().filter(host -> host.node().key().isPresent() && !told.contains(host.boot()))),
+                meshSize,
+                () -> removals(removals));
         told = removed.stream().map(Host::boot).collect(Collectors.toSet());
+    }
+
+    private void tell(Stream<Host> hosts, int meshSize, Supplier<Signed> news) {
+        List<Host> some = hosts.filter(any -> random.nextInt(Math.max(1, meshSize)) < WITNESSES)
+                .toList();
         if (!some.isEmpty()) {
-            Signed order = removals(removals);
+            Signed order = news.get();
             parts.orders.send(some, host -> order, SPREAD, any -> {});
         }
     }

@@ -10,6 +10,8 @@ import java.util.Optional;
  * @param boot of its last run; 0 if it has no routes here
  */
 public record Host(KnownNode node, State state, long boot) {
+    static final String TOO_OLD = "its version is too old";
+
     public enum State {
         ALIVE,
         /** It has no subnet yet. */
@@ -26,6 +28,11 @@ public record Host(KnownNode node, State state, long boot) {
         return node.name();
     }
 
+    /** Whether it has lost its routes. */
+    boolean isGone() {
+        return boot == 0;
+    }
+
     /** Why it cannot get an order. */
     Optional<String> obstacle() {
         return switch (state) {
@@ -33,7 +40,7 @@ public record Host(KnownNode node, State state, long boot) {
             case CHOOSING -> Optional.of("it has no subnet yet");
             case REFUSED -> Optional.of("its claim is refused");
             case REMOVED -> Optional.of("it was removed");
-            case ALIVE -> node.key().isEmpty() ? Optional.of("its version is too old") : Optional.empty();
+            case ALIVE -> node.key().isEmpty() ? Optional.of(TOO_OLD) : Optional.empty();
         };
     }
 }

@@ -102,7 +102,7 @@ final class KeyTable {
         return Json.lines(rows(hosts, receipts, now).map(Row::json).toList());
     }
 
-    private static String text(Duration age) {
+    static String text(Duration age) {
         if (age.toHours() >= 2) {
             return age.toDays() >= 2 ? age.toDays() + " days" : age.toHours() + " h";
         }

@@ -1,9 +1,11 @@
 package io.onlink.keys;
 
+import io.onlink.mesh.FormerHost;
 import io.onlink.mesh.NodeName;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
+import io.onlink.status.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -22,6 +25,11 @@ final class Planning {
 
     /** A host that reports a huge number must not use up all numbers. */
     private static final long MAX_STEP = 1L << 20;
+
+    /** Hosts that were lost within this time are listed, because they may be alive beyond a split. */
+    private static final Duration RECENT = Duration.ofDays(1);
+
+    private static final int MAX_RECENT = 20;
 
     private final Coordinator.Parts parts;
     private final Plan.Options options;
@@ -73,13 +81,20 @@ final class Planning {
                             .map(any -> NO_SETTING));
             reason.ifPresentOrElse(text -> obstacles.put(host.name(), text), () -> recipients.add(host));
         }
-        strangers(receipts, recipients, leftBehind().keySet())
-                .forEach((name, reason) -> (options.removal() ? excluded : obstacles).put(name, reason));
+        // Other members may still have their routes, or may be too old to forget them.
+        Set<NodeName> lost = parts.hosts().lostWithKey().stream()
+                .map(host -> host.node().name())
+                .collect(Collectors.toSet());
+        strangers(receipts, recipients, leftBehind().keySet()).forEach((name, reason) -> {
+            if (lost.contains(name)) {
+                excluded.put(name, "it was lost, and the mesh does not wait for it");
+            } else {
+                (options.removal() ? excluded : obstacles).put(name, reason);
+            }
+        });
         if (!obstacles.isEmpty()
                 && (!options.force() || obstacles.containsKey(parts.self().name()))) {
-            out.fail(
-                    "the key was not changed, because these hosts cannot get a new one:\n" + list(obstacles)
-                            + "Start, upgrade or set up those hosts, or take one out with 'onlink remove NAME --keep-key'. --force leaves them behind.");
+            refuse(recipients);
             return;
         }
         long own = parts.own().promised().map(Ballot::number).orElse(0L);
@@ -93,11 +108,55 @@ final class Planning {
             out.say("These hosts will get the new key:");
             out.say(KeyTable.text(recipients, receipts, parts.seconds().getAsLong()));
             out.say("A thief may have joined under a second name. Remove every host that you do not know.");
+            out.say(
+                    "If an SSH key can run 'onlink invite' and the thief may have it, revoke that key first: it gets the new mesh key too.");
         }
         if (!leftBehind().isEmpty()) {
             out.say("These hosts are left behind:\n" + list(leftBehind()));
         }
+        listRecentlyLost();
         out.propose(new Plan(ballot, recipients, leftBehind(), options));
+    }
+
+    private void refuse(List<Host> recipients) {
+        String text = "the key was not changed, because these hosts cannot get a new one:\n" + list(obstacles)
+                + "Start, upgrade or set up those hosts. --force leaves them behind.";
+        List<Optional<Host>> hosts = obstacles.keySet().stream()
+                .filter(name -> !name.equals(parts.self().name()))
+                .map(parts.hosts()::find)
+                .toList();
+        List<NodeName> older = recipients.stream()
+                .map(Host::name)
+                .filter(parts.hosts()::cannotForget)
+                .toList();
+        if (hosts.contains(Optional.<Host>empty()) && !older.isEmpty()) {
+            out.fail(
+                    text + "\nThe version on " + Problem.some(older)
+                            + " remembers every host that has died, also a short-lived or forgotten one. Such hosts need --force.");
+        } else if (hosts.stream().anyMatch(host -> host.map(Host::isGone).orElse(true))) {
+            out.failForGoneHosts(text + " If hosts are gone for good, run 'onlink forget'.");
+        } else {
+            out.fail(text);
+        }
+    }
+
+    private void listRecentlyLost() {
+        long now = parts.seconds().getAsLong();
+        List<FormerHost> recent = parts.hosts().lostWithKey().stream()
+                .filter(host -> now - host.lostAt() < RECENT.toSeconds())
+                .toList();
+        if (recent.isEmpty()) {
+            return;
+        }
+        int earlier = Math.max(0, recent.size() - MAX_RECENT);
+        out.say("These hosts were lost recently, and do not get the new key:");
+        recent.stream()
+                .skip(earlier)
+                .forEach(host -> out.say("  " + host.node().name() + ": "
+                        + KeyTable.text(Duration.ofSeconds(Math.max(0, now - host.lostAt()))) + " ago"));
+        if (earlier > 0) {
+            out.say("  and " + earlier + " earlier ones");
+        }
     }
 
     /** Why a host has not carried out an order. */

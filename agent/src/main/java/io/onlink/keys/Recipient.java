@@ -7,6 +7,7 @@ import io.onlink.crypto.KeyBox;
 import io.onlink.crypto.Keyring;
 import io.onlink.crypto.TokenBucket;
 import io.onlink.mesh.Exclusions;
+import io.onlink.mesh.Forgetting;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
 import io.onlink.mesh.key.Purpose;
@@ -102,8 +103,9 @@ public final class Recipient {
             switch (order.getStep()) {
                 case ASK -> {}
                 case REMOVE -> remove(order, sender);
+                case FORGET -> forget(order);
                 case PROMISE, INSTALL, USE, RETIRE -> rotate(order, signed, sender);
-                case UNRECOGNIZED -> throw new Refusal("its version is too old", false);
+                case UNRECOGNIZED -> throw new Refusal(Host.TOO_OLD, false);
             }
         } catch (Refusal e) {
             receipt.setRefusal(String.valueOf(e.getMessage())).setSuperseded(e.superseded);
@@ -174,6 +176,30 @@ public final class Recipient {
         }
         if (problem.isPresent()) {
             throw new Refusal(problem.get(), false);
+        }
+    }
+
+    private void forget(Order order) throws Refusal {
+        List<Forgetting> runs;
+        try {
+            runs = order.getForgettings()
+                    .lines()
+                    .limit(Forgettings.MAX_RUNS)
+                    .map(Forgetting::parse)
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw new Refusal("it cannot read the order", false);
+        }
+        for (Forgetting run : runs) {
+            if (run.names().size() > Hosts.MAX_HOSTS) {
+                throw new Refusal("it cannot read the order", false);
+            } else if (hosts.forgettings.contains(run)) {
+                continue;
+            } else if (!self.isApproved(run.statement(), run.approval())) {
+                throw new Refusal("it needs the signature of its authority", false);
+            } else if (hosts.forgettings.add(run)) {
+                hosts.forget(run.names());
+            }
         }
     }
 
@@ -252,6 +278,7 @@ public final class Recipient {
         Set<NodeName> kept = new HashSet<>(vouched == null ? names() : vouched);
         left.forEach(kept::remove);
         hosts.drop(left);
+        hosts.keyRetired();
         hosts.exclusions.forget(left);
         hosts.exclusions.keepOnly(kept);
         listener.keysChanged("retired all mesh keys but " + key, sender.name());

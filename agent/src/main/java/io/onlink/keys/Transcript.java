@@ -1,5 +1,6 @@
 package io.onlink.keys;
 
+import io.onlink.mesh.Forgetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,9 +13,13 @@ public final class Transcript {
     public static final char ERROR = 'e';
     public static final char STATEMENT = 's';
 
+    /** The statement of a job that has failed, if {@code onlink forget} may help. */
+    public static final String HOSTS_ARE_GONE = "gone";
+
     private final List<String> lines = new ArrayList<>();
     private boolean ended;
     private Optional<Plan> plan = Optional.empty();
+    private Optional<Forgetting> forgetting = Optional.empty();
 
     /** The lines from a position on, and whether more will follow. */
     public record Part(List<String> lines, boolean ended) {}
@@ -30,6 +35,21 @@ public final class Transcript {
     synchronized void fail(String text) {
         add(ERROR, text);
         end();
+    }
+
+    synchronized void failForGoneHosts(String text) {
+        add(ERROR, text);
+        propose(HOSTS_ARE_GONE);
+    }
+
+    /** Ends with the hosts to forget, which wait for the operator. */
+    synchronized void propose(Forgetting proposed) {
+        forgetting = Optional.of(proposed);
+        propose(proposed.statement());
+    }
+
+    synchronized Optional<Forgetting> forgetting() {
+        return forgetting;
     }
 
     /** Ends with a plan, which waits for the operator. */

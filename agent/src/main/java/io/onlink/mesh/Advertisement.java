@@ -231,6 +231,11 @@ public record Advertisement(
                 .attached(Attachment.NONE);
     }
 
+    /** Whether the node has the setting {@code ephemeral}. */
+    public boolean isEphemeral() {
+        return features.contains(Feature.EPHEMERAL);
+    }
+
     public Optional<NodeKey> key() {
         return identity.map(Identity::key);
     }

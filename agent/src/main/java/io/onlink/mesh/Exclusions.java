@@ -101,7 +101,8 @@ public final class Exclusions {
         return names;
     }
 
-    synchronized boolean hasNews() {
+    /** Whether the loop has something to read. */
+    public synchronized boolean hasNews() {
         return news;
     }
 

@@ -36,7 +36,11 @@ public enum Feature {
     /** It talks through a relay with peers that do so too. */
     RELAYED(12),
     /** It relays for others. */
-    RELAYS(13);
+    RELAYS(13),
+    /** It is short-lived: when it loses its routes, others forget it as if it had left. */
+    EPHEMERAL(14),
+    /** It forgets short-lived hosts, and carries out the order of {@code onlink forget}. */
+    FORGETS(15);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

@@ -446,8 +446,11 @@ public final class MemberTable {
         departures.put(name, new Departure(Departure.Cause.REMOVED, now));
     }
 
+    /** An autoscaler may end all short-lived peers at once, so their silence alone is no sign of isolation. */
     private boolean keepsRoutesAlone() {
-        return policy.keepWhenIsolated() && entries.size() >= FEW;
+        return policy.keepWhenIsolated()
+                && entries.size() >= FEW
+                && !entries.values().stream().allMatch(entry -> entry.advertisement.isEphemeral());
     }
 
     /** Whether a lost peer may stay after the deletion of a key. Makes it ISOLATED if that is the reason. */

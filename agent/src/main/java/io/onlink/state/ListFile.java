@@ -2,6 +2,8 @@ package io.onlink.state;
 
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.DeadHost;
+import io.onlink.mesh.Forgetting;
+import io.onlink.mesh.FormerHost;
 import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.Removal;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +51,7 @@ public final class ListFile<T> extends AsyncFile<T> {
                 "after a restart, Prometheus no longer finds the hosts that have died");
     }
 
-    /** Reads the file {@code nodes}: all hosts that have not left. */
+    /** Reads the file {@code nodes}: the lasting hosts that have not left. */
     public static ListFile<KnownNode> nodes(Path directory) {
         return new ListFile<>(
                 directory,
@@ -65,6 +67,24 @@ public final class ListFile<T> extends AsyncFile<T> {
                 "removed",
                 Removal::parse,
                 "after a restart, this host accepts removed hosts until a peer tells it of them");
+    }
+
+    /** Reads the file {@code former}: the hosts that the mesh does not wait for. */
+    public static ListFile<FormerHost> former(Path directory) {
+        return new ListFile<>(
+                directory,
+                "former",
+                FormerHost::parse,
+                "after a restart, 'onlink remove' does not know short-lived hosts that are gone");
+    }
+
+    /** Reads the file {@code forgotten}: the latest runs of {@code onlink forget}. */
+    public static ListFile<Forgetting> forgotten(Path directory) {
+        return new ListFile<>(
+                directory,
+                "forgotten",
+                Forgetting::parse,
+                "after a restart, this host cannot tell others which hosts were forgotten");
     }
 
     /** As {@link #keep}, but the writing begins at once. */

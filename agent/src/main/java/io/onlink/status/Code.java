@@ -54,6 +54,7 @@ public enum Code {
     CLAIM("", "another host's subnet gets no route"),
     GUARD_DROPS("", "a packet guard drops tunnel packets", SOURCE),
     PEER_SILENT("", "a peer's agent does not answer", ISOLATED, FIREWALL_GOSSIP),
+    HOSTS_GONE("", "lasting hosts have lost their routes without leaving the mesh"),
     INDIRECT_ONLY("", "a peer is heard only through other hosts", FIREWALL_GOSSIP, RP_FILTER),
     NOT_ENCRYPTED("", "ESP does not pass, or only one of two hosts encrypts", FIREWALL_INPUT, ENCRYPT, INDIRECT_ONLY),
     NO_KEYS("", "a pair that must encrypt waits for keys", NOT_ENCRYPTED, FIREWALL_GOSSIP, FIREWALL_INPUT, ENCRYPT),

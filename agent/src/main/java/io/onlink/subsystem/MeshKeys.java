@@ -5,12 +5,14 @@ import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.keys.Coordinator;
+import io.onlink.keys.Forgettings;
 import io.onlink.keys.Hosts;
 import io.onlink.keys.KeyStore;
 import io.onlink.keys.Link;
 import io.onlink.keys.Orders;
 import io.onlink.keys.Recipient;
 import io.onlink.keys.Self;
+import io.onlink.keys.Stored;
 import io.onlink.keys.Transcript;
 import io.onlink.mesh.Departure;
 import io.onlink.mesh.Exclusions;
@@ -21,6 +23,9 @@ import io.onlink.mesh.key.NodeKey;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.state.ListFile;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
 import io.onlink.thread.Worker;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -30,8 +35,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the rotation of the mesh key and the removal of hosts to the agent. They have a thread of their own. */
@@ -41,8 +48,8 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
 
     private static final int MIN_FRAME = 1024;
 
-    private static final Set<Departure.Cause> FOR_GOOD = EnumSet.of(
-            Departure.Cause.LEFT, Departure.Cause.DELETED, Departure.Cause.REPLACED, Departure.Cause.REMOVED);
+    private static final Set<Departure.Cause> FOR_GOOD =
+            EnumSet.of(Departure.Cause.LEFT, Departure.Cause.DELETED, Departure.Cause.REMOVED);
 
     /** For display only. */
     private static final InstantSource CLOCK = InstantSource.system();
@@ -56,7 +63,8 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     private final Loop loop;
     private final History history;
     private volatile @Nullable Membership gossip;
-    private volatile @Nullable ListFile<KnownNode> file;
+    private final List<ListFile<?>> files = new CopyOnWriteArrayList<>();
+    private volatile List<NodeName> gone = List.of();
     private volatile boolean complete;
 
     // Of the thread.
@@ -68,8 +76,10 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
      *
      * @param passSoon asks for a pass
      * @param leave makes this host leave the mesh
+     * @param leftUnseen whether other agents say that the run with this boot id left while this agent was stopped
+     * @param notesGone whether the status names the hosts that are gone. In Kubernetes, the Nodes say which hosts should exist
      */
-    public record Loop(Runnable passSoon, Runnable leave) {}
+    public record Loop(Runnable passSoon, Runnable leave, LongPredicate leftUnseen, boolean notesGone) {}
 
     /** Reads the state directory later, on its thread. */
     public MeshKeys(Self self, KeyStore store, Exclusions exclusions, Path directory, Loop loop, History history) {
@@ -83,15 +93,24 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
 
     private Coordinator.Parts parts() {
         if (parts == null) {
-            ListFile<KnownNode> nodes = ListFile.nodes(directory);
-            file = nodes;
-            Hosts hosts = new Hosts(self.host().name(), nodes.last(), nodes::keep, exclusions, this::keyChanged);
+            Hosts hosts = new Hosts(
+                    self.host().name(),
+                    open(ListFile.nodes(directory)),
+                    open(ListFile.former(directory)),
+                    new Forgettings(open(ListFile.forgotten(directory))),
+                    exclusions,
+                    this::keyChanged);
             Recipient own = new Recipient(self, store, hosts, this, this);
             Orders orders = new Orders(self, hosts, own, this, new SecureRandom());
             parts = new Coordinator.Parts(
                     self, store, hosts, own, orders, () -> CLOCK.instant().getEpochSecond());
         }
         return parts;
+    }
+
+    private <T> Stored<T> open(ListFile<T> file) {
+        files.add(file);
+        return new Stored<>(file.last(), file::keep);
     }
 
     private Coordinator coordinator() {
@@ -121,6 +140,7 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
             thread.execute(() -> {
                 waiting.release(size);
                 task.run();
+                wakeLoop();
             });
         }
         return true;
@@ -134,7 +154,11 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
         thread.execute(() -> {
             Hosts hosts = parts().hosts();
             hosts.drop(news.departed().entrySet().stream()
-                    .filter(one -> FOR_GOOD.contains(one.getValue().cause()))
+                    .filter(one -> FOR_GOOD.contains(one.getValue().cause()) || hasLeftUnseen(one.getKey()))
+                    .map(Map.Entry::getKey)
+                    .toList());
+            hosts.lose(news.departed().entrySet().stream()
+                    .filter(one -> one.getValue().cause() == Departure.Cause.REPLACED)
                     .map(Map.Entry::getKey)
                     .toList());
             coordinator()
@@ -145,8 +169,39 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
                                     news.alive(),
                                     parts().seconds().getAsLong()),
                             news.known().size());
+            gone = hosts.gone().stream().map(KnownNode::name).sorted().toList();
+            wakeLoop();
             complete = whole;
         });
+    }
+
+    /** With an authority, the word of other members is not enough to forget a host. */
+    private boolean hasLeftUnseen(NodeName name) {
+        return !hasAuthority()
+                && parts().hosts()
+                        .run(name)
+                        .filter(run -> loop.leftUnseen.test(run.boot()))
+                        .isPresent();
+    }
+
+    private void wakeLoop() {
+        if (exclusions.hasNews()) {
+            loop.passSoon.run();
+        }
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        List<NodeName> names = gone;
+        if (complete && loop.notesGone && !names.isEmpty()) {
+            Problem note = Code.HOSTS_GONE.note(
+                    Problem.some(names) + (names.size() == 1 ? " is" : " are") + " gone without leaving the mesh");
+            String purpose = "to forget the hosts that are gone";
+            to.problem(
+                    hasAuthority()
+                            ? note.advise(purpose + ", run 'onlink forget --authority DIR'")
+                            : note.run(purpose, "onlink forget"));
+        }
     }
 
     /** Whether this host knows the whole mesh, as the commands need it. Any thread. */
@@ -162,7 +217,10 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     /** Starts a command. Any thread. */
     public Transcript run(BiConsumer<Coordinator, Transcript> command) {
         Transcript out = new Transcript();
-        thread.execute(() -> command.accept(coordinator(), out));
+        thread.execute(() -> {
+            command.accept(coordinator(), out);
+            wakeLoop();
+        });
         return out;
     }
 
@@ -216,10 +274,7 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     @Override
     public void leave(boolean clean) {
         stop();
-        ListFile<KnownNode> nodes = file;
-        if (nodes != null) {
-            nodes.keep(List.of());
-        }
+        files.forEach(file -> file.keep(List.of()));
     }
 
     private void stop() {
@@ -230,9 +285,6 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     @Override
     public void close() {
         stop();
-        ListFile<KnownNode> nodes = file;
-        if (nodes != null) {
-            nodes.close();
-        }
+        files.forEach(ListFile::close);
     }
 }

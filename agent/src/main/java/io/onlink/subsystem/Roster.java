@@ -68,7 +68,7 @@ public final class Roster implements Subsystem {
     private List<DeadHost> dead(PassReport.News news) {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Stream<DeadHost> died = known.news.known().stream()
-                .filter(node -> !leftUnseen.contains(node.boot()))
+                .filter(node -> !node.isEphemeral() && !leftUnseen.contains(node.boot()))
                 .filter(node -> Optional.ofNullable(news.departed().get(node.name()))
                         .filter(how -> DEATHS.contains(how.cause()))
                         .isPresent())
@@ -166,6 +166,11 @@ public final class Roster implements Subsystem {
     /** Takes what other agents have seen while this one was stopped. No route depends on it. Any thread. */
     public void haveLeft(Set<Long> boots) {
         leftUnseen = Set.copyOf(boots);
+    }
+
+    /** Whether other agents say that this run left while this agent was stopped. Any thread. */
+    public boolean hasLeftUnseen(long boot) {
+        return leftUnseen.contains(boot);
     }
 
     /** The next run may join another mesh. */

@@ -5,12 +5,16 @@ import io.onlink.gossip.FrameType;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.Exclusions;
+import io.onlink.mesh.Feature;
+import io.onlink.mesh.Forgetting;
+import io.onlink.mesh.FormerHost;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
+import io.onlink.mesh.Reservations;
+import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.state.StoredKeys;
 import java.io.IOException;
@@ -35,6 +39,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     Keyring file;
     boolean acceptsKeys = true;
     boolean diskFull;
+    Set<Feature> features = Set.of(Feature.FORGETS);
     boolean running;
 
     /** Only hosts on the same side reach each other. */
@@ -48,6 +53,8 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     private StoredKeys stored = StoredKeys.NONE;
     private List<KnownNode> nodes = List.of();
     private List<Removal> removals = List.of();
+    private List<FormerHost> former = List.of();
+    private List<Forgetting> forgotten = List.of();
     private List<Object> source = List.of();
     private Keyring counting;
     private Coordinator.Parts parts;
@@ -65,7 +72,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     void start() {
         long boot = mesh.random.nextLong() | 1;
         running = true;
-        claim = Advertisements.of(
+        claim = new Advertisement(
                         name,
                         boot,
                         1,
@@ -73,13 +80,23 @@ final class ModelHost implements KeyStore, Recipient.Listener {
                         5114,
                         List.of(Prefix.parse("10.42." + number + ".0/24")),
                         1,
-                        "test")
+                        "test",
+                        GrantToken.NONE,
+                        false,
+                        Reservations.NONE,
+                        features)
                 .identified(new Identity(keys.key(), 0, Ipv4.ANY));
         Link link = link(boot);
         Self self =
                 new Self(new Host(KnownNode.of(claim, 0), Host.State.ALIVE, boot), keys, acceptsKeys, mesh.authority);
         Exclusions exclusions = new Exclusions(removals, all -> removals = diskFull ? removals : all);
-        Hosts hosts = new Hosts(name, nodes, all -> nodes = diskFull ? nodes : all, exclusions, (before, now) -> {});
+        Hosts hosts = new Hosts(
+                name,
+                new Stored<>(nodes, all -> nodes = diskFull ? nodes : all),
+                new Stored<>(former, all -> former = diskFull ? former : all),
+                new Forgettings(new Stored<>(forgotten, all -> forgotten = diskFull ? forgotten : all)),
+                exclusions,
+                (before, now) -> {});
         Recipient own = new Recipient(self, this, hosts, link, this);
         parts = new Coordinator.Parts(
                 self, this, hosts, own, new Orders(self, hosts, own, link, mesh.random), this::seconds);
@@ -168,6 +185,17 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         statement(job((host, out) -> host.describe(other.name, out)))
                 .ifPresent(text -> confirm(
                         job((host, out) -> host.remove(other.name, approve.apply(text), then, out)), coordinator));
+    }
+
+    /** {@code onlink forget --yes}. */
+    void forget() {
+        Transcript listed = job(Coordinator::listGone);
+        mesh.run(Duration.ofSeconds(5));
+        statement(listed).ifPresent(text -> job((host, out) -> host.forget(listed, approve.apply(text), out)));
+    }
+
+    Hosts hosts() {
+        return parts.hosts();
     }
 
     private void confirm(Transcript planned, Coordinator run) {

@@ -2,6 +2,7 @@ package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.grant.GrantToken;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -49,5 +50,23 @@ public final class Claims {
     public static Advertisement established(String line) {
         Advertisement claim = one(line);
         return claim.claiming(claim.subnets(), true);
+    }
+
+    /** The claim of a short-lived host. */
+    public static Advertisement ephemeral(String line) {
+        Advertisement claim = one(line);
+        return new Advertisement(
+                claim.name(),
+                claim.boot(),
+                1,
+                claim.nodeIp(),
+                5114,
+                claim.subnets(),
+                claim.seniority(),
+                "test",
+                GrantToken.NONE,
+                false,
+                Reservations.NONE,
+                Set.of(Feature.EPHEMERAL));
     }
 }

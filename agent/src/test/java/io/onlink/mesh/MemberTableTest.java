@@ -339,4 +339,20 @@ class MemberTableTest {
         assertThat(peers.isolated()).isEqualTo(600);
         assertThat(askInRounds(16, 17, TUNNEL)).hasSize(MemberTable.MAX_ASKED_ALONE + MemberTable.MAX_ASKED);
     }
+
+    @Test
+    void endOfAllEphemeralPeersIsNoIsolation() {
+        gossip(0, Claims.ephemeral("x 172.16.0.1"), Claims.ephemeral("y 172.16.0.2"), Claims.ephemeral("z 172.16.0.3"));
+        gossip(10);
+        ask(10, Reachability.SILENT_ALONE);
+        assertThat(peers.peers()).isEmpty();
+    }
+
+    @Test
+    void silentLastingPeerStillMeansIsolation() {
+        gossip(0, B, Claims.ephemeral("y 172.16.0.2"), Claims.ephemeral("z 172.16.0.3"));
+        gossip(10);
+        ask(10, Reachability.SILENT_ALONE);
+        assertThat(peers.isolated()).isEqualTo(3);
+    }
 }

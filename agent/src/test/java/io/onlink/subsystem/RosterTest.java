@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.agent.PassReport;
 import io.onlink.agent.Reports;
 import io.onlink.agent.Status;
+import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Departure;
 import io.onlink.mesh.NodeName;
@@ -105,5 +106,15 @@ class RosterTest {
     void hostWhoseClaimDoesNotCountIsListed() {
         assertThat(pass(B + "\n" + C + "\nb 192.0.2.9\na 192.0.2.1", B, Map.of()))
                 .isEqualTo("a:SELF b:ALIVE b:REFUSED c:REFUSED");
+    }
+
+    @Test
+    void ephemeralHostIsNotListedAsDead() {
+        List<Advertisement> known = List.of(Claims.ephemeral(B));
+        roster.afterPass(Reports.of(
+                Status.STARTING,
+                new PassReport.News(known, known, Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+        assertThat(pass("", "", Map.of(new NodeName("b"), new Departure(Departure.Cause.SILENT, 0))))
+                .isEqualTo("a:SELF");
     }
 }
