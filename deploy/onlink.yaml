@@ -1,14 +1,26 @@
-# Settings of the Onlink agent, read from /etc/onlink/onlink.yaml. Set these three; the rest has defaults.
-# To check the file: onlink config
+# Settings of the Onlink agent, read from /etc/onlink/onlink.yaml. To check the file: onlink config
+# Fill in the seeds, and give every host this file and the same /etc/onlink/key. Hosts can start in any order.
 
-# The network behind this host. All other hosts route it here. Each host needs its own, without overlaps.
-subnet: 10.42.1.0/24
+# Two or three hosts that stay, by IPv4 address or DNS name. The seeds themselves get the same list.
+seed: [seed1.example.net, seed2.example.net]
 
-# A host that is in the mesh already: its IPv4 address or DNS name. On the first host, remove this line.
-seed: seed.example.net
+# The addresses of the mesh. No other network of your hosts may use them. Each host chooses a free /24.
+overlay-cidr: 10.50.0.0/16
+overlay-unreachable: true
+subnet: auto
 
-# On the first host only, which has no seed: its own address, at which other hosts reach it.
-#node-ip: 172.16.165.33
+# A bridge for containers, which can also reach networks outside the mesh.
+bridge: mybr0
+masquerade: true
+forward-rules: true
+
+# Where a network drops tunnel packets, hosts use WireGuard or a third host.
+wireguard: auto
+relay: auto
+
+# 'onlink key rotate' and 'onlink remove' may change the mesh key.
+# Set this to false if Ansible or another tool writes the key file: it would give new hosts a retired key.
+accept-keys: true
 
 
 # All other settings, with their defaults. 'onlink agent --help' says how to choose a value.
@@ -16,6 +28,9 @@ seed: seed.example.net
 
 # This node's name, unique in the mesh: 1 to 63 characters of A-Z a-z 0-9 . _ -.
 #node-name: a  # default: the host name
+
+# This host's IPv4 address on the underlay. Peers send their tunnel packets to it.
+#node-ip: auto
 
 # The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP.
 #public-ip: none
@@ -33,14 +48,6 @@ seed: seed.example.net
 
 # Whether this host is short-lived. When it shuts down or dies, the other hosts forget it as if it had left.
 #ephemeral: false
-
-# The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused, this
-# node's own and a peer's.
-#overlay-cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, fc00::/7]
-
-# Whether packets for overlay-cidr that have no route into the mesh are refused. With false they follow the
-# default route, unencrypted. Needs overlay-cidr.
-#overlay-unreachable: false
 
 # The shortest prefix length that a subnet may have: 0 to 32 for IPv4, 33 to 128 for IPv6, or one of each. A
 # shorter one is refused, this node's own and a peer's.
@@ -66,9 +73,6 @@ seed: seed.example.net
 # Whether to run without a key file. Any host that reaches the gossip port can then change this host's routes.
 #insecure: false
 
-# Whether 'onlink key rotate' and 'onlink remove' on any host may change this host's mesh key.
-#accept-keys: false
-
 # The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.
 #http: 127.0.0.1:5115
 
@@ -80,19 +84,6 @@ seed: seed.example.net
 
 # The tunnel's MTU in bytes, 68 to 65508. auto is the underlay's MTU minus 20 for the outer header.
 #mtu: auto
-
-# A bridge to create for workloads, with the first address of the first subnet of each IP version; none
-# creates no bridge.
-#bridge: none
-
-# Whether to translate addresses at the edge of the mesh: packets from this node's subnets to the outside, and
-# packets that this host sends or port-forwards into the mesh, get one of its addresses as source. Needs
-# overlay-cidr.
-#masquerade: false
-
-# Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the
-# bridge, replies, and forwarded ports.
-#forward-rules: false
 
 # A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none. Needs
 # bridge.
@@ -112,13 +103,6 @@ seed: seed.example.net
 
 # Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.
 #udp: auto
-
-# Whether packets go through the kernel's WireGuard, UDP port 5118: auto (on paths where ESP or the tunnel
-# does not pass), always, or never.
-#wireguard: never
-
-# Whether two nodes that do not reach each other talk through a third one: auto or off. All three need auto.
-#relay: off
 
 # For how many pairs of other nodes this one relays at most, 0 to 10000.
 #relay-limit: 256

@@ -39,6 +39,7 @@ public final class OnlinkCommand {
             return run(root, root.name(), words, environment);
         } catch (ConfigException e) {
             e.problems().forEach(problem -> streams.err().println("onlink: " + problem));
+            e.advice().lines().forEach(streams.err()::println);
             return StartupException.CONFIG;
         } catch (StartupException e) {
             streams.err().println("onlink: " + e.text());

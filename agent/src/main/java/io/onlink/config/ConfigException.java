@@ -9,13 +9,21 @@ public final class ConfigException extends Exception {
 
     private final transient List<Problem> problems;
 
-    ConfigException(List<Problem> problems) {
+    private final String advice;
+
+    ConfigException(List<Problem> problems, String advice) {
         super(problems.stream().map(Problem::toString).collect(Collectors.joining("\n")));
         this.problems = List.copyOf(problems);
+        this.advice = advice;
     }
 
     /** At least one problem: first unknown settings, then bad values, then values that contradict each other. */
     public List<Problem> problems() {
         return problems;
+    }
+
+    /** Lines to print after the problems; may be empty. */
+    public String advice() {
+        return advice;
     }
 }

@@ -77,7 +77,7 @@ public final class ConfigReader {
         addHostName(settings, problems);
         settings.addMissing(RawSettings.defaults());
         Config config = config(new Values(settings, problems), fileRead);
-        problems.throwIfAny();
+        problems.throwIfAny(fileRead ? Recommended.missingLines(config) : "");
         return config;
     }
 

@@ -26,8 +26,13 @@ final class Problems {
 
     /** Throws if there are any problems. */
     void throwIfAny() throws ConfigException {
+        throwIfAny("");
+    }
+
+    /** The same, with {@link ConfigException#advice}. */
+    void throwIfAny(String advice) throws ConfigException {
         if (!found.isEmpty()) {
-            throw new ConfigException(found);
+            throw new ConfigException(found, advice);
         }
     }
 }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -96,6 +97,18 @@ class NewHostTest {
         assertThat(printed(out))
                 .contains("    onlink agent --config " + file("a/onlink.yaml") + "\n")
                 .endsWith("    ssh root@172.16.0.1 onlink invite | ssh root@NEW-HOST onlink join\n");
+    }
+
+    @Test
+    void exampleFileHasTheSettingsOfInit() throws Exception {
+        assertThat(run("", "init", "a", "--node-ip=172.16.0.1", "--overlay-cidr=10.50.0.0/16"))
+                .isZero();
+        Predicate<String> shared = line -> line.matches("(?!seed|node-ip|key-file|run-dir)[a-z].*");
+        assertThat(Files.readAllLines(Path.of("../deploy/onlink.yaml")))
+                .filteredOn(shared)
+                .containsExactlyInAnyOrderElementsOf(Files.readAllLines(file("a/onlink.yaml")).stream()
+                        .filter(shared)
+                        .toList());
     }
 
     @Test

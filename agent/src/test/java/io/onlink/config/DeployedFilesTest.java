@@ -2,11 +2,13 @@ package io.onlink.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -34,20 +36,22 @@ class DeployedFilesTest {
     }
 
     @Test
-    void exampleFileSetsSubnetAndSeed() throws Exception {
-        assertThat(new Reading(directory)
-                        .file(Files.readString(DEPLOY.resolve("onlink.yaml")))
-                        .listing())
-                .filteredOn(line -> !line.endsWith("default"))
-                .containsExactly(
-                        "subnet: 10.42.1.0/24  # onlink.yaml line 5", "seed: seed.example.net  # onlink.yaml line 8");
+    void seedsAloneGetTheLinesOfTheExample() throws Exception {
+        List<String> lines = Files.readAllLines(DEPLOY.resolve("onlink.yaml")).stream()
+                .filter(line -> line.matches("(?!seed)[a-z].*"))
+                .toList();
+        assertThatThrownBy(() -> new ConfigReader().read(List.of("--config=/dev/null", "--seed=172.16.0.1"), Map.of()))
+                .isInstanceOfSatisfying(
+                        ConfigException.class,
+                        e -> assertThat(e.advice().lines().skip(1))
+                                .hasSize(9)
+                                .containsExactlyInAnyOrderElementsOf(lines));
     }
 
     @Test
     void uncommentedExampleFileIsValid() throws Exception {
         String text = Files.readString(DEPLOY.resolve("onlink.yaml")).replaceAll("(?m)^#(?=[a-z])", "");
         assertThat(new Reading(directory).file(text).listing())
-                .contains("node-ip: 172.16.165.33  # onlink.yaml line 11")
                 .filteredOn(line -> line.endsWith("default"))
                 .containsExactly("config: onlink.yaml  # default");
     }

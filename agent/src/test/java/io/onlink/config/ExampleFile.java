@@ -1,32 +1,40 @@
 package io.onlink.config;
 
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Generates {@code deploy/onlink.yaml}: the settings that a new host needs, then all others with their defaults. */
 final class ExampleFile {
     private static final int WIDTH = 110;
 
-    private static final Set<Setting> FIRST = EnumSet.of(Setting.SUBNET, Setting.SEED, Setting.NODE_IP);
-
     private ExampleFile() {}
 
     static String text() {
         String start = """
-                # Settings of the Onlink agent, read from /etc/onlink/onlink.yaml. Set these three; the rest has defaults.
-                # To check the file: onlink config
+                # Settings of the Onlink agent, read from /etc/onlink/onlink.yaml. To check the file: onlink config
+                # Fill in the seeds, and give every host this file and the same /etc/onlink/key. Hosts can start in any order.
 
-                # The network behind this host. All other hosts route it here. Each host needs its own, without overlaps.
-                subnet: 10.42.1.0/24
+                # Two or three hosts that stay, by IPv4 address or DNS name. The seeds themselves get the same list.
+                seed: [seed1.example.net, seed2.example.net]
 
-                # A host that is in the mesh already: its IPv4 address or DNS name. On the first host, remove this line.
-                seed: seed.example.net
+                # The addresses of the mesh. No other network of your hosts may use them. Each host chooses a free /24.
+                overlay-cidr: 10.50.0.0/16
+                overlay-unreachable: true
+                subnet: auto
 
-                # On the first host only, which has no seed: its own address, at which other hosts reach it.
-                #node-ip: 172.16.165.33
+                # A bridge for containers, which can also reach networks outside the mesh.
+                bridge: mybr0
+                masquerade: true
+                forward-rules: true
+
+                # Where a network drops tunnel packets, hosts use WireGuard or a third host.
+                wireguard: auto
+                relay: auto
+
+                # 'onlink key rotate' and 'onlink remove' may change the mesh key.
+                # Set this to false if Ansible or another tool writes the key file: it would give new hosts a retired key.
+                accept-keys: true
 
 
                 # All other settings, with their defaults. 'onlink agent --help' says how to choose a value.
@@ -34,7 +42,8 @@ final class ExampleFile {
                 """;
         return start
                 + Arrays.stream(Setting.values())
-                        .filter(setting -> setting.inFile() && !FIRST.contains(setting))
+                        .filter(setting ->
+                                setting.inFile() && setting != Setting.SEED && !Recommended.VALUES.containsKey(setting))
                         .map(ExampleFile::entry)
                         .collect(Collectors.joining());
     }
