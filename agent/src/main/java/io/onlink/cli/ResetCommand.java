@@ -6,6 +6,7 @@ import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
+import io.onlink.state.FactsFile;
 import io.onlink.state.NodeKeyFile;
 import io.onlink.state.StoredKeys;
 import java.io.IOException;
@@ -31,6 +32,8 @@ final class ResetCommand {
             "removed",
             StoredKeys.FILE,
             NodeKeyFile.FILE,
+            NodeKeyFile.NEXT,
+            FactsFile.FILE,
             "generation",
             "seniority",
             "seniority6",

@@ -40,6 +40,7 @@ import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Metric;
+import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.KernelException;
 import io.onlink.route.Reconciler;
@@ -127,7 +128,7 @@ public final class Daemon implements ControlApi.Agent {
     private record Prepared(Node node, Platform.Routing routing, TrafficMetrics traffic) {}
 
     /** A node in the mesh. */
-    private record Joined(Agent agent, Membership membership, PeerCacheFile peerCache, RejoinFile rejoinFile) {}
+    private record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
 
     public Daemon(Config config, Version version, Platform platform, boolean renumber) {
         this.given = config;
@@ -268,7 +269,9 @@ public final class Daemon implements ControlApi.Agent {
         Platform.Routing routing = platform.addSubsystems(startup, shared);
         Node node = startup.node(version.version(), subnets, traffic.watching(startup.kernel()), routing);
         startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
-        node.observe(startup.kernel().dump());
+        Dump dump = startup.kernel().dump();
+        node.observe(dump);
+        startup.host().rememberCard(startup.memory().facts(), dump, startup.links());
         if (node.self().grant().namesKey() && !AdvertisementCodec.hasRoomForSignature(node.self())) {
             throw StartupException.config(
                     "grant: it names a node key, but with so many subnets this host's claim has no room for a signature; sign one with fewer prefixes, or without --node-key");
@@ -320,7 +323,7 @@ public final class Daemon implements ControlApi.Agent {
                     watchdog.passed(LoopWatchdog.ROUTES);
                 });
         startup.autoSubnet().ifPresent(auto -> context.subnetAdvice("run 'onlink renumber' to choose another one"));
-        Joined mesh = new Joined(host.node.agent(context), driver, peerCache, rejoinFile);
+        Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
         Advertisement self = host.node.self();
         metrics.node(given.nodeName(), nodeIp, self.subnets());
         metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts()));
@@ -339,6 +342,7 @@ public final class Daemon implements ControlApi.Agent {
         });
 
         start(startup, sockets, driver);
+        startup.memory().started(nodeIp, startup.nodeKey().key());
         LOG.info(
                 "node {} at {} advertises {} (onlink {}, protocol 114, {} seeds)",
                 self.name(),
@@ -403,8 +407,7 @@ public final class Daemon implements ControlApi.Agent {
     private int leave(Startup startup, Prepared host, Joined mesh) {
         // No new workload may get an address of the subnet.
         subsystems.find(Workloads.class).ifPresent(workloads -> workloads.leave(false));
-        // The next run may join another mesh.
-        mesh.rejoinFile.forget();
+        startup.memory().leave(startup.keys().keyring());
         mesh.peerCache.keep(List.of());
         startup.state().surrender();
         mesh.membership.leave();

@@ -74,6 +74,7 @@ public record Startup(
         NodeKeyPair nodeKey,
         Exclusions exclusions,
         GrantFiles grants,
+        HostMemory memory,
         NodeStateFile state,
         Optional<AutoSubnet> autoSubnet,
         Encryption.Support encryption,
@@ -94,7 +95,9 @@ public record Startup(
         ListFile<String> fingerprints = resources.add(ListFile.fingerprints(config.stateDir()));
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
         KeyReloader keys = shared.subsystems().add(keys(config, proofs, shared));
-        Ipv4 nodeIp = host.nodeIp();
+        HostMemory memory = new HostMemory(config, disk, HostMemory.MACHINE_ID);
+        memory.returnWith(keys.keyring());
+        Ipv4 nodeIp = host.nodeIp(memory.seeds());
         NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(config.stateDir(), config.nodeName(), disk);
         GrantFiles grants = GrantFiles.read(config, nodeIp, nodeKey.key());
         ListFile<Removal> removals = resources.add(ListFile.removed(config.stateDir()));
@@ -118,7 +121,8 @@ public record Startup(
             Optional<Grant> grant = grants.authority()
                     .flatMap(signer ->
                             Optional.ofNullable(signer.verify(grants.grant()).grant()));
-            auto = shared.subsystems().add(new AutoSubnet(config, grant, state.subnets(), linux));
+            auto = shared.subsystems()
+                    .add(new AutoSubnet(config, grant, state.subnets(memory.isSameMachine(nodeIp)), linux));
         }
         TunnelSettings links = host.links(nodeIp, auto == null ? config.subnets() : auto.subnets(auto.first()));
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
@@ -137,6 +141,7 @@ public record Startup(
                 nodeKey,
                 exclusions,
                 grants,
+                memory,
                 state,
                 Optional.ofNullable(auto),
                 encryption,
@@ -189,6 +194,7 @@ public record Startup(
                 nodeKey,
                 exclusions,
                 grants,
+                memory,
                 state,
                 autoSubnet,
                 encryption,
@@ -211,7 +217,7 @@ public record Startup(
                 new NodeName(config.nodeName()),
                 config.bind().orElse(links.nodeIp()),
                 config.gossipPort(),
-                config.seeds(),
+                memory.seeds(),
                 keys.keyring(),
                 links,
                 subnets,

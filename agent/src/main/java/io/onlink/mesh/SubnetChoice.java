@@ -120,7 +120,7 @@ public final class SubnetChoice {
         List<Advertisement> others = new ArrayList<>();
         nameUsedBy = Optional.empty();
         for (Advertisement member : mesh.alive()) {
-            if (options.rules().refuse(member).isPresent()) {
+            if (options.rules().refuse(member).isPresent() || isSelfUnderFormerName(member)) {
                 continue;
             }
             if (!member.name().equals(name)) {
@@ -155,6 +155,12 @@ public final class SubnetChoice {
             since = best.equals(wanted) ? since : now;
             wanted = best;
         }
+    }
+
+    /** After a fast reboot, gossip may still have the run from before the host was renamed. */
+    private boolean isSelfUnderFormerName(Advertisement member) {
+        return member.nodeIp().equals(options.self().nodeIp())
+                && former.filter(member.subnets()::contains).isPresent();
     }
 
     private void remember(Prefix subnet) {

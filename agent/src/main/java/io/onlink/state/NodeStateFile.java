@@ -75,16 +75,21 @@ public final class NodeStateFile {
 
     /** The subnets of this node's last claim; empty if there was none, or if it has left the mesh. */
     public List<Prefix> subnets() {
+        return subnets(false);
+    }
+
+    /** The same. With {@code anyName}, the last claim counts also if it had another name. */
+    public List<Prefix> subnets(boolean anyName) {
         String rank = rank();
         return Stream.of("seniority", IPV6_FILE)
-                .flatMap(file -> subnets(file, rank).stream())
+                .flatMap(file -> subnets(file, rank, anyName).stream())
                 .toList();
     }
 
     /** A file with another rank is left from an earlier claim. */
-    private List<Prefix> subnets(String file, String rank) {
+    private List<Prefix> subnets(String file, String rank, boolean anyName) {
         String[] words = read(file).split(" ", -1);
-        if (words.length != 3 || !words[0].equals(rank) || !words[2].equals(node)) {
+        if (words.length != 3 || !words[0].equals(rank) || !(anyName || words[2].equals(node))) {
             return List.of();
         }
         try {

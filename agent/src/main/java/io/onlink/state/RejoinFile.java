@@ -16,30 +16,19 @@ import java.util.List;
  * <p>{@link ChecksummedFormat}; for each address the IP (4 bytes) and the port (2 bytes), in network order.
  */
 public final class RejoinFile extends AsyncFile<Contact> implements RejoinStore {
+    public static final String FILE = "places";
+
     private static final String FORMAT = "onlink places 1";
     private static final int LENGTH = Integer.BYTES + Short.BYTES;
     private static final int MAX_BYTES = ChecksummedFormat.overhead(FORMAT) + Swim.MAX_REJOIN_TARGETS * LENGTH;
 
-    private volatile boolean left;
-
     /** The file in this state directory; it need not exist yet. */
     public RejoinFile(Path directory) {
         super(
-                directory.resolve("places"),
+                directory.resolve(FILE),
                 RETRY,
                 RejoinFile::encode,
                 "after a restart, this agent would not try to rejoin lost members");
-    }
-
-    /** This node leaves the mesh: clears the file, and ignores later changes. */
-    public void forget() {
-        left = true;
-        super.keep(List.of());
-    }
-
-    @Override
-    public void keep(List<Contact> addresses) {
-        super.keep(left ? List.of() : addresses);
     }
 
     @Override
@@ -47,7 +36,8 @@ public final class RejoinFile extends AsyncFile<Contact> implements RejoinStore 
         return read(file);
     }
 
-    static List<Contact> read(Path file) {
+    /** Empty if there is no usable file. */
+    public static List<Contact> read(Path file) {
         return read(file, MAX_BYTES, RejoinFile::decode, "members lost before this start are not contacted");
     }
 

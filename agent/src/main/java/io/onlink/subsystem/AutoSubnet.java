@@ -26,9 +26,13 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@code subnet: auto}: which subnets this host may choose, and which one it has already. */
 public final class AutoSubnet implements Subsystem {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoSubnet.class);
+
     private final Config config;
     private final LinuxKernel linux;
     private final SubnetPool pool;
@@ -135,6 +139,9 @@ public final class AutoSubnet implements Subsystem {
 
     /** This host has these subnets from now on. */
     public void settle(List<Prefix> subnets) {
+        former.filter(subnet -> !subnets.contains(subnet))
+                .ifPresent(subnet -> LOG.warn(
+                        "the former subnet of this host, {}, is not free; its workloads need new addresses", subnet));
         chosen = subnets;
     }
 

@@ -166,4 +166,11 @@ class SubnetChoiceTest {
         choice.waitLonger(nanos(30), nanos(35));
         assertThat(settlesIn(35)).isEqualTo(1);
     }
+
+    @Test
+    void renamedHostIgnoresItsFormerRun() {
+        choice = choice(Optional.of(Prefix.parse("10.42.3.0/24")));
+        assertThat(hear(0, Claims.one("old 172.16.0.13 10.42.3.0/24"))).isEqualTo("10.42.3.0/24");
+        assertThat(hear(1, Claims.one("old 172.16.0.14 10.42.3.0/24"))).isEqualTo("10.42.1.0/24");
+    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.mesh.key.NodeKey;
 import io.onlink.mesh.key.NodeKeyPair;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -89,5 +90,25 @@ class StoredKeysTest {
         assertThatThrownBy(() -> StoredKeys.read(directory)).isInstanceOf(IOException.class);
         assertThat(NodeKeyFile.readOrCreate(directory, "a", Runnable::run)).isNotNull();
         assertThat(directory.resolve("node-key")).hasContent("damaged");
+    }
+
+    @Test
+    void failedStartUnderAnotherNameKeepsTheNodeKey() throws IOException {
+        NodeKey own = nodeKey("a");
+        NodeKey other = nodeKey("b");
+        assertThat(nodeKey("b")).as("a grant can be signed for it").isEqualTo(other);
+        assertThat(nodeKey("a")).isEqualTo(own);
+        NodeKeyFile.settle(directory, "a", own);
+        assertThat(nodeKey("a")).isEqualTo(own);
+
+        NodeKeyFile.settle(directory, "b", other);
+        assertThat(NodeKeyFile.read(directory, "b").map(NodeKeyPair::key)).contains(other);
+        assertThat(directory.toFile().list())
+                .as("a clone keeps no key of its original")
+                .containsExactly("node-key");
+    }
+
+    private NodeKey nodeKey(String name) {
+        return NodeKeyFile.readOrCreate(directory, name, Runnable::run).key();
     }
 }

@@ -3,7 +3,9 @@ package io.onlink.host.preflight;
 import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.config.IoErrors;
+import io.onlink.config.Seed;
 import io.onlink.config.StartupException;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.host.NetworkdFiles;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Family;
@@ -31,7 +33,9 @@ import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.carrier.Selection;
 import io.onlink.state.AtomicFiles;
+import io.onlink.state.FactsFile;
 import io.onlink.state.PeerCacheFile;
+import io.onlink.state.RejoinFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.AccessDeniedException;
@@ -43,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +61,8 @@ public final class HostSetup {
 
     /** An address for documentation (RFC 5737). The kernel is asked for the route to it, which is the default route. */
     public static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.1");
+
+    private static final int MAX_CARDS = 8;
 
     private final Config config;
     private final Kernel kernel;
@@ -74,6 +81,9 @@ public final class HostSetup {
     /** Whether the kernel refuses the tunnel as long as that link exists. */
     private boolean excluded;
 
+    /** The links that have had the node IP, in this run or an earlier one. */
+    private List<String> cards = List.of();
+
     public HostSetup(Config config, Kernel kernel, LinuxKernel linux, OriginalState before) {
         this.config = config;
         this.kernel = kernel;
@@ -82,8 +92,8 @@ public final class HostSetup {
     }
 
     /** The node IP that is set, or the one that fits the seeds. */
-    public Ipv4 nodeIp() throws StartupException, KernelException {
-        return config.nodeIp().isPresent() ? config.nodeIp().get() : detectNodeIp();
+    public Ipv4 nodeIp(List<Seed> seeds) throws StartupException, KernelException {
+        return config.nodeIp().isPresent() ? config.nodeIp().get() : detectNodeIp(seeds);
     }
 
     /** The host whose route gave the node IP; empty if the node IP is set. */
@@ -243,6 +253,10 @@ public final class HostSetup {
     /** Creates the directory of the control socket. */
     public static void prepareRunDir(Path directory) throws StartupException {
         try {
+            if (Files.isSymbolicLink(directory) && Files.notExists(directory)) {
+                // systemd leaves this link behind when the service stops.
+                Files.delete(directory);
+            }
             AtomicFiles.makeDirectory(directory);
         } catch (AccessDeniedException e) {
             throw noPermission(directory);
@@ -326,18 +340,37 @@ public final class HostSetup {
         }
     }
 
+    /** Stores which link has the node IP, so that a later run can return to it. */
+    public void rememberCard(FactsFile facts, Dump dump, TunnelSettings links) {
+        cards = Stream.concat(
+                        LinkPlan.underlay(dump, links).map(Link::name).stream(),
+                        facts.get(FactsFile.Fact.CARD).stream())
+                .distinct()
+                .limit(MAX_CARDS)
+                .toList();
+        facts.keep(FactsFile.Fact.CARD, cards);
+    }
+
     /**
      * The node IP that would be detected now, if it differs from the current one; empty if the node IP is set.
      *
      * <p>Before another host has answered, the current address may be wrong although it exists: the right one may have been
-     * missing at the start.
+     * missing at the start. After that, a node IP that exists gives way only to the address of a link that has had it before.
      */
     public Optional<Ipv4> otherNodeIp(Dump dump, TunnelSettings links, boolean heard) throws KernelException {
         Ipv4 target = detectedBy;
-        if (target == null || (heard && LinkPlan.underlay(dump, links).isPresent())) {
+        Optional<Link> card = LinkPlan.underlay(dump, links).filter(any -> heard);
+        List<Ipv4> onFormerCards = cards.stream()
+                .flatMap(name -> dump.link(name).stream())
+                .filter(link -> !card.equals(Optional.of(link)))
+                .flatMap(link -> link.addresses().stream())
+                .map(Link.Address::local)
+                .toList();
+        if (target == null || (card.isPresent() && onFormerCards.isEmpty())) {
             return Optional.empty();
         }
-        return sourceFor(target, dump, linux).filter(now -> !now.equals(links.nodeIp()));
+        return sourceFor(target, dump, linux)
+                .filter(now -> !now.equals(links.nodeIp()) && (card.isEmpty() || onFormerCards.contains(now)));
     }
 
     /** The address that this host has for good and from which it sends to another host. */
@@ -346,9 +379,8 @@ public final class HostSetup {
     }
 
     /** Uses the source address of the route to the first seed that resolves, or else of those to peers of the previous run. */
-    private Ipv4 detectNodeIp() throws StartupException, KernelException {
-        Optional<SeedLookup.Found> found =
-                new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(config.seeds());
+    private Ipv4 detectNodeIp(List<Seed> seeds) throws StartupException, KernelException {
+        Optional<SeedLookup.Found> found = new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(seeds);
         if (found.isEmpty()) {
             return nodeIpByPreviousPeers();
         }
@@ -374,6 +406,12 @@ public final class HostSetup {
         Dump dump = kernel.dump();
         for (Advertisement peer : PeerCacheFile.read(config.stateDir())) {
             sourceFor(peer.nodeIp(), dump, linux).ifPresent(source -> sources.put(peer.nodeIp(), source));
+        }
+        if (sources.isEmpty()) {
+            // After a leave, only the addresses of the members are left.
+            for (Contact member : RejoinFile.read(config.stateDir().resolve(RejoinFile.FILE))) {
+                sourceFor(member.ip(), dump, linux).ifPresent(source -> sources.put(member.ip(), source));
+            }
         }
         if (config.seeds().isEmpty()) {
             return firstNodeIp(mostFrequent(sources).map(Map.Entry::getKey).orElse(ELSEWHERE), dump);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.StartupException;
 import io.onlink.host.restore.OriginalState;
@@ -23,6 +24,8 @@ import io.onlink.route.Links;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Table;
 import io.onlink.route.TunnelSettings;
+import io.onlink.state.FactsFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -281,5 +284,38 @@ class HostSetupTest {
                                 + " it has the address 10.42.77.0/32, which does not belong to Onlink and would be deleted with"
                                 + " it; to keep both, set tunnel to onl0; otherwise delete that address");
         assertThat(kernel.written()).isEmpty();
+    }
+
+    @Test
+    void linkOfAStoppedServiceIsReplaced() throws Exception {
+        Path link = Files.createSymbolicLink(directory.resolve("onlink"), Path.of("private/onlink"));
+        HostSetup.prepareRunDir(link);
+        assertThat(link).isDirectory();
+    }
+
+    @Test
+    @Tag("netns")
+    void nodeIpReturnsOnlyToAFormerCard() throws Exception {
+        Namespace.inside(() -> {
+            Namespace.run("ip link add eth0 up type veth peer name mgmt");
+            Namespace.run("ip link set mgmt up");
+            Namespace.run("ip address add 172.31.2.3/24 dev eth0");
+            Namespace.run("ip address add 192.168.9.2/24 dev mgmt");
+            Namespace.run("ip route add default via 192.168.9.1 metric 500");
+            Config config = new ConfigReader()
+                    .read(List.of("--subnet=10.42.1.0/24", "--seed=172.31.1.2", "--config=/dev/null"), Map.of());
+            FactsFile facts = new FactsFile(directory, Runnable::run);
+            try (LinuxKernel linux = LinuxKernel.open("tunl0")) {
+                HostSetup host = new HostSetup(config, linux, linux, OriginalState.in(directory));
+                TunnelSettings links = host.links(host.nodeIp(config.seeds()), config.subnets());
+                host.rememberCard(facts, linux.dump(), links);
+                Namespace.run("ip route add default via 172.31.2.1");
+                assertThat(host.otherNodeIp(linux.dump(), links, true)).isEmpty();
+
+                host.rememberCard(facts, linux.dump(), host.links(Ipv4.parse("172.31.2.3"), config.subnets()));
+                host.rememberCard(new FactsFile(directory, Runnable::run), linux.dump(), links);
+                assertThat(host.otherNodeIp(linux.dump(), links, true)).contains(Ipv4.parse("172.31.2.3"));
+            }
+        });
     }
 }

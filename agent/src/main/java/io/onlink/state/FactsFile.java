@@ -1,0 +1,129 @@
+package io.onlink.state;
+
+import io.onlink.config.IoErrors;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.key.Sha256;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code facts}: what this host has found out about itself. Each line has the name of a fact and one value.
+ *
+ * <p>The agent and {@code onlink join} both write it, so each write reads the file again and replaces one fact.
+ */
+public final class FactsFile {
+    public static final String FILE = "facts";
+
+    private static final int MAX_BYTES = 64 * 1024;
+    private static final Logger LOG = LoggerFactory.getLogger(FactsFile.class);
+
+    /** The names are part of the format. */
+    public enum Fact {
+        /** A hash of machine id and node IP, as of the last claim to a subnet. */
+        MACHINE,
+        /** The links that have had the node IP. */
+        CARD,
+        /** A node IP, and the public address that belongs to it. */
+        PUBLIC_IP,
+        /** The seeds of an invitation, until a member has answered. */
+        SEED,
+        /** A hash of seeds and mesh key, from {@code onlink leave} until the next start. */
+        LEFT,
+        /** Why the last run reached no member, for people. */
+        ALONE
+    }
+
+    private final Path file;
+    private final Executor disk;
+    private volatile List<String> lines;
+
+    /** Reads the file, if this user may. {@code disk} runs the writes of {@link #keep}. */
+    public FactsFile(Path directory, Executor disk) {
+        this.file = directory.resolve(FILE);
+        this.disk = disk;
+        this.lines = read();
+    }
+
+    private List<String> read() {
+        return !Files.isReadable(file)
+                ? List.of()
+                : AsyncFile.read(
+                        file,
+                        MAX_BYTES,
+                        bytes -> ListFile.decode(FILE, bytes, line -> line),
+                        "this host finds out its addresses again");
+    }
+
+    /** Any thread. */
+    public List<String> get(Fact fact) {
+        return get(fact, text -> text);
+    }
+
+    /** No values if the parser throws an {@link IllegalArgumentException}. */
+    public <T> List<T> get(Fact fact, Function<String, T> parser) {
+        String start = fact + " ";
+        try {
+            return lines.stream()
+                    .filter(line -> line.startsWith(start))
+                    .map(line ->
+                            parser.apply(URLDecoder.decode(line.substring(start.length()), StandardCharsets.UTF_8)))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+
+    /** Replaces a fact if it has changed. A failure is only logged. Any thread. */
+    public synchronized void keep(Fact fact, List<?> values) {
+        if (get(fact).equals(values.stream().map(Object::toString).toList())) {
+            return;
+        }
+        lines = with(lines, fact, values);
+        disk.execute(() -> {
+            try {
+                write(fact, values);
+            } catch (IOException e) {
+                LOG.warn("cannot write {}: {}", file, IoErrors.text(e));
+            }
+        });
+    }
+
+    /** Replaces a fact in the file, and returns when it is on the disk. */
+    public void write(Fact fact, List<?> values) throws IOException {
+        AtomicFiles.replace(file, ByteBuffer.wrap(ListFile.encode(FILE, with(read(), fact, values))));
+    }
+
+    private static List<String> with(List<String> lines, Fact fact, List<?> values) {
+        return Stream.concat(
+                        lines.stream().filter(line -> !line.startsWith(fact + " ")),
+                        values.stream()
+                                .map(value -> fact + " " + URLEncoder.encode(value.toString(), StandardCharsets.UTF_8)))
+                .toList();
+    }
+
+    /** The stored public address. A clone has another node IP, and so does not get that of its original. */
+    public Optional<Ipv4> publicIp(Ipv4 nodeIp) {
+        List<Ipv4> pair = get(Fact.PUBLIC_IP, Ipv4::parse);
+        return pair.size() == 2 && pair.get(0).equals(nodeIp)
+                ? Optional.of(pair.get(1)).filter(Ipv4::isUnicast)
+                : Optional.empty();
+    }
+
+    /** For a fact that is only compared: 32 hexadecimal digits. */
+    public static String hash(String text) {
+        return HexFormat.of().formatHex(Sha256.of(("onlink fact\n" + text).getBytes(StandardCharsets.UTF_8)), 0, 16);
+    }
+}
