@@ -8,6 +8,7 @@ import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.http.Endpoint;
 import io.onlink.http.HttpServer;
 import io.onlink.http.Response;
+import io.onlink.inet.Ipv4;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.AgentMetrics;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -116,7 +118,7 @@ public final class ControlApi implements AutoCloseable {
                                         .filter(PeerStatus::isEncrypted)
                                         .map(one -> one.peer().name() + "\n")
                                         .collect(Collectors.joining()))),
-                page("/v1/mesh", status -> Response.lines(200, MeshPage.text(config, status))),
+                page("/v1/mesh", status -> Response.lines(200, MeshPage.text(config, status, publicIps()))),
                 page("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
                 page("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
                 new Endpoint("GET", "/v1/history", false, () -> Response.lines(200, history.text())),
@@ -207,6 +209,14 @@ public final class ControlApi implements AutoCloseable {
                 .map(page -> page.connect(runtime.get()))
                 .orElse(Response.text(
                         503, "this host has no subnet yet; 'onlink status' shows what the agent waits for"));
+    }
+
+    private Map<Ipv4, Ipv4> publicIps() {
+        return subsystems
+                .find(Roster.class)
+                .map(Roster::publicIps)
+                .or(() -> config.publicIp().map(address -> Map.of(agent.self().nodeIp(), address)))
+                .orElse(Map.of());
     }
 
     /** A line with {@link Roster#witnesses}, then the state directory. */

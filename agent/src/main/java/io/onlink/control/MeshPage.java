@@ -5,13 +5,16 @@ import io.onlink.config.Config.Effective;
 import io.onlink.config.Seed;
 import io.onlink.config.Setting;
 import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.PeerStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,27 +50,14 @@ public final class MeshPage {
 
     private MeshPage() {}
 
-    /** Without the contents of the files: the command reads them. */
-    public static String text(Config config, NodeStatus status) {
+    /**
+     * Without the contents of the files: the command reads them.
+     *
+     * @param publicIps by node IP, for this host and the others in its private network
+     */
+    public static String text(Config config, NodeStatus status, Map<Ipv4, Ipv4> publicIps) {
         List<String> lines = new ArrayList<>();
-        String port = config.gossipPort() == Seed.DEFAULT_PORT ? "" : ":" + config.gossipPort();
-        // A host inside a LAN of the mesh reaches only its gateways at first.
-        Stream<Ipv4> live = status.peers().stream()
-                .filter(peer -> peer.lost().isEmpty())
-                .map(PeerStatus::peer)
-                .sorted(Comparator.comparing(peer -> peer.lanRoutes().isEmpty()))
-                .map(Peer::nodeIp);
-        Stream<String> members = Stream.of(
-                        config.publicIp().stream(), Stream.of(status.self().nodeIp()), live)
-                .flatMap(addresses -> addresses)
-                .limit(MAX_SEEDS)
-                .map(address -> address + port);
-        // Names and long-lived seeds outlast these members.
-        Stream<String> named = config.seeds().stream()
-                .filter(seed -> !seed.host().equals("localhost") && !seed.host().startsWith("127."))
-                .map(seed -> seed.port() == Seed.DEFAULT_PORT ? seed.host() : seed.toString())
-                .limit(MAX_NAMED_SEEDS);
-        Stream.concat(members, named).distinct().forEach(seed -> add(lines, Setting.SEED, seed));
+        seeds(config, status, publicIps).forEach(seed -> add(lines, Setting.SEED, seed));
         for (Effective line : config.effective()) {
             // Subnets of one size, but not one subnet.
             boolean shared = SHARED.contains(line.setting())
@@ -88,6 +78,35 @@ public final class MeshPage {
         }
         config.authority().ifPresent(file -> add(lines, Setting.AUTHORITY, file));
         return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    /** Live, lasting hosts, this one first; then the DNS names among its seeds, which outlast those hosts. */
+    private static Stream<String> seeds(Config config, NodeStatus status, Map<Ipv4, Ipv4> publicIps) {
+        Map<Ipv4, Seed> configured = new HashMap<>();
+        config.seeds().forEach(seed -> seed.address().ifPresent(address -> configured.put(address, seed)));
+        // A host inside a LAN of the mesh reaches only its gateways at first.
+        List<Peer> live = status.peers().stream()
+                .filter(peer -> peer.lost().isEmpty())
+                .map(PeerStatus::peer)
+                .sorted(Comparator.comparing((Peer peer) -> peer.lanRoutes().isEmpty())
+                        .thenComparing(peer -> !configured.containsKey(peer.nodeIp())))
+                .toList();
+        List<Peer> lasting = live.stream()
+                .filter(peer -> !peer.features().contains(Feature.EPHEMERAL))
+                .toList();
+        boolean noneLasts = config.ephemeral() && lasting.isEmpty();
+        Stream<Seed> members = Stream.concat(
+                        Stream.of(status.self().nodeIp()).filter(own -> noneLasts || !config.ephemeral()),
+                        (noneLasts ? live : lasting).stream().map(Peer::nodeIp))
+                .limit(MAX_SEEDS)
+                .flatMap(address -> Stream.of(publicIps.getOrDefault(address, address), address))
+                .map(address -> configured.getOrDefault(address, new Seed(address.toString(), config.gossipPort())));
+        Stream<Seed> named = config.seeds().stream()
+                .filter(seed -> seed.address().isEmpty() && !seed.host().equals("localhost"))
+                .limit(MAX_NAMED_SEEDS);
+        return Stream.concat(members, named)
+                .distinct()
+                .map(seed -> seed.port() == Seed.DEFAULT_PORT ? seed.host() : seed.toString());
     }
 
     private static void add(List<String> lines, Setting setting, Object value) {

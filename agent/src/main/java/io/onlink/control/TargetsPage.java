@@ -3,6 +3,7 @@ package io.onlink.control;
 import io.onlink.config.Listen;
 import io.onlink.http.Json;
 import io.onlink.http.Response;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.status.Member;
 import io.onlink.status.Problem;
@@ -44,6 +45,10 @@ final class TargetsPage {
             return Response.text(409, "this host serves no metrics at its node IP; on every host, " + fix);
         }
         StringBuilder text = new StringBuilder("http://" + self.nodeIp() + ":" + self.httpPort() + "/targets\n");
+        if (self.features().contains(Feature.EPHEMERAL)) {
+            text.append(
+                    "this host is short-lived, and Prometheus finds no new hosts after its end; run this command on a lasting host\n");
+        }
         named(members, 0)
                 .ifPresent(names -> text.append("Prometheus will not find " + names + "; there, " + fix + "\n"));
         named(members, -1)

@@ -16,15 +16,12 @@ import io.onlink.mesh.Identity;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -55,20 +52,14 @@ public final class GossipDriver implements Membership {
     /** Multiplies {@link #REST} while no other member is heard. */
     private static final int REST_ALONE = 20;
 
-    /** Most addresses of the previous run that are tried besides the seeds. */
-    static final int MAX_REJOIN = 50;
-
-    /** In a large mesh they are fewer, because each answers with all members. This limits the sum. */
-    static final int MAX_REJOIN_RECORDS = 10_000;
-
-    /** How long the only seed tries them before it starts a mesh of its own, in seconds. */
+    /** How long the only seed tries the members of the previous run before it starts a mesh of its own, in seconds. */
     static final int REJOIN_SECONDS = 30;
 
     private static final Logger LOG = LoggerFactory.getLogger(GossipDriver.class);
 
     private final GossipIo io;
     private final Listener listener;
-    private final RejoinStore rejoinStore;
+    private final RejoinPlaces rejoinPlaces;
     private final GossipSettings settings;
     private final RandomGenerator random;
     private final Seeds seeds;
@@ -122,13 +113,14 @@ public final class GossipDriver implements Membership {
         Contact self = settings.advertised();
         this.io = io;
         this.listener = listener;
-        this.rejoinStore = rejoinStore;
+
         this.random = random;
         this.settings = settings;
         this.seeds = new Seeds(settings.seeds(), settings.endpoint(), self.ip(), InetAddress::getAllByName);
         Bytes token = settings.keys().map(RunKeys::leaveToken).orElseGet(() -> RunKeys.newToken(random));
         this.advertised = settings.self();
         this.swim = new Swim(io.now(), self, signed(advertised), token, random);
+        this.rejoinPlaces = new RejoinPlaces(swim, rejoinStore);
         this.confirmations = new Confirmations(io, settings.site(), random, listener::confirmed);
         this.near = new PrivateAddresses(settings.site());
         this.hosts = new ReachabilityCache(io, swim::responseTimeout);
@@ -227,18 +219,8 @@ public final class GossipDriver implements Membership {
     private void join() {
         io.expect(this::expects);
         settings.remembered().forEach(near::learn);
-        List<Contact> known = new ArrayList<>(rejoinStore.last());
-        if (known.isEmpty()) {
-            settings.remembered().forEach(peer -> known.add(new Contact(peer.publicIp(), peer.gossipPort(), 0)));
-        }
-        known.removeIf(place -> place.anyBoot().equals(settings.advertised().anyBoot()));
-        List<Contact> some = new ArrayList<>(known);
-        Collections.shuffle(some, new Random(random.nextLong()));
-        int members = Math.max(1, Math.max(known.size(), settings.remembered().size()));
-        int most = Math.min(MAX_REJOIN, Math.max(1, MAX_REJOIN_RECORDS / members));
-        rejoin = List.copyOf(some.subList(0, Math.min(most, some.size())));
+        step(now -> rejoin = rejoinPlaces.restore(settings.remembered(), now, random));
         rejoining = !rejoin.isEmpty();
-        step(now -> swim.addRejoinTargets(now, known));
         contactSeeds();
         resolveSeeds();
         report();
@@ -362,6 +344,11 @@ public final class GossipDriver implements Membership {
     private void changed(ClusterMembershipEvent event) {
         if (event.type() == ClusterMembershipEvent.Type.MEMBER_ADDED) {
             hosts.forgetAll();
+        } else if (event.type() == ClusterMembershipEvent.Type.MEMBER_REMOVED
+                && event.subject() instanceof GossipMember member
+                && member.advertisement != null
+                && member.advertisement.isEphemeral()) {
+            rejoinPlaces.lostEphemeral(member.held.contact());
         } else if (event.type() == ClusterMembershipEvent.Type.REACHABILITY_CHANGED
                 && event.subject() instanceof GossipMember member
                 && member.advertisement != null) {
@@ -374,7 +361,7 @@ public final class GossipDriver implements Membership {
     }
 
     private void report() {
-        rejoinStore.keep(swim.rejoinTargets());
+        rejoinPlaces.keep(hosts.hearsNobody() || swim.members().isEmpty());
         expected = null;
         if (swim.complete() && !rejoin.isEmpty()) {
             rejoin = List.of();

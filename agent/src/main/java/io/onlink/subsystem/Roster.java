@@ -2,6 +2,7 @@ package io.onlink.subsystem;
 
 import io.onlink.agent.PassReport;
 import io.onlink.agent.Status;
+import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.DeadHost;
 import io.onlink.mesh.Departure;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Knows all hosts of the mesh, also those without routes and those that have died lately. */
@@ -132,12 +134,13 @@ public final class Roster implements Subsystem {
         Known now = known;
         List<Advertisement> all = Stream.concat(Stream.of(claim), now.news.known().stream())
                 .filter(node -> node.key().isPresent() && !now.status.lost().containsKey(node.name()))
+                .sorted(Comparator.comparing(Advertisement::isEphemeral))
                 .toList();
         // Those without NAT go first: a NAT may not translate between two of its own hosts.
         List<String> outside = all.stream()
                 .filter(node -> !node.publicIp().isPrivate())
-                .sorted(Comparator.comparing(
-                        node -> node.attachment().site().nat().isPresent()))
+                .sorted(Comparator.comparing(Advertisement::isEphemeral)
+                        .thenComparing(node -> node.attachment().site().nat().isPresent()))
                 .map(node -> node.publicIp() + ":" + node.gossipPort())
                 .limit(MAX_ASKED)
                 .toList();
@@ -151,6 +154,13 @@ public final class Roster implements Subsystem {
         return outside.isEmpty()
                 ? List.of()
                 : Stream.concat(outside.stream(), inside).distinct().toList();
+    }
+
+    /** The public addresses of this host and of the others in its private network, by node IP. Any thread. */
+    public Map<Ipv4, Ipv4> publicIps() {
+        return Stream.concat(Stream.of(claim), known.news.known().stream())
+                .filter(node -> !node.publicIp().equals(node.nodeIp()))
+                .collect(Collectors.toMap(Advertisement::nodeIp, Advertisement::publicIp, (first, second) -> first));
     }
 
     /** Whether this host knows the whole mesh. If so, {@link #members} has it from now on. Any thread. */

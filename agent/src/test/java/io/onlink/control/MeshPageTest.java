@@ -6,6 +6,7 @@ import io.onlink.agent.Status;
 import io.onlink.config.ConfigReader;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerState;
@@ -14,6 +15,7 @@ import io.onlink.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +45,16 @@ class MeshPageTest {
     @Test
     void namesOfSeedsOutlastTheMembers() throws Exception {
         assertThat(page(0, "--seed=mesh.example.net,172.16.0.1,localhost,172.16.0.9:6000"))
-                .startsWith("seed=172.16.0.1\nseed=mesh.example.net\nseed=172.16.0.9:6000\noverlay");
+                .startsWith("seed=172.16.0.1\nseed=mesh.example.net\noverlay");
+    }
+
+    /** h7 is short-lived, and h8 is in this host's private network. */
+    @Test
+    void onlyLastingHostsAreSeeds() throws Exception {
+        assertThat(page(9, "--ephemeral", "--seed=172.16.0.7,172.16.0.8"))
+                .startsWith("seed=203.0.113.8\nseed=172.16.0.8\nseed=172.16.0.3\n")
+                .doesNotContain("172.16.0.1\n", "172.16.0.7", "ephemeral");
+        assertThat(page(0, "--ephemeral")).as("no host lasts").startsWith("seed=172.16.0.1\n");
     }
 
     @Test
@@ -88,7 +99,9 @@ class MeshPageTest {
                 .mapToObj(i -> new Peer(
                         new NodeName("h" + i),
                         Ipv4.parse("172.16.0." + i),
-                        List.of(Prefix.parse("10.50." + i + ".0/24"))))
+                        List.of(Prefix.parse("10.50." + i + ".0/24")),
+                        0,
+                        i == 7 ? Set.of(Feature.EPHEMERAL) : Set.of()))
                 .toList();
         Status status = new Status(
                 true,
@@ -104,6 +117,9 @@ class MeshPageTest {
                 Map.of(new NodeName("h2"), PeerState.UNDERLAY));
         NodeStatus.Builder node = new NodeStatus.Builder(new NodeStatus.Self("a", SELF, List.of(), "", "off"), false);
         Statuses.loop(status, null).describe(node);
-        return MeshPage.text(new ConfigReader().read(flags, environment), node.build());
+        return MeshPage.text(
+                new ConfigReader().read(flags, environment),
+                node.build(),
+                Map.of(Ipv4.parse("172.16.0.8"), Ipv4.parse("203.0.113.8")));
     }
 }

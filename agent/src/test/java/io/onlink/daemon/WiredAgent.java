@@ -64,6 +64,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -215,7 +216,7 @@ final class WiredAgent implements AutoCloseable {
         assertThat(List.of(
                         StatusJson.status(status),
                         StatusJson.paths(status),
-                        MeshPage.text(config, status),
+                        MeshPage.text(config, status, Map.of()),
                         history.json(),
                         metrics.scrape("")))
                 .noneMatch(String::isEmpty);

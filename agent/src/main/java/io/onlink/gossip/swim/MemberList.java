@@ -230,11 +230,16 @@ final class MemberList {
         return lost;
     }
 
-    /** Addresses of present members, followed by those of lost ones: the last {@value #MAX_LOST}, each once. */
+    /**
+     * Addresses of present members, followed by those of the latest lost ones: at most {@value #MAX_LOST}, each once. Neither kind
+     * displaces the other from its half.
+     */
     List<Contact> rejoinTargets() {
-        List<Contact> all = new ArrayList<>(addresses.keySet());
-        all.addAll(lost.keySet());
-        return List.copyOf(all.subList(Math.max(0, all.size() - MAX_LOST), all.size()));
+        int ofLost = Math.min(lost.size(), MAX_LOST - Math.min(addresses.size(), MAX_LOST / 2));
+        return Stream.concat(
+                        addresses.keySet().stream().limit(MAX_LOST - ofLost),
+                        lost.keySet().stream().skip(lost.size() - ofLost))
+                .toList();
     }
 
     /** Equal on all nodes that know the same present members. */

@@ -158,6 +158,16 @@ public final class Swim {
         work(now);
     }
 
+    /** Whether a member was lost at this address, and none is there now. */
+    public boolean isRejoinTarget(Contact address) {
+        return membership.members.lost().containsKey(address);
+    }
+
+    /** Ends the attempts to reach a lost member at this address. */
+    public void dropRejoinTarget(Contact address) {
+        membership.members.lost().remove(address);
+    }
+
     /** What to give to {@link #addRejoinTargets} after a restart: addresses of present and of lost members, latest last. */
     public List<Contact> rejoinTargets() {
         Contact own = membership.self().contact().anyBoot();
