@@ -32,7 +32,8 @@ accept-keys: true
 # This host's IPv4 address on the underlay. Peers send their tunnel packets to it.
 #node-ip: auto
 
-# The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP.
+# The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP. With
+# auto, the agent asks other members for it.
 #public-ip: none
 
 # A name for this host's private network. Hosts with the same name ignore each other's public-ip. Up to 15

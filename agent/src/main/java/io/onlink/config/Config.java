@@ -16,6 +16,7 @@ import java.util.OptionalInt;
  *
  * @param nodeName 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}
  * @param nodeIp a unicast address; empty to detect it
+ * @param publicIp empty for none, and for {@link #autoPublicIp}
  * @param subnets 1 to {@value #MAX_PREFIXES}, inside the overlay, without overlaps, IPv4 first and otherwise in the
  *     order given; empty if the agent chooses them
  * @param autoSubnet prefix lengths of the subnets that the agent chooses; empty if the subnets are set
@@ -130,6 +131,11 @@ public record Config(
     /** The setting {@code http} if it has the form that fits all hosts, {@code node-ip:PORT}. */
     public Optional<Listen> sharedHttp() {
         return http.filter(listen -> listen.address().isEmpty());
+    }
+
+    /** Whether the agent finds its public address itself. */
+    public boolean autoPublicIp() {
+        return text(Setting.PUBLIC_IP).equals("auto");
     }
 
     /** The values of a setting as text, separated by commas. */

@@ -169,7 +169,9 @@ public final class ConfigReader {
         Config config = new Config(
                 values.one(Setting.NODE_NAME, ValueParser::nodeName, ""),
                 values.oneUnless("auto", Setting.NODE_IP, ValueParser::nodeIp),
-                values.oneUnless("none", Setting.PUBLIC_IP, ValueParser::nodeIp),
+                values.isOnly(Setting.PUBLIC_IP, "auto")
+                        ? Optional.empty()
+                        : values.oneUnless("none", Setting.PUBLIC_IP, ValueParser::nodeIp),
                 values.oneUnless("none", Setting.PRIVATE_NETWORK, ValueParser::networkName),
                 subnets.stream().map(Located::value).toList(),
                 auto

@@ -23,8 +23,8 @@ public enum Setting {
                     + " if that is not the address at which peers reach this host."),
     PUBLIC_IP(
             Form.one("ADDRESS", "", "none"),
-            "The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP.",
-            "'onlink join' finds it. Set it on a first host in a cloud, if hosts outside its private network are to join."),
+            "The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP. With auto, the agent asks other members for it.",
+            "auto, as 'onlink join' writes it. Give the address on a first host in a cloud, if hosts outside its private network are to join."),
     PRIVATE_NETWORK(
             Form.one("NAME", "", "none"),
             "A name for this host's private network. Hosts with the same name ignore each other's public-ip. Up to 15 characters of A-Z a-z 0-9 . _ -.",
@@ -93,8 +93,7 @@ public enum Setting {
             Form.one("FILE", "", "/etc/onlink/key"),
             "The file with the mesh's keys, one per line as 'onlink keygen' prints them. Gossip is encrypted with the"
                     + " first key and decrypted with any of them.",
-            "The same file on every node, owned by root, mode 600. To change the key, make one new key and append it"
-                    + " on every node; then move it to the first line on every node; then remove the old key."),
+            "The same file on every node, owned by root, mode 600. 'onlink key rotate' changes the key without writing this file, so run 'onlink key save' before you copy it."),
     INSECURE(
             Form.one("BOOLEAN", "", "false"),
             "Whether to run without a key file. Any host that reaches the gossip port can then change this host's"

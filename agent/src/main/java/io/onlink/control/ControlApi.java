@@ -18,6 +18,7 @@ import io.onlink.status.PeerStatus;
 import io.onlink.status.Problem;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.MeshKeys;
+import io.onlink.subsystem.PublicAddress;
 import io.onlink.subsystem.Roster;
 import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.WorkloadPage;
@@ -215,7 +216,10 @@ public final class ControlApi implements AutoCloseable {
         return subsystems
                 .find(Roster.class)
                 .map(Roster::publicIps)
-                .or(() -> config.publicIp().map(address -> Map.of(agent.self().nodeIp(), address)))
+                .or(() -> subsystems
+                        .find(PublicAddress.class)
+                        .flatMap(PublicAddress::advertised)
+                        .map(address -> Map.of(agent.self().nodeIp(), address)))
                 .orElse(Map.of());
     }
 

@@ -58,6 +58,7 @@ public final class Sessions {
 
     private Keyring keyring;
     private Cookies cookies;
+    private boolean hidesSender;
 
     /** Sequence number of the last packet sent. Tests increase it to simulate months of traffic. */
     long sequence;
@@ -75,6 +76,11 @@ public final class Sessions {
     public void keyring(Keyring replacement) {
         keyring = replacement;
         sessions.values().forEach(session -> session.retainKeys(replacement));
+    }
+
+    /** Whether a HELLO leaves out this agent's address. Only then is it answered through a NAT that this agent does not know of yet. */
+    public void hideSender(boolean hide) {
+        hidesSender = hide;
     }
 
     /** Whether there has been a session with an agent at this address. Allocates nothing. */
@@ -165,7 +171,8 @@ public final class Sessions {
         InetSocketAddress to = handshake.target.address();
         Key key = keyring.sealing();
         SealedPacket.Header header = header(SealedPacket.Type.HELLO, key, 0);
-        sink.datagram(to, packets.seal(header, key.packetKey(self.boot, 0), HelloMessage.of(self, to)));
+        Self sender = hidesSender ? new Self(self.boot, self.address, true) : self;
+        sink.datagram(to, packets.seal(header, key.packetKey(self.boot, 0), HelloMessage.of(sender, to)));
         handshakes.helloSent(handshake, sequence, now);
     }
 

@@ -70,8 +70,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,6 +117,9 @@ public final class Daemon implements ControlApi.Agent {
     private volatile boolean startAgain;
     private boolean nodeIpChanged;
 
+    /** A public address that a run of this process has found. The disk may be unable to store it. */
+    private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
+
     /** What all phases use. */
     public record Shared(
             Resources resources,
@@ -122,7 +127,8 @@ public final class Daemon implements ControlApi.Agent {
             EventQueue events,
             History history,
             LoopWatchdog watchdog,
-            Runnable restart) {}
+            Runnable restart,
+            AtomicReference<@Nullable Ipv4> foundAddress) {}
 
     /** A node whose tunnel is up. */
     private record Prepared(Node node, Platform.Routing routing, TrafficMetrics traffic) {}
@@ -141,12 +147,14 @@ public final class Daemon implements ControlApi.Agent {
         this.subsystems = new Subsystems(resources, metrics);
     }
 
-    /** Runs an agent until it is stopped, and another one after {@code onlink renumber} or a late module; returns the exit status. */
+    /** Runs an agent until it is stopped, and another one after {@code onlink renumber}, a new public address or a late module; returns the exit status. */
     public static int run(Config config, Version version) {
         Daemon agent = new Daemon(config, version, Platform.HOST, false);
         int status = agent.run();
         while (agent.startAgain) {
+            Ipv4 found = agent.foundAddress.get();
             agent = new Daemon(config, version, Platform.HOST, agent.renumbering);
+            agent.foundAddress.set(found);
             status = agent.run();
         }
         return status;
@@ -160,7 +168,7 @@ public final class Daemon implements ControlApi.Agent {
             return 0; // the signal came while the previous run ended
         }
         Logging.begin(given.logLevel().name(), given.logFormat() == Config.LogFormat.JSON);
-        Shared shared = new Shared(resources, subsystems, events, history, watchdog, this::restart);
+        Shared shared = new Shared(resources, subsystems, events, history, watchdog, this::restart, foundAddress);
         try (resources) {
             subsystems.add(new LoopStatus(
                     given.nodeName(), given.tunnel(), given.autoSubnet().isPresent(), history));
@@ -178,7 +186,7 @@ public final class Daemon implements ControlApi.Agent {
             loaded.unreachable().install(loaded.kernel());
             Startup startup = chooseSubnet(loaded).orElse(null);
             if (startup == null) {
-                return leaveWithoutSubnet(loaded);
+                return startAgain ? 0 : leaveWithoutSubnet(loaded);
             }
             Prepared host = prepareHost(startup, shared);
             Joined mesh = join(startup, host, api);

@@ -27,13 +27,12 @@ import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
-import io.onlink.mesh.Site;
-import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.TunnelSettings;
 import io.onlink.state.DiskWriter;
+import io.onlink.state.FactsFile;
 import io.onlink.state.ListFile;
 import io.onlink.state.NodeKeyFile;
 import io.onlink.state.NodeStateFile;
@@ -42,6 +41,7 @@ import io.onlink.state.StoredKeys;
 import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.KeyReloader;
+import io.onlink.subsystem.PublicAddress;
 import io.onlink.subsystem.UnreachablePrefixes;
 import io.onlink.thread.Resources;
 import java.io.IOException;
@@ -75,6 +75,7 @@ public record Startup(
         Exclusions exclusions,
         GrantFiles grants,
         HostMemory memory,
+        PublicAddress publicAddress,
         NodeStateFile state,
         Optional<AutoSubnet> autoSubnet,
         Encryption.Support encryption,
@@ -118,17 +119,34 @@ public record Startup(
         NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()), disk);
         AutoSubnet auto = null;
         if (config.autoSubnet().isPresent()) {
-            Optional<Grant> grant = grants.authority()
-                    .flatMap(signer ->
-                            Optional.ofNullable(signer.verify(grants.grant()).grant()));
+
             auto = shared.subsystems()
-                    .add(new AutoSubnet(config, grant, state.subnets(memory.isSameMachine(nodeIp)), linux));
+                    .add(new AutoSubnet(config, grants.verified(), state.subnets(memory.isSameMachine(nodeIp)), linux));
         }
         TunnelSettings links = host.links(nodeIp, auto == null ? config.subnets() : auto.subnets(auto.first()));
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
         Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
         UnreachablePrefixes unreachable =
                 shared.subsystems().add(new UnreachablePrefixes(config, links, () -> NameServers.of(Path.of("/"))));
+        PublicAddress publicAddress = shared.subsystems()
+                .add(new PublicAddress(
+                        config,
+                        nodeIp,
+                        grants.verified(),
+                        Optional.ofNullable(shared.foundAddress().get())
+                                .or(() -> memory.facts().publicIp(nodeIp)),
+                        address -> {
+                            shared.foundAddress().set(address);
+                            shared.restart().run();
+                        },
+                        shared.history()));
+        memory.facts()
+                .keep(
+                        FactsFile.Fact.PUBLIC_IP,
+                        publicAddress
+                                .advertised()
+                                .map(address -> List.of(nodeIp, address))
+                                .orElse(List.of()));
         Startup startup = new Startup(
                 config,
                 links,
@@ -142,6 +160,7 @@ public record Startup(
                 exclusions,
                 grants,
                 memory,
+                publicAddress,
                 state,
                 Optional.ofNullable(auto),
                 encryption,
@@ -195,6 +214,7 @@ public record Startup(
                 exclusions,
                 grants,
                 memory,
+                publicAddress,
                 state,
                 autoSubnet,
                 encryption,
@@ -242,11 +262,7 @@ public record Startup(
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),
                 config.kubernetes() ? ServiceAccount.POD.cluster() : 0,
-                new Site(
-                        config.privateNetwork().orElse(""),
-                        config.publicIp()
-                                .filter(ip -> !ip.equals(links.nodeIp()))
-                                .map(ip -> new Site.Nat(links.nodeIp(), ip))),
+                publicAddress.site(),
                 Optional.of(nodeKey));
         return new Node(
                 settings,

@@ -16,6 +16,7 @@ import io.onlink.mesh.Identity;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +78,7 @@ public final class GossipDriver implements Membership {
     private final Map<Long, Integer> unansweredPings = new ConcurrentHashMap<>();
 
     /** Where the previous run knew members; empty once a member is heard. */
-    private List<Contact> rejoin = List.of();
+    private volatile List<Contact> rejoin = List.of();
 
     /** Whether this node still waits for a member of the previous run. */
     private boolean rejoining;
@@ -483,6 +485,19 @@ public final class GossipDriver implements Membership {
             contactSeeds();
             report();
         });
+    }
+
+    @Override
+    public List<Advertisement> alive() {
+        return last.alive();
+    }
+
+    @Override
+    public List<Contact> places() {
+        return Stream.of(seeds.endpoints(), rejoin, rejoinPlaces.latest())
+                .flatMap(Collection::stream)
+                .distinct()
+                .toList();
     }
 
     @Override

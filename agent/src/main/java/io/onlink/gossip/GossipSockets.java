@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -34,14 +35,17 @@ public final class GossipSockets implements GossipIo {
     final Transport transport;
     private final Optional<RunKeys> keys;
     private final Site site;
+    private final GossipSettings settings;
     private volatile Function<Advertisement, CompletableFuture<Boolean>> tunnel = peer -> new CompletableFuture<>();
     private final Map<FrameType, Handler> handlers = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
+    private @Nullable AddressCheck addressCheck;
 
     public GossipSockets(GossipSettings settings) {
         this.codec = new GossipCodec(settings.endpoint().ip().isLoopback());
         this.keys = settings.keys();
         this.site = settings.site();
+        this.settings = settings;
         this.transport = new Transport(settings, stats, this::receive);
     }
 
@@ -72,6 +76,19 @@ public final class GossipSockets implements GossipIo {
     /** What went over the sockets since the start. */
     public GossipCounters counters() {
         return stats.snapshot();
+    }
+
+    /** Starts an {@link AddressCheck}, whose results come on the event loop. Any thread. */
+    public void checkAddress(Membership membership, Consumer<Optional<AddressCheck.Finding>> result) {
+        execute(() -> {
+            AddressCheck check =
+                    new AddressCheck(settings.advertised(), site, new Witnesses(settings, this, membership), result);
+            addressCheck = check;
+            handle(FrameType.SEEN, (from, boot, payload) -> {
+                NatProbe.decode(from, payload).ifPresent(check::answer);
+                return true;
+            });
+        });
     }
 
     /** Receives the messages of one type, on the event loop. */
@@ -128,6 +145,9 @@ public final class GossipSockets implements GossipIo {
             return;
         }
         if (frame.type() == FrameType.MEMBERSHIP) {
+            if (addressCheck != null) {
+                addressCheck.heard(source.ip());
+            }
             try {
                 to.message(source, codec.decode(frame.payload()));
             } catch (MalformedGossipException e) {

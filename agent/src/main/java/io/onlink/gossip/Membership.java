@@ -1,10 +1,12 @@
 package io.onlink.gossip;
 
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
+import java.util.List;
 import java.util.Set;
 
 /** The gossip cluster as the agent sees it. */
@@ -37,6 +39,16 @@ public interface Membership extends AutoCloseable {
     /** Whether gossip knows another member, or knows that there is none. Any thread. */
     default boolean hasJoined() {
         return true;
+    }
+
+    /** The other members that gossip holds alive. Any thread. */
+    default List<Advertisement> alive() {
+        return List.of();
+    }
+
+    /** Where this node looks for the mesh: its seeds, and up to 100 addresses at which it last knew members. Any thread. */
+    default List<Contact> places() {
+        return List.of();
     }
 
     /** Whether gossip holds no other member alive. Any thread. */

@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  */
 public final class NatProbe {
-    private static final int ROUNDS = 6;
-    private static final Duration ROUND = Duration.ofMillis(500);
+    static final int ROUNDS = 6;
+    static final Duration ROUND = Duration.ofMillis(500);
     private static final int HEAD = 8;
 
     private NatProbe() {}
@@ -61,7 +61,7 @@ public final class NatProbe {
         return List.of(datagram, stream);
     }
 
-    private static Optional<Sighting> decode(Ipv4 member, byte[] bytes) {
+    static Optional<Sighting> decode(Ipv4 member, byte[] bytes) {
         if (bytes.length < HEAD || bytes[HEAD - 1] < 0 || bytes.length < HEAD + bytes[HEAD - 1]) {
             return Optional.empty();
         }

@@ -34,6 +34,8 @@ final class RejoinPlaces {
     /** Where short-lived members were lost. The latest is last. */
     private final Set<Contact> ephemeral = new LinkedHashSet<>();
 
+    private volatile List<Contact> latest = List.of();
+
     RejoinPlaces(Swim swim, RejoinStore store) {
         this.swim = swim;
         this.store = store;
@@ -76,8 +78,15 @@ final class RejoinPlaces {
                     .limit(Math.max(0, ephemeral.size() - MAX_EPHEMERAL))
                     .forEach(swim::dropRejoinTarget);
         }
-        store.keep(swim.rejoinTargets().stream()
+        List<Contact> all = swim.rejoinTargets();
+        latest = List.copyOf(all.subList(Math.max(0, all.size() - MAX_FIRST), all.size()));
+        store.keep(all.stream()
                 .filter(place -> isolated || !ephemeral.contains(place))
                 .toList());
+    }
+
+    /** The addresses at which members were lost last. Any thread. */
+    List<Contact> latest() {
+        return latest;
     }
 }

@@ -107,4 +107,9 @@ public record Ipv4(int bits) implements Ip {
     public boolean isPrivate() {
         return bits >>> 24 == 10 || bits >>> 20 == 0xac1 || bits >>> 16 == 0xc0a8 || bits >>> 22 == 0x191;
     }
+
+    /** Whether a host can have it on the internet. */
+    public boolean isPublic() {
+        return isUnicast() && !isPrivate();
+    }
 }

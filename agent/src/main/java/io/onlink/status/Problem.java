@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * @param command a complete shell command for this host that fixes it; empty if a person has to decide
  */
 public record Problem(Code code, boolean isNote, String subject, String text, String advice, String command) {
+    /** What brings back a host that is kept out of the mesh. It is run on a member. */
+    public static final String INVITE = "'onlink invite | ssh root@HOST onlink join'";
+
     private static final int MAX_NAMED = 5;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 

@@ -83,6 +83,11 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
         }
     }
 
+    /** This node's grant; empty without an authority. */
+    public Optional<Grant> verified() {
+        return authority.map(signer -> signer.verify(grant).grant());
+    }
+
     /** A user who can replace the authority's public key could accept any claim. */
     private static void refuseWritable(Path file) throws StartupException {
         try {
