@@ -210,6 +210,7 @@ public final class Agent {
             List<Rejection> doubted = keyCheck.rejections();
             update(keyCheck.filter(reported, batch.confirmed(), now));
             changed |= batch.gossip() == null && !(gossip.equals(before) && doubted.equals(keyCheck.rejections()));
+            changed |= problems.unconfirmed(keyCheck.unconfirmed());
         }
         for (EventQueue.Answer answer : batch.answers()) {
             changed |= members.answered(answer.name(), answer.boot(), answer.reachability(), now);
@@ -467,11 +468,12 @@ public final class Agent {
     }
 
     /**
-     * Unused links and ports are deleted some time after their last use, udev sets the filter of each new link, WireGuard moves endpoints, and
+     * Unused links, ports and WireGuard peers are deleted some time after their last use, udev sets the filter of each new link, WireGuard moves endpoints, and
      * unreachable routes give way to new addresses of the underlay.
      */
     private static boolean isRoutine(Change change) {
         return change instanceof Change.DeleteLink
+                || change instanceof Change.DeleteWireGuardPeer
                 || change instanceof Change.SetLooseFilter
                 || change instanceof Change.SetWireGuardEndpoint
                 || (change instanceof Change.SetUnreachable route && !route.present())

@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import io.onlink.mesh.LocalClaim;
 import io.onlink.mesh.MemberTable;
+import io.onlink.mesh.NodeName;
 import io.onlink.route.Failure;
 import io.onlink.route.ReconcileResult;
 import io.onlink.status.Code;
@@ -16,6 +17,7 @@ final class LoopProblems {
     private static final int MAX_FAILURES = 16;
 
     private List<Problem> refused = List.of();
+    private List<NodeName> unconfirmed = List.of();
 
     /**
      * The problems after a pass.
@@ -47,12 +49,25 @@ final class LoopProblems {
                             "a mesh key was deleted, and no peer answers under a remaining one; this host may have the wrong key")
                     .advise("compare the line 'gossip' of 'onlink status' with that of another host"));
         }
+        if (!unconfirmed.isEmpty()) {
+            problems.add(
+                    Code.UNCONFIRMED.note(
+                            "no routes to " + Problem.some(unconfirmed)
+                                    + " yet: for a minute after a change of the mesh key, a new host must show that key on the direct path"));
+        }
         if (members.isolated() > 0) {
             problems.add(Code.ISOLATED
                     .error("this host may be isolated: no other node is heard, so all routes stay")
                     .advise("check 'ip link' and 'ip route get PEER'; mass-departure-share 100 removes them"));
         }
         return problems;
+    }
+
+    /** See {@code NodeKeyCheck.unconfirmed}. Returns whether the names have changed. */
+    boolean unconfirmed(List<NodeName> names) {
+        boolean changed = !names.equals(unconfirmed);
+        unconfirmed = names;
+        return changed;
     }
 
     private static Problem of(Failure failure) {

@@ -2,6 +2,7 @@ package io.onlink.cli;
 
 import io.onlink.cli.ControlClient.Reply;
 import io.onlink.config.AgentLocation;
+import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
@@ -9,6 +10,7 @@ import io.onlink.config.StartupException;
 import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.inet.Ip;
 import io.onlink.mesh.NodeName;
+import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -16,6 +18,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** The commands that ask the running agent over its control socket. */
 final class AgentCommands {
@@ -215,9 +218,40 @@ final class AgentCommands {
             return StartupException.unavailable(
                     "the agent at " + agent.runDir() + " does not answer: " + failure.getMessage() + "; see its log");
         }
+        String none = "no agent is running at " + agent.runDir();
+        Optional<Problem> cause = page.equals(LEAVE) ? Optional.empty() : cause();
+        if (cause.isPresent() && cause.get().code().isLocal()) {
+            return StartupException.unavailable(none + "; " + cause.get());
+        }
         String next = page.equals(LEAVE) ? "remove its routes with 'onlink cleanup'" : howToStart();
-        return StartupException.unavailable(
-                "no agent is running at " + agent.runDir() + "; " + next + ", or give its --run-dir");
+        return StartupException.unavailable(none + "; " + next + ", or give its --run-dir"
+                + cause.map(problem -> "\n" + problem).orElse(""));
+    }
+
+    /** Why the agent that the settings file describes is not in the mesh. */
+    private Optional<Problem> cause() {
+        try {
+            HostSettings settings = new HostSettings(call);
+            boolean service =
+                    Service.reads(settings.file()) && agent.runDir().toString().equals(Setting.RUN_DIR.defaultText());
+            if (service && Service.state("Result").equals("exit-code")) {
+                return Optional.of(Code.SETTINGS
+                        .error("the service has failed" + Service.lastError())
+                        .advise("see 'journalctl -u " + Service.NAME + "'"));
+            }
+            if (!settings.exist()) {
+                return Optional.empty();
+            }
+            Config config =
+                    new ConfigReader().read(List.of(Setting.CONFIG.flag() + "=" + settings.file()), call.environment());
+            return config.runDir().equals(agent.runDir()) ? StoppedAgent.problem(config) : Optional.empty();
+        } catch (ConfigException e) {
+            return Optional.of(Code.SETTINGS
+                    .error("the settings have a mistake: " + e.problems().get(0))
+                    .advise("'onlink config' shows all"));
+        } catch (StartupException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private String howToStart() {

@@ -56,6 +56,7 @@ final class Doctor {
             Optional<List<Problem>> agent = askAgent(config, now.problems);
             if (agent.isEmpty()) {
                 now.checkPort();
+                StoppedAgent.problem(config).ifPresent(now.problems::add);
                 now.unjudged("other hosts and the paths to them, because no agent of this version is running here");
             } else {
                 now.checked.add("what the running agent knows");
@@ -79,7 +80,9 @@ final class Doctor {
             }
             fixed.forEach(one -> out.println("fixed: " + (opened && isFirewall(one) ? one.text() : one)));
             left.forEach(one -> out.println(check(one) + ": " + one));
-            if (healthy) {
+            if (healthy && left.stream().anyMatch(one -> one.code() == Code.NO_SEED || one.code() == Code.PUBLIC_IP)) {
+                out.println("this host is not connected to the mesh; the note above says why");
+            } else if (healthy) {
                 out.println("nothing on this host blocks the mesh");
             } else if (fix) {
                 out.println("--fix has no safe repair for "
@@ -119,7 +122,8 @@ final class Doctor {
                     .map(reply -> reply.body()
                             .lines()
                             .flatMap(line -> Problem.decode(line).stream())
-                            .filter(one -> !one.isNote() && !(one.code().isObstacle() && found.contains(one.code())))
+                            .filter(one -> (!one.isNote() || one.code() == Code.RETIRED_KEY)
+                                    && !(one.code().isObstacle() && found.contains(one.code())))
                             .toList());
             if (errors.orElse(List.of()).stream().noneMatch(one -> one.code().isObstacle())
                     || System.nanoTime() - end > 0) {

@@ -5,14 +5,7 @@ import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Keyring;
-import io.onlink.inet.Ipv4;
-import io.onlink.mesh.KnownNode;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Removal;
-import io.onlink.mesh.grant.GrantToken;
-import io.onlink.mesh.key.NodeKey;
 import io.onlink.mesh.key.NodeKeyPair;
-import io.onlink.state.ListFile;
 import io.onlink.state.NodeKeyFile;
 import io.onlink.state.StoredKeys;
 import java.io.IOException;
@@ -42,10 +35,10 @@ record JoinKeys(Invitation invitation, Config config) {
         List<String> invited = invited().fingerprints();
         HostKeys own = HostKeys.read(config.keyFile(), config.stateDir());
         List<String> current = own.current().fingerprints();
-        if (own.retired().containsAll(invited) && isRemoved()) {
+        if (own.retired().containsAll(invited) && StoppedAgent.isRemoved(config)) {
             throw StartupException.config("the invitation has a key that the mesh has retired; get a new one");
         } else if (!Collections.disjoint(current, invited) || !Collections.disjoint(own.retired(), invited)) {
-            return invitation.extras().retired().contains(current.get(0)) || isRemoved()
+            return invitation.extras().retired().contains(current.get(0)) || StoppedAgent.isRemoved(config)
                     ? Relation.FORMER
                     : Relation.MEMBER;
         }
@@ -54,24 +47,6 @@ record JoinKeys(Invitation invitation, Config config) {
 
     private Keyring invited() throws StartupException {
         return HostKeys.parse(invitation.files().getOrDefault(Setting.KEY_FILE, ""), "the invitation");
-    }
-
-    private boolean isRemoved() throws StartupException {
-        try (ListFile<Removal> removals = ListFile.removed(config.stateDir())) {
-            if (removals.last().isEmpty()) {
-                return false;
-            }
-            GrantToken grant = config.grant().isEmpty()
-                    ? GrantToken.NONE
-                    : GrantToken.parse(HostFiles.read(config.grant().get()));
-            Optional<NodeKey> key =
-                    NodeKeyFile.read(config.stateDir(), config.nodeName()).map(NodeKeyPair::key);
-            KnownNode own =
-                    new KnownNode(new NodeName(config.nodeName()), Ipv4.ANY, key, KnownNode.Granted.of(grant), 0);
-            return removals.last().stream().anyMatch(removal -> removal.covers(own));
-        } catch (IOException | IllegalArgumentException e) {
-            return false;
-        }
     }
 
     /** For a host without settings. It takes over which keys are retired, so that its own invitations can tell. */

@@ -20,6 +20,7 @@ import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.PublicAddress;
 import io.onlink.subsystem.Roster;
+import io.onlink.subsystem.SeedReport;
 import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.WorkloadPage;
 import io.onlink.subsystem.Workloads;
@@ -110,7 +111,14 @@ public final class ControlApi implements AutoCloseable {
                 page(
                         "/v1/progress",
                         status -> Response.text(
-                                200, ProgressPage.of(status, config.seeds()).encode())),
+                                200,
+                                ProgressPage.of(
+                                                status,
+                                                subsystems
+                                                        .find(SeedReport.class)
+                                                        .map(SeedReport::seeds)
+                                                        .orElse(List.of()))
+                                        .encode())),
                 page(
                         "/v1/encrypted",
                         status -> Response.lines(

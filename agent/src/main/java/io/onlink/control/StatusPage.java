@@ -217,9 +217,12 @@ public final class StatusPage {
 
     /** What {@code onlink init} and {@code onlink join} say when the agent is ready. */
     static String joined(NodeStatus status) {
-        int peers = status.peers().size();
+        long peers = status.peers().stream()
+                .filter(peer -> peer.isReachable()
+                        || (peer.lost().isEmpty() && peer.paths().stream().noneMatch(PathStatus::down)))
+                .count();
         boolean chosen = status.facts().stream().anyMatch(fact -> fact.label().equals("subnet"));
-        return (peers == 0
+        return (status.peers().isEmpty()
                         ? "the agent runs, and no other host has joined yet"
                         : "connected to " + count(peers, "other host"))
                 + (chosen

@@ -50,11 +50,12 @@ import io.onlink.state.PeerCacheFile;
 import io.onlink.state.RejoinFile;
 import io.onlink.status.NodeStatus;
 import io.onlink.subsystem.AutoSubnet;
+import io.onlink.subsystem.DiskReport;
 import io.onlink.subsystem.LoopStatus;
 import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.Roster;
-import io.onlink.subsystem.SeedReport;
 import io.onlink.subsystem.SizeReport;
+import io.onlink.subsystem.StaleSeeds;
 import io.onlink.subsystem.Subsystem;
 import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.Workloads;
@@ -296,8 +297,8 @@ public final class Daemon implements ControlApi.Agent {
         GossipSockets sockets = new GossipSockets(host.node.gossipSettings());
         GossipDriver driver = resources.add(host.node.gossip(sockets, rejoinFile, router));
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
-        subsystems.add(new SeedReport(
-                given.seeds(), given.publicIp().orElse(nodeIp), driver::hasJoined, System::nanoTime, history));
+        subsystems.add(new StaleSeeds(given.seeds(), host.node.self(), driver::namedSeeds));
+        subsystems.add(new DiskReport(List.of(peerCache, rejoinFile)));
         subsystems.add(new SizeReport(driver::isFull, history));
         Roster roster =
                 subsystems.add(new Roster(host.node.self(), ListFile.dead(given.stateDir()), InstantSource.system()));

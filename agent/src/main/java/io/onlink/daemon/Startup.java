@@ -38,10 +38,12 @@ import io.onlink.state.NodeKeyFile;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.state.StoredKeys;
+import io.onlink.status.Problem;
 import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.KeyReloader;
 import io.onlink.subsystem.PublicAddress;
+import io.onlink.subsystem.SeedReport;
 import io.onlink.subsystem.UnreachablePrefixes;
 import io.onlink.thread.Resources;
 import java.io.IOException;
@@ -111,10 +113,7 @@ public record Startup(
                 0))) {
             // The status of a leave, so that the service is not started again and again.
             throw new StartupException(
-                    0,
-                    "this host was removed from the mesh. It returns with an invitation, or if you delete "
-                            + config.stateDir().resolve(NodeKeyFile.FILE)
-                            + " and give it the present mesh key. A grant must name its new node key");
+                    0, "this host was removed from the mesh; to bring it back, run " + Problem.INVITE + " on a member");
         }
         NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()), disk);
         AutoSubnet auto = null;
@@ -147,6 +146,16 @@ public record Startup(
                                 .advertised()
                                 .map(address -> List.of(nodeIp, address))
                                 .orElse(List.of()));
+        shared.subsystems()
+                .add(new SeedReport(
+                        config,
+                        memory.seeds(),
+                        publicAddress.advertised().orElse(nodeIp),
+                        memory.facts(),
+                        new SeedReport.Surroundings(
+                                place -> !keys.usesRetiredKey(place.ip()) && SeedReport.accepts(place),
+                                System::nanoTime),
+                        shared.history()));
         Startup startup = new Startup(
                 config,
                 links,

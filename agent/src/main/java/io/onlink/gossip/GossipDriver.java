@@ -473,6 +473,11 @@ public final class GossipDriver implements Membership {
         return overloadDelay;
     }
 
+    /** The addresses of the seeds that are DNS names, as they were last resolved. */
+    public Set<Ipv4> namedSeeds() {
+        return seeds.named();
+    }
+
     /** Keeps this node from starting a mesh of its own before {@link #discovered}. Call it before {@link #start}. */
     public void awaitDiscovery() {
         seeds.awaitDiscovery();

@@ -68,6 +68,10 @@ public final class GossipSockets implements GossipIo {
         transport.keyring(keyring);
     }
 
+    public RetiredKeyUsers retiredKeyUsers() {
+        return stats.unknownKeys.retired;
+    }
+
     /** The secrets of this run. */
     public Optional<RunKeys> keys() {
         return keys;

@@ -61,6 +61,7 @@ final class Seeds {
     private volatile boolean selfIsSeed;
 
     private volatile boolean allResolved;
+    private volatile Set<Ipv4> named = Set.of();
 
     /** Seeds that were found at run time, without this node. */
     private volatile Set<Contact> discovered = Set.of();
@@ -127,6 +128,11 @@ final class Seeds {
         return addresses;
     }
 
+    /** The addresses of the seeds that are DNS names. */
+    Set<Ipv4> named() {
+        return named;
+    }
+
     /** Whether there is no other seed to wait for. */
     boolean onlySelf() {
         return allResolved && !awaitsDiscovery && endpoints().isEmpty();
@@ -176,6 +182,10 @@ final class Seeds {
                 found.add(new Contact(address, seed.port(), 0));
             }
         }
+        named = answers.entrySet().stream()
+                .filter(answer -> answer.getKey().address().isEmpty())
+                .flatMap(answer -> answer.getValue().stream())
+                .collect(Collectors.toSet());
         selfIsSeed = found.removeIf(this::isSelf);
         if (!found.equals(endpoints) || all != allResolved) {
             endpoints = Set.copyOf(found);

@@ -321,6 +321,7 @@ final class Transport implements PacketSink {
         stats.refused(why);
         if (why == RejectReason.UNKNOWN_KEY) {
             InetAddress address = source.getAddress();
+            stats.unknownKeys.retired.packet(address, keyId, System.nanoTime());
             if (knows(address)) {
                 stats.unknownKeys.member(address, keyId, System.nanoTime());
             } else {
@@ -332,6 +333,7 @@ final class Transport implements PacketSink {
     @Override
     public void opened(Session session) {
         stats.sessions.increment();
+        stats.unknownKeys.retired.cured(session.address().getAddress());
     }
 
     /** Prepares a TCP connection from this node's address. The caller sets the handler. */

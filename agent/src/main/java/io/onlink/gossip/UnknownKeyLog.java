@@ -1,6 +1,7 @@
 package io.onlink.gossip;
 
 import io.onlink.crypto.Key;
+import io.onlink.status.Problem;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Warns about hosts that use a mesh key that this host does not have, and counts the packets of members among them.
  *
- * <p>The cause is usually a key file that was not copied to all hosts. The source addresses may be forged, so they are
+ * <p>The cause is usually a rotation that the host has missed. The source addresses may be forged, so they are
  * logged at a limited rate and have no other effect.
  */
 final class UnknownKeyLog {
@@ -37,6 +38,7 @@ final class UnknownKeyLog {
         long loggedAt;
     }
 
+    final RetiredKeyUsers retired = new RetiredKeyUsers();
     private final Map<InetAddress, Count> members = new ConcurrentHashMap<>();
 
     /**
@@ -69,10 +71,10 @@ final class UnknownKeyLog {
         if (now - count.loggedAt >= LOG_INTERVAL_NANOS && mayLog(now)) {
             count.loggedAt = now;
             LOG.warn(
-                    "member {} uses key {}, which this host does not have; copy the same key file to both hosts"
-                            + " (packets rejected: {})",
+                    "member {} uses key {}, {} (packets rejected: {})",
                     source.getHostAddress(),
                     Key.fingerprint(keyId),
+                    explain(keyId),
                     count.packets.sum());
         }
     }
@@ -86,11 +88,13 @@ final class UnknownKeyLog {
             strangerLogged = true;
             strangerLoggedAt = now;
             LOG.warn(
-                    "unknown host {} uses key {}, which this host does not have; if it is to join this mesh, copy the"
-                            + " same key file to both hosts",
-                    source.getHostAddress(),
-                    Key.fingerprint(keyId));
+                    "unknown host {} uses key {}, {}", source.getHostAddress(), Key.fingerprint(keyId), explain(keyId));
         }
+    }
+
+    private String explain(int keyId) {
+        return (retired.isRetired(keyId) ? "which is retired" : "which this host does not have")
+                + "; the host with the wrong key needs " + Problem.INVITE;
     }
 
     private void removeExpired(long now) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class NodeKeyCheck {
     private long keptUntil;
     private OptionalLong dueAt = OptionalLong.empty();
     private List<Rejection> rejections = List.of();
+    private List<NodeName> unconfirmed = List.of();
 
     private record Doubt(long since, long askAt) {}
 
@@ -90,6 +92,7 @@ public final class NodeKeyCheck {
         doubts = pass.doubted;
         signatures = pass.checked;
         rejections = List.copyOf(pass.rejected);
+        unconfirmed = List.copyOf(pass.waiting);
         boolean again = !doubts.isEmpty() || pass.undecided;
         dueAt = again ? OptionalLong.of(now + RETRY.toNanos() / 2) : OptionalLong.empty();
         return new MembershipSnapshot(pass.alive, provenLeaves(heard), heard.malformed(), heard.complete());
@@ -135,6 +138,11 @@ public final class NodeKeyCheck {
         return rejections;
     }
 
+    /** The hosts that get no routes until they show the key of the last rotation, or until {@link #AFTER_ROTATION} is over. */
+    public List<NodeName> unconfirmed() {
+        return unconfirmed;
+    }
+
     /** One call of {@link #filter}. */
     private final class Pass {
         final List<Advertisement> alive = new ArrayList<>();
@@ -148,6 +156,7 @@ public final class NodeKeyCheck {
         final Map<Long, Doubt> doubted = new HashMap<>();
         final IdentityHashMap<Advertisement, Boolean> checked = new IdentityHashMap<>();
         final List<Rejection> rejected = new ArrayList<>();
+        final Set<NodeName> waiting = new TreeSet<>();
 
         /** Whether several claims have the same new name. The table then chooses one, and the others have to be judged by it. */
         boolean undecided;
@@ -302,6 +311,8 @@ public final class NodeKeyCheck {
             }
             if (now - doubt.since >= QUIET.toNanos() && !reason.isEmpty()) {
                 rejected.add(new Rejection(claim.name().text(), Rejection.Reason.NODE_KEY, reason));
+            } else if (reason.isEmpty() && now - doubt.since >= RETRY.toNanos()) {
+                waiting.add(claim.name());
             }
             return doubt;
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -48,7 +49,7 @@ public abstract class AsyncFile<T> implements AutoCloseable {
     /** Content of the file; used by the writing thread only. */
     private byte[] written = {};
 
-    private boolean failing;
+    private volatile Optional<String> failure = Optional.empty();
 
     private final AtomicLong failures = new AtomicLong();
 
@@ -95,6 +96,11 @@ public abstract class AsyncFile<T> implements AutoCloseable {
         return failures.get();
     }
 
+    /** Why the last write has failed, and what follows; empty if it has not. */
+    public Optional<String> failure() {
+        return failure;
+    }
+
     void hurry() {
         writer.execute(this::write);
     }
@@ -111,15 +117,16 @@ public abstract class AsyncFile<T> implements AutoCloseable {
         try {
             AtomicFiles.replace(file, ByteBuffer.wrap(bytes));
             written = bytes;
-            if (failing) {
+            if (failure.isPresent()) {
                 LOG.info("{} can be written again", file);
             }
-            failing = false;
+            failure = Optional.empty();
         } catch (IOException e) {
-            if (!failing) {
-                LOG.warn("cannot write {}: {}; {}", file, IoErrors.text(e), consequence);
+            String text = "cannot write " + file + ": " + IoErrors.text(e) + "; " + consequence;
+            if (failure.isEmpty()) {
+                LOG.warn("{}", text);
             }
-            failing = true;
+            failure = Optional.of(text);
             failures.incrementAndGet();
             retrying.set(true);
             if (pending.compareAndSet(null, list)) {

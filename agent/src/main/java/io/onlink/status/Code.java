@@ -9,6 +9,7 @@ import java.util.Locale;
  */
 public enum Code {
     LOOP_HANGS("loop", "a thread of the agent hangs"),
+    REMOVED("", "this host was removed from the mesh"),
     MODULE("", "the kernel cannot load a module that the settings need"),
     NODE_IP("", "this host has no route to other hosts"),
     SETTINGS("", "a setting does not fit this host's links and addresses"),
@@ -39,11 +40,12 @@ public enum Code {
     OVERLAY("overlay", "`overlay-cidr` has no unreachable route"),
     UNJUDGED("", "a check of this host was skipped"),
     HTTP_PORT("http", "health, metrics or the control socket cannot be served"),
+    STATE_DIR("", "the state directory cannot be written"),
     // The cause of these may be on another host.
     KUBERNETES("", "the API server cannot be used, or the Node has other prefixes than its agent"),
     PUBLIC_IP("", "members see this host at another address than the one that it advertises", FIREWALL_GOSSIP),
     NO_SEED("seeds", "no seed answers", FIREWALL_GOSSIP, RP_FILTER, PUBLIC_IP),
-    NO_SUBNET("", "this host cannot choose a subnet yet"),
+    NO_SUBNET("", "this host cannot choose a subnet yet", NO_SEED),
     CHOOSING("", "this host waits for objections to the subnet that it has chosen"),
     ISOLATED("", "no other node is heard, so all routes stay", WRONG_KEY, FIREWALL_GOSSIP, PUBLIC_IP),
     STARTING("trouble", "the agent is not ready yet", NO_SUBNET, CHOOSING),
@@ -56,6 +58,9 @@ public enum Code {
     GUARD_DROPS("", "a packet guard drops tunnel packets", SOURCE),
     PEER_SILENT("", "a peer's agent does not answer", ISOLATED, FIREWALL_GOSSIP, PUBLIC_IP),
     HOSTS_GONE("", "lasting hosts have lost their routes without leaving the mesh"),
+    STALE_SEEDS("", "no seed in the settings is a member"),
+    RETIRED_KEY("", "another address uses a retired mesh key"),
+    UNCONFIRMED("", "a host that joined just after a rotation has not shown the new key yet"),
     INDIRECT_ONLY("", "a peer is heard only through other hosts", FIREWALL_GOSSIP, RP_FILTER),
     NOT_ENCRYPTED("", "ESP does not pass, or only one of two hosts encrypts", FIREWALL_INPUT, ENCRYPT, INDIRECT_ONLY),
     NO_KEYS("", "a pair that must encrypt waits for keys", NOT_ENCRYPTED, FIREWALL_GOSSIP, FIREWALL_INPUT, ENCRYPT),

@@ -152,12 +152,7 @@ public final class AutoSubnet implements Subsystem {
             to.fact("subnet", Prefix.joined(chosen) + " (auto)");
         } else if (running != null) {
             to.fact("subnet", "none yet: " + running.text());
-            String seeds = running.isAlone() && !config.seeds().isEmpty()
-                    ? "; no answer from " + SeedReport.names(config.seeds())
-                    : "";
-            Problem waiting = Code.NO_SUBNET
-                    .error("this host has no subnet yet: " + running.text() + seeds)
-                    .advise(seeds.isEmpty() ? "" : "check the seed: " + SeedReport.ADVICE);
+            Problem waiting = Code.NO_SUBNET.error("this host has no subnet yet: " + running.text());
             to.problem(
                     running.isSettling()
                             ? Code.CHOOSING.error(waiting.text()).advise("ask again in a few seconds")

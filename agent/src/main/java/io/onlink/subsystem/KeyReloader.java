@@ -5,6 +5,8 @@ import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.RetiredKeyUsers;
+import io.onlink.inet.Ipv4;
 import io.onlink.keys.KeyStore;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.observe.history.History;
@@ -14,6 +16,7 @@ import io.onlink.observe.metrics.Readings;
 import io.onlink.state.StoredKeys;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
 import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -53,6 +56,7 @@ public final class KeyReloader implements Subsystem, KeyStore {
     private volatile long readMillis;
 
     private @Nullable GossipSockets sockets;
+    private volatile RetiredKeyUsers retired = new RetiredKeyUsers();
 
     /** The state directory, and the keys that it had at the start. */
     public record Directory(Path path, StoredKeys keys) {}
@@ -144,6 +148,7 @@ public final class KeyReloader implements Subsystem, KeyStore {
             thread.every(Duration.ofSeconds(CHECK_SECONDS), this::check);
         }
         sockets = gossip;
+        retired = gossip.retiredKeyUsers();
         use();
     }
 
@@ -176,6 +181,7 @@ public final class KeyReloader implements Subsystem, KeyStore {
         others.forEach(other -> other.keysChanged(keys));
         if (sockets != null) {
             sockets.keyring(keys);
+            retired.retired(stored.retired(fileKeys));
             // Gossip changes its keys on its own thread. A message that it accepted before that must not count as a
             // proof.
             sockets.execute(() -> checkForDeletion(keys));
@@ -240,7 +246,16 @@ public final class KeyReloader implements Subsystem, KeyStore {
                     .note("gossip has no key, so " + open)
                     .advise("copy a key from 'onlink keygen' to every host"));
         }
+        retired.current(System.nanoTime())
+                .forEach((address, key) -> to.problem(Code.RETIRED_KEY
+                        .note(address + " uses the retired mesh key " + key)
+                        .advise("only if that is a host of yours, and not a stolen one, run " + Problem.INVITE)));
         problems.current().forEach(to::problem);
+    }
+
+    /** Whether this address has lately sent packets with a retired key. Any thread. */
+    public boolean usesRetiredKey(Ipv4 address) {
+        return retired.current(System.nanoTime()).containsKey(address);
     }
 
     @Override

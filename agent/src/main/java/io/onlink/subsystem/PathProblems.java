@@ -83,7 +83,7 @@ final class PathProblems {
                         .error(text + path.text())
                         .advise(
                                 "connect their networks, so that 'ping " + endpoint
-                                        + "' works and gossip passes; a relay needs 'relay: auto' and the module wireguard on both, and 'relay: auto' on a host that reaches both");
+                                        + "' works and gossip passes; a relay needs 'relay: auto' and the module wireguard on both, and 'relay: auto' on a host that reaches both. After a change of the mesh key, a new host waits up to a minute for its relay");
             case NO_KEYS ->
                 Code.NO_KEYS.error(text + path.text()).advise("wait, or see 'onlink status' on " + path.peer());
             case GUARD_DROPS ->

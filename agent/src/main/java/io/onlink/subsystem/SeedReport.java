@@ -1,71 +1,167 @@
 package io.onlink.subsystem;
 
 import io.onlink.agent.PassReport;
+import io.onlink.config.Config;
 import io.onlink.config.Seed;
+import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Membership;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
+import io.onlink.mesh.PeerState;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
+import io.onlink.state.FactsFile;
+import io.onlink.state.FactsFile.Fact;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.Problem;
 import io.onlink.thread.Job;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Tells the operator why this host has not joined the mesh: no seed answers. */
+/**
+ * Tells the operator why this host reaches no member. A member never answers a retired key, but its kernel accepts a TCP connection.
+ * That tells a member that keeps this host out from one that is gone.
+ */
 public final class SeedReport implements Subsystem {
-    static final String ADVICE =
-            "run 'onlink doctor' there, open the port (UDP and TCP) on the way, and compare the keys";
-
     /** A seed that runs answers within a second. */
     private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+    private static final int CONNECT_MILLIS = 1000;
+    private static final int MAX_TRIED = 8;
     private static final int MAX_NAMED = 3;
 
-    private final Job warning = new Job("onlink-seeds", this::warn);
+    private final Job job = new Job("onlink-seeds", this::check);
+    private final Config config;
     private final List<Seed> seeds;
-    private final BooleanSupplier joined;
-    private final LongSupplier clock;
+    private final boolean mayBeNat;
+    private final FactsFile facts;
+    private final Surroundings world;
     private final ProblemLog log;
     private final long startedAt;
-    private final boolean mayBeNat;
+    private volatile @Nullable Membership gossip;
     private volatile boolean answered;
+
+    /** Whether a peer has its routes, and is heard or answers through the tunnel. */
+    private volatile boolean hasPeer;
+
+    /** A member whose port is open, although it does not answer. */
+    private volatile Optional<Contact> listening = Optional.empty();
+
+    private volatile long aloneSince;
+
+    /**
+     * What tests replace.
+     *
+     * @param isOpen whether a member listens there; may block
+     * @param clock monotonic, in nanoseconds
+     */
+    public record Surroundings(Predicate<Contact> isOpen, LongSupplier clock) {}
 
     /**
      * Starts to count the time.
      *
+     * @param seeds those of the settings and of an invitation
      * @param self this node's advertised IP, which may be among the seeds
-     * @param joined asks gossip. The loop's first pass can take long in a large mesh
-     * @param clock monotonic, in nanoseconds
      */
-    public SeedReport(List<Seed> seeds, Ipv4 self, BooleanSupplier joined, LongSupplier clock, History history) {
+    public SeedReport(
+            Config config, List<Seed> seeds, Ipv4 self, FactsFile facts, Surroundings world, History history) {
+        this.config = config;
         this.seeds = seeds.stream()
                 .filter(seed -> seed.address().filter(self::equals).isEmpty())
                 .toList();
         this.mayBeNat = self.isPrivate()
-                && this.seeds.stream().flatMap(seed -> seed.address().stream()).anyMatch(seed -> !seed.isPrivate());
-        this.joined = joined;
-        this.clock = clock;
+                && !config.autoPublicIp()
+                && this.seeds.stream().flatMap(seed -> seed.address().stream()).anyMatch(Ipv4::isPublic);
+        this.facts = facts;
+        this.world = world;
         this.log = new ProblemLog(history);
-        this.startedAt = clock.getAsLong();
-        warning.runWithin(WARN_AFTER);
+        this.startedAt = world.clock.getAsLong();
+        this.aloneSince = startedAt;
+    }
+
+    /** Whether the address accepts a TCP connection within a second. */
+    public static boolean accepts(Contact place) {
+        try (Socket socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(InetAddress.getByAddress(place.ip().bytes()), place.port()), CONNECT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void start(GossipSockets sockets, Membership membership) {
+        gossip = membership;
+        job.runWithin(WARN_AFTER);
     }
 
     @Override
     public void afterPass(PassReport report) {
-        if (!answered && (report.status().viewComplete() || report.members().alive() > 0)) {
-            answered = true;
-            warn();
+        boolean hears = report.members().alive() > 0;
+        boolean now = hears || report.status().lost().containsValue(PeerState.REACHABLE);
+        boolean joined = !answered && (hears || report.status().viewComplete());
+        answered |= joined;
+        if (now != hasPeer || joined) {
+            hasPeer = now;
+            aloneSince = world.clock.getAsLong();
+            job.runWithin(Duration.ZERO);
         }
     }
 
-    synchronized void warn() {
-        log.update(problem().stream().toList());
+    /** Whether gossip hears another member. Any thread. */
+    public boolean hearsMember() {
+        Membership membership = gossip;
+        return membership != null && !membership.isAlone();
+    }
+
+    /** Those of the settings and of an invitation, without this host. */
+    public List<Seed> seeds() {
+        return seeds;
+    }
+
+    synchronized void check() {
+        Duration alone = Duration.ofNanos(world.clock.getAsLong() - aloneSince);
+        boolean isOut = !hasPeer && !hearsMember();
+        Optional<Contact> before = listening;
+        listening =
+                isOut && alone.compareTo(WARN_AFTER) >= 0 && !config.kubernetes() ? findListener() : Optional.empty();
+        List<Problem> problems = problem().stream().toList();
+        // The text changes with the seconds.
+        if (problems.isEmpty() || log.current().isEmpty() || before.isPresent() != listening.isPresent()) {
+            log.update(problems);
+            facts.keep(Fact.ALONE, problems);
+        }
+        if (hasPeer && hearsMember()) {
+            facts.keep(Fact.SEED, List.of());
+        } else if (!hasPeer || !answered) {
+            job.runWithin(Collections.min(List.of(WARN_AFTER.plus(alone.dividedBy(4)), LONGEST_PAUSE)));
+        }
+    }
+
+    private Optional<Contact> findListener() {
+        Membership membership = gossip;
+        List<Contact> places = new ArrayList<>(membership == null ? List.of() : membership.places());
+        Collections.shuffle(places);
+        return Stream.concat(listening.stream(), places.stream())
+                .limit(MAX_TRIED)
+                .filter(world.isOpen)
+                .findFirst();
     }
 
     @Override
@@ -74,15 +170,28 @@ public final class SeedReport implements Subsystem {
     }
 
     private Optional<Problem> problem() {
-        if (answered || joined.getAsBoolean() || seeds.isEmpty()) {
+        Membership membership = gossip;
+        Contact open = listening.filter(any -> !hearsMember()).orElse(null);
+        String nat = mayBeNat ? ". If this host is behind 1:1 NAT, set public-ip to auto; see docs/nat.md" : "";
+        if (open != null) {
+            return Optional.of(Code.NO_SEED
+                    .error("no answer from " + open.ip() + ":" + open.port()
+                            + ", although its TCP port is open; this host may have a retired mesh key")
+                    .advise("run " + Problem.INVITE
+                            + " on a member. If that does not help, open the UDP port on the way" + nat));
+        } else if (answered || membership == null || membership.hasJoined() || seeds.isEmpty()) {
             return Optional.empty();
         }
-
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.getAsLong() - startedAt);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(world.clock.getAsLong() - startedAt);
         return Optional.of(Code.NO_SEED
                 .error("no answer from " + names(seeds) + " for " + seconds
                         + " s, so this host has not joined the mesh")
-                .advise(ADVICE + (mayBeNat ? ". If this host is behind 1:1 NAT, set public-ip; see docs/nat.md" : "")));
+                .advise("run 'onlink doctor' there, and open the port (UDP and TCP) on the way"
+                        + (config.kubernetes()
+                                ? ""
+                                : ". If the seeds are gone or this host's key is retired, run " + Problem.INVITE
+                                        + " on a member")
+                        + nat));
     }
 
     /** The first few, with their ports. */
@@ -93,6 +202,6 @@ public final class SeedReport implements Subsystem {
 
     @Override
     public void close() {
-        warning.close();
+        job.close();
     }
 }

@@ -365,6 +365,9 @@ class HostileMemberTest {
         a.exclusions.keepOnly(Set.of(new NodeName("b")));
         a.step(0.1);
         assertThat(routes()).isEqualTo(ROUTES);
+        a.step(3);
+        assertThat(a.status().problems())
+                .anyMatch(problem -> problem.isNote() && problem.text().startsWith("no routes to second yet"));
         confirm(second);
         assertThat(routes()).endsWith("10.42.9.0/24 via 172.16.165.9");
     }

@@ -6,6 +6,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.onlink.inet.Ipv4;
+import io.onlink.status.Problem;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -55,10 +57,10 @@ class UnknownKeyLogTest {
         }
         assertThat(takeLines())
                 .containsExactly(
-                        "member 10.0.0.1 uses key c0ffee00, which this host does not have; copy the same key file"
-                                + " to both hosts (packets rejected: 1)",
-                        "member 10.0.0.1 uses key c0ffee00, which this host does not have; copy the same key file"
-                                + " to both hosts (packets rejected: 61)");
+                        "member 10.0.0.1 uses key c0ffee00, which this host does not have; the host with the wrong key needs "
+                                + Problem.INVITE + " (packets rejected: 1)",
+                        "member 10.0.0.1 uses key c0ffee00, which this host does not have; the host with the wrong key needs "
+                                + Problem.INVITE + " (packets rejected: 61)");
     }
 
     @Test
@@ -73,8 +75,8 @@ class UnknownKeyLogTest {
                 .hasSize(2)
                 .first()
                 .isEqualTo(
-                        "unknown host 10.0.0.1 uses key c0ffee00, which this host does not have; if it is to join this"
-                                + " mesh, copy the same key file to both hosts");
+                        "unknown host 10.0.0.1 uses key c0ffee00, which this host does not have; the host with the wrong key needs "
+                                + Problem.INVITE);
         assertThat(counts(120)).isEmpty();
     }
 
@@ -113,5 +115,23 @@ class UnknownKeyLogTest {
         packet(300, 3599);
         packet(301, 3600);
         assertThat(counts(3600)).doesNotContainKey("10.0.1.44").containsEntry("10.0.1.45", 1L);
+    }
+
+    @Test
+    void forgedRetiredKeysFillOnlyAShortList() {
+        unknownKeys.retired.retired(List.of("c0ffee00"));
+        for (int host = 1; host <= 1000; host++) {
+            InetAddress source = Sockets.address(new Ipv4(0x0a000000 + host), 1).getAddress();
+            unknownKeys.retired.packet(source, host == 1 ? 7 : 0xc0ffee00, 0);
+            unknownKeys.stranger(source, 0xc0ffee00, 0);
+        }
+        assertThat(takeLines()).singleElement().asString().contains("which is retired");
+        assertThat(counts(0)).as("the metric of the alert").isEmpty();
+        assertThat(unknownKeys.retired.current(0))
+                .hasSize(RetiredKeyUsers.MAX_ADDRESSES)
+                .doesNotContainKey(Ipv4.parse("10.0.0.1"))
+                .containsEntry(Ipv4.parse("10.0.0.2"), "c0ffee00");
+        assertThat(unknownKeys.retired.current(RetiredKeyUsers.EXPIRY.toNanos()))
+                .isEmpty();
     }
 }
