@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Waits until the agent of a new host is in the mesh, and says what it waits for. */
@@ -33,10 +33,10 @@ final class AgentWait {
     private final ControlClient client;
     private final PrintStream out;
     private final Duration patience;
-    private final BooleanSupplier ended;
+    private final Predicate<Duration> ended;
 
-    /** {@code ended} tells whether an agent that does not answer has failed. */
-    AgentWait(AgentLocation agent, PrintStream out, Duration patience, BooleanSupplier ended) {
+    /** {@code ended} tells whether an agent has failed that has not answered for that time. */
+    AgentWait(AgentLocation agent, PrintStream out, Duration patience, Predicate<Duration> ended) {
         this.client = new ControlClient(agent.socket());
         this.out = out;
         this.patience = patience;
@@ -76,12 +76,13 @@ final class AgentWait {
 
     private Progress firstAnswer(long start) throws StartupException {
         boolean told = false;
+        long silentSince = System.nanoTime();
         while (true) {
             Optional<Progress> progress = ask();
             if (progress.isPresent()) {
                 return progress.get();
             }
-            if (ended.getAsBoolean()) {
+            if (ended.test(Duration.ofNanos(System.nanoTime() - silentSince))) {
                 throw StartupException.unavailable(
                         "the agent does not start" + Service.lastError() + "; see: journalctl -u " + Service.NAME);
             }

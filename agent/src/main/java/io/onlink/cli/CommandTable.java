@@ -4,6 +4,7 @@ import static io.onlink.cli.Option.optional;
 import static io.onlink.cli.Option.required;
 
 import io.onlink.config.Config;
+import io.onlink.config.ConfigException;
 import io.onlink.config.Listen;
 import io.onlink.config.Setting;
 import java.util.List;
@@ -78,15 +79,10 @@ final class CommandTable {
             Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
             Option.of(Setting.BRIDGE, "Default: " + InitCommand.BRIDGE + "."));
     private static final List<Option> JOIN = with(
-            settings(
-                    Setting.NODE_NAME,
-                    Setting.NODE_IP,
-                    Setting.PUBLIC_IP,
-                    Setting.EPHEMERAL,
-                    Setting.LAN,
-                    Setting.CONFIG),
+            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.EPHEMERAL, Setting.LAN, Setting.CONFIG),
             OPEN_FIREWALL,
             METRICS,
+            Option.of(Setting.PUBLIC_IP, "Default: auto."),
             Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),
             Option.of(Setting.SUBNET, "Default: auto."),
             Option.of(Setting.BRIDGE, "Default: the same as on the host that invites."));
@@ -145,6 +141,7 @@ final class CommandTable {
                         Join a mesh with an invitation.
                         Reads the invitation from standard input, checks the host, writes its settings, starts its agent, \
                         and waits until a packet has passed through the tunnel. Can be repeated.
+                        It also brings back a host that reaches no member: one with a retired key, old seeds or a new public address.
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink join                # then paste the invitation
                         $ ssh root@FIRST-HOST onlink invite | onlink join --subnet 10.42.7.0/24"""),
@@ -226,7 +223,7 @@ final class CommandTable {
                         Leave the mesh for good, and delete this host's settings, key and state.
                         Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes.
                         $ onlink reset"""),
-                new Command("agent", BY_HAND, ALL, call -> agent.applyAsInt(call.config()), """
+                new Command("agent", BY_HAND, ALL, call -> runAgent(agent, call), """
                         Run the agent until SIGTERM or 'onlink leave'.
                         Each setting is read from its flag, such as --node-ip, or else from the environment \
                         (ONLINK_NODE_IP), or else from the YAML file (node-ip). Otherwise it has its default. \
@@ -256,6 +253,14 @@ final class CommandTable {
                 $ onlink status                                    # does it work?
                 $ onlink network docker --apply                    # connect Docker
                 $ onlink COMMAND --help                            # flags and examples of a command""");
+    }
+
+    private static int runAgent(ToIntFunction<Config> agent, Invocation call) throws ConfigException {
+        int status;
+        do {
+            status = agent.applyAsInt(call.config());
+        } while (status == OnlinkCommand.RELOAD);
+        return status;
     }
 
     private static List<Option> settings(Setting... settings) {

@@ -122,6 +122,15 @@ final class DoctorChecks {
         return config.nodeIp().isPresent() ? config.nodeIp() : HostSetup.sourceFor(target, dump, kernel);
     }
 
+    /** The same for a command that has not opened the kernel. */
+    static Optional<Ipv4> nodeIp(Config config) throws StartupException {
+        try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
+            return nodeIp(config, kernel.dump(), kernel);
+        } catch (KernelException e) {
+            throw StartupException.of(e.errno(), e.text());
+        }
+    }
+
     /** The name of the link with the node IP; empty if there is none. */
     static String underlay(Config config) throws StartupException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {

@@ -60,6 +60,11 @@ final class HostSettings {
         return file.resolveSibling(setting == Setting.AUTHORITY ? "authority.pub" : "grant");
     }
 
+    /** Whether the user gave its flag. */
+    boolean isGiven(Setting setting) {
+        return given.stream().anyMatch(flag -> flag.startsWith(setting.flag() + "="));
+    }
+
     boolean has(Setting setting) {
         return has(setting.flag());
     }
@@ -188,7 +193,7 @@ final class HostSettings {
     }
 
     /** In quotes unless YAML reads it as it is. A JSON string is a YAML string too. */
-    private static String scalar(String value) {
+    static String scalar(String value) {
         return value.matches("(?i)(?!null$)[\\w/]([\\w./:-]*[\\w/])?") ? value : Json.text(value);
     }
 

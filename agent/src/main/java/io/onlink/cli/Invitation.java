@@ -1,5 +1,6 @@
 package io.onlink.cli;
 
+import io.onlink.config.Seed;
 import io.onlink.config.Setting;
 import io.onlink.mesh.key.NodeKeyPair;
 import java.io.IOException;
@@ -99,6 +100,15 @@ record Invitation(List<String> settings, Map<Setting, String> files, Extras extr
 
     Invitation(List<String> settings, Map<Setting, String> files) {
         this(settings, files, Extras.NONE);
+    }
+
+    List<String> values(Setting setting) {
+        return Extras.values(String.join(",", settings), setting.key() + "=").toList();
+    }
+
+    /** Throws {@link IllegalArgumentException} if one is invalid. */
+    List<Seed> seeds() {
+        return values(Setting.SEED).stream().map(Seed::parse).toList();
     }
 
     /** The content of the grant file for the new host. */

@@ -92,6 +92,11 @@ final class InviteCommand {
         });
         warnOfFirewall(call);
         call.out().println("# This is as secret as the mesh key: whoever has it can join the mesh.");
+        if (extras.nodeKey().isPresent()) {
+            call.out()
+                    .println(
+                            "# It also has the new host's private node key, which no rotation changes. Do not store it.");
+        }
         call.out().println("# On the new host, run 'onlink join' and paste it.");
         call.out().println(new Invitation(settings, files, extras).text());
         return call.written(0);

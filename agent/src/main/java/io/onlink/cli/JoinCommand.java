@@ -2,14 +2,10 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
-import io.onlink.config.Seed;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Key;
-import io.onlink.crypto.Keyring;
 import io.onlink.gossip.MembershipException;
-import io.onlink.gossip.NatProbe;
-import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.io.IOException;
@@ -21,6 +17,9 @@ import java.util.Optional;
 
 /** {@code onlink join}: reads an {@link Invitation} and makes this host a member of its mesh. */
 final class JoinCommand {
+    /** A variable that deploy/Containerfile sets. */
+    static final String IN_IMAGE = "IN_ONLINK_IMAGE";
+
     private final Invocation call;
     private final PrintStream out;
 
@@ -47,60 +46,95 @@ final class JoinCommand {
 
         NewHost host = new NewHost(call, settings, preflight, Questions.atTerminal(call.streams(), true));
         host.addDefaults();
+        settings.add(Setting.PUBLIC_IP, "auto");
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
             if (invitation.files().containsKey(file)) {
                 settings.add(file, settings.fileOf(file).toString());
             }
         }
-        Config config = settings.check();
-        JoinKeys keys = new JoinKeys(invitation, settings.exist() ? storedOr(config, settings) : config);
+        Config config = settings.exist() ? storedOrGiven(settings) : settings.check();
+        JoinKeys keys = new JoinKeys(invitation, config);
+        checkStateVolume(keys);
         JoinKeys.Relation relation = relation(keys, settings);
+        boolean needsPeer = true;
         if (!settings.exist()) {
-            checkSeeds(config);
-            checkOverlay(config);
-            checkFiles(invitation, settings);
-            host.check(config);
-            checkNat(invitation, settings, config);
-            host.nameNetwork();
-            Config given = config;
-            config = settings.check();
-            if (invitation.grant().isPresent() && !config.publicIp().equals(given.publicIp())) {
-                throw StartupException.config(
-                        "the grant lacks this host's public address; invite again with --public-ip "
-                                + config.text(Setting.PUBLIC_IP) + "\nNo settings were written.");
-            }
-            if (relation == JoinKeys.Relation.FORMER) {
-                keys.replace(out);
-            } else if (relation == JoinKeys.Relation.NEW
-                    || invitation.extras().nodeKey().isPresent()) {
-                keys.writeState();
-            }
-            write(invitation, settings, config);
-            unacceptedLans(config)
-                    .forEach(lan ->
-                            out.println("other hosts reach " + lan + " once they have it in the setting accept-lans"));
-        } else if (relation == JoinKeys.Relation.FORMER) {
+            config = create(keys, relation, settings, host);
+        } else if (relation != JoinKeys.Relation.NEW
+                || (invitation.content(Setting.KEY_FILE).isEmpty()
+                        && settings.existing().insecure())) {
             config = settings.existing();
-            comeBack(keys, settings);
-        } else if (relation == JoinKeys.Relation.MEMBER
-                || (config.insecure() && settings.existing().insecure())) {
-            config = settings.existing();
-            out.println("this host already has settings for this mesh; " + settings.file() + " was not changed");
             host.offerFirewall(config, false);
+            Rejoin rejoin = new Rejoin(settings, keys, out);
+            needsPeer = !rejoin.isOwnInvitation();
+            if (rejoin.run(relation)) {
+                host.agentRestarts();
+            }
         } else {
             throw occupied("this host already has settings", settings);
         }
-        // A playbook may also run this on the first host.
-        host.start(config, !config.seeds().isEmpty());
+        try {
+            host.start(config, needsPeer);
+        } finally {
+            Differences.print(config, invitation, out);
+        }
         return call.written(0);
     }
 
+    /** Checks a host without settings, and writes them. */
+    private Config create(JoinKeys keys, JoinKeys.Relation relation, HostSettings settings, NewHost host)
+            throws ConfigException, StartupException {
+        Invitation invitation = keys.invitation();
+        checkSeeds(keys.config());
+        checkOverlay(keys.config());
+        checkFiles(invitation, settings);
+        host.check(keys.config());
+        Optional<Ipv4> publicIp = checkNat(keys, settings);
+        host.nameNetwork();
+        Config config = settings.check();
+        if (publicIp.isPresent()) {
+            if (invitation.grant().isPresent()
+                    && !invitation
+                            .values(Setting.PUBLIC_IP)
+                            .contains(publicIp.get().toString())) {
+                throw StartupException.config(
+                        "the grant lacks this host's public address; invite again with --public-ip " + publicIp.get()
+                                + "\nNo settings were written.");
+            }
+            keys.writePublicIp(publicIp.get());
+        }
+        if (relation == JoinKeys.Relation.FORMER) {
+            keys.replace(out);
+        } else if (relation == JoinKeys.Relation.NEW
+                || invitation.extras().nodeKey().isPresent()) {
+            keys.writeState();
+        }
+        write(invitation, settings, config);
+        unacceptedLans(config)
+                .forEach(lan ->
+                        out.println("other hosts reach " + lan + " once they have it in the setting accept-lans"));
+        return config;
+    }
+
+    /** In Onlink's image, the state directory exists only if a volume is mounted there. Without one, all that is written to it is lost. */
+    private void checkStateVolume(JoinKeys keys) throws StartupException {
+        Path state = keys.config().stateDir();
+        if (!call.environment().containsKey(IN_IMAGE) || Files.exists(state)) {
+            return;
+        }
+        String text = "this container lacks the volume of the agent; add '-v onlink:" + state
+                + "' (see \"Container\" in docs/install.md). Without it, ";
+        if (keys.invitation().extras().nodeKey().isPresent()) {
+            throw StartupException.config(text + "the node key for the grant would be lost.\nNothing was changed.");
+        }
+        out.println("warning: " + text + "a host that was removed or has lost its seeds cannot return");
+    }
+
     /** Invalid settings are reported later, with the command that removes them. */
-    private static Config storedOr(Config given, HostSettings settings) {
+    private static Config storedOrGiven(HostSettings settings) throws ConfigException {
         try {
             return settings.storedWithFlags();
         } catch (ConfigException e) {
-            return given;
+            return settings.check();
         }
     }
 
@@ -112,30 +146,14 @@ final class JoinCommand {
     }
 
     /** After the firewall was opened, because members connect to this host. */
-    private void checkNat(Invitation invitation, HostSettings settings, Config config) throws StartupException {
-        List<Contact> members = invitation.extras().witnesses().stream()
-                .map(Seed::parse)
-                .flatMap(seed -> seed.address().map(address -> new Contact(address, seed.port(), 0)).stream())
-                .toList();
-        if (members.isEmpty()) {
-            return;
-        }
-        Optional<String> key = invitation.content(Setting.KEY_FILE);
-        Keyring keys = key.isPresent() ? HostKeys.parse(key.get(), "the invitation") : Keyring.INSECURE;
+    private Optional<Ipv4> checkNat(JoinKeys keys, HostSettings settings) throws StartupException {
+        Config config = keys.config();
         try {
-            new NatCheck(
-                            NatProbe.ask(
-                                    config.bind().or(config::nodeIp).orElse(Ipv4.ANY),
-                                    config.gossipPort(),
-                                    keys,
-                                    members),
-                            OwnAddresses.every(),
-                            config.gossipPort())
-                    .apply(settings, out);
+            return NatCheck.ask(keys.invitation(), config, keys.invited(), config.gossipPort())
+                    .apply(settings, config, out);
         } catch (MembershipException e) {
             out.println("note: cannot find out whether this host is behind NAT: " + e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return Optional.empty();
         }
     }
 
@@ -174,7 +192,10 @@ final class JoinCommand {
             if (Streams.isTerminal(0)) {
                 out.println("Paste the invitation, which 'onlink invite' prints on a host of the mesh:");
             }
-            return Invitation.read(call.streams().in());
+            Invitation invitation = Invitation.read(call.streams().in());
+            // Refuses seeds that cannot be read.
+            var unused = invitation.seeds();
+            return invitation;
         } catch (IOException e) {
             throw StartupException.config("cannot read the invitation: " + e.getMessage());
         } catch (IllegalArgumentException e) {
@@ -196,20 +217,6 @@ final class JoinCommand {
                     settings);
         }
         return relation;
-    }
-
-    /** An agent that runs reads its keys and its grant again. */
-    private void comeBack(JoinKeys keys, HostSettings settings) throws StartupException {
-        if (Service.reads(settings.file()) && Service.state("ActiveState").matches("activ.*")) {
-            // Otherwise the new key file would restart it while this command waits for it.
-            var unused = Programs.run("systemctl", "stop", "onlink-key.path", Service.NAME);
-        }
-        keys.replace(out);
-        try {
-            var unused =
-                    new ControlClient(keys.config().runDir().resolve("onlink.sock")).request("POST", "/v1/restart");
-        } catch (IOException e) { // None runs, or it has ended before its answer.
-        }
     }
 
     private static String fingerprint(String key) {

@@ -5,7 +5,9 @@ import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Keyring;
+import io.onlink.inet.Ipv4;
 import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.state.FactsFile;
 import io.onlink.state.NodeKeyFile;
 import io.onlink.state.StoredKeys;
 import java.io.IOException;
@@ -45,7 +47,10 @@ record JoinKeys(Invitation invitation, Config config) {
         return Collections.disjoint(current, invitation.extras().retired()) ? Relation.STRANGER : Relation.FORMER;
     }
 
-    private Keyring invited() throws StartupException {
+    Keyring invited() throws StartupException {
+        if (!invitation.files().containsKey(Setting.KEY_FILE)) {
+            return Keyring.INSECURE;
+        }
         return HostKeys.parse(invitation.files().getOrDefault(Setting.KEY_FILE, ""), "the invitation");
     }
 
@@ -70,6 +75,19 @@ record JoinKeys(Invitation invitation, Config config) {
 
     /** For a {@link Relation#FORMER} member. The key file goes last, so that an interrupted command can be repeated. */
     void replace(PrintStream out) throws StartupException {
+        renewIdentity();
+        // These name hosts that the mesh may have dropped meanwhile.
+        for (String file : List.of("nodes", "view", "dead")) {
+            HostFiles.delete(config.stateDir().resolve(file));
+        }
+        writeState();
+        HostFiles.writeSecret(config.keyFile(), invited().text());
+        out.println("this host was left behind or removed; it now has the mesh key "
+                + invited().fingerprints().get(0));
+    }
+
+    /** Gives the host a new node key, and the invitation's grant. */
+    void renewIdentity() throws StartupException {
         Optional<String> grant = invitation.grant();
         if (grant.isPresent() && config.grant().isPresent()) {
             HostFiles.writePublic(config.grant().get(), grant.get());
@@ -85,9 +103,23 @@ record JoinKeys(Invitation invitation, Config config) {
         } catch (IOException e) {
             throw StartupException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
         }
-        writeState();
-        HostFiles.writeSecret(config.keyFile(), invited().text());
-        out.println("this host was left behind or removed; it now has the mesh key "
-                + invited().fingerprints().get(0));
+    }
+
+    /** Stores a fact for the agent's next start. */
+    void write(FactsFile.Fact fact, List<?> values) throws StartupException {
+        try {
+            new FactsFile(config.stateDir(), Runnable::run).write(fact, values);
+        } catch (IOException e) {
+            throw StartupException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** The agent's next start advertises this address. */
+    void writePublicIp(Ipv4 address) throws StartupException {
+        write(
+                FactsFile.Fact.PUBLIC_IP,
+                DoctorChecks.nodeIp(config)
+                        .map(nodeIp -> List.of(nodeIp, address))
+                        .orElse(List.of()));
     }
 }

@@ -1,8 +1,14 @@
 package io.onlink.cli;
 
+import io.onlink.config.Config;
+import io.onlink.config.Seed;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
+import io.onlink.crypto.Keyring;
+import io.onlink.gossip.MembershipException;
+import io.onlink.gossip.NatProbe;
 import io.onlink.gossip.NatProbe.Sighting;
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import java.io.PrintStream;
 import java.util.List;
@@ -18,40 +24,73 @@ record NatCheck(List<Sighting> seen, List<Ipv4> own, int port) {
     private static final String UNSUPPORTED = "is not supported; \"Other NAT\" in docs/nat.md has a way around it";
 
     /**
-     * Adds the settings that the user has not given.
+     * Asks the members that the invitation names.
      *
+     * @param port the port to ask from
+     * @throws MembershipException if that port is in use
+     */
+    static NatCheck ask(Invitation invitation, Config config, Keyring keys, int port)
+            throws MembershipException, StartupException {
+        List<Contact> members = invitation.extras().witnesses().stream()
+                .map(Seed::parse)
+                .flatMap(seed -> seed.address().map(address -> new Contact(address, seed.port(), 0)).stream())
+                .toList();
+        try {
+            if (!members.isEmpty()) {
+                return new NatCheck(
+                        NatProbe.ask(config.bind().or(config::nodeIp).orElse(Ipv4.ANY), port, keys, members),
+                        OwnAddresses.every(),
+                        port);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return new NatCheck(List.of(), List.of(), port);
+    }
+
+    List<Sighting> translated() {
+        return seen.stream().filter(one -> !own.contains(one.address())).toList();
+    }
+
+    /** The answer of a member in the same private network. A member behind NAT also answers hosts outside it, from its public address. */
+    Optional<Sighting> neighbour() {
+        return seen.stream()
+                .filter(one -> own.contains(one.address())
+                        && !one.network().isEmpty()
+                        && one.member().isPrivate())
+                .findFirst();
+    }
+
+    /**
+     * For a new host: adds the private network, unless the user has given one.
+     *
+     * @return the public address, unless the host has none or the user has given one
      * @throws StartupException if no member can reach this host
      */
-    void apply(HostSettings settings, PrintStream out) throws StartupException {
-        List<Sighting> direct =
-                seen.stream().filter(one -> own.contains(one.address())).toList();
-        List<Sighting> translated =
-                seen.stream().filter(one -> !own.contains(one.address())).toList();
-        // A member behind NAT also answers hosts outside its network, from its public address.
-        Optional<Sighting> neighbour = direct.stream()
-                .filter(one -> !one.network().isEmpty() && one.member().isPrivate())
-                .findFirst();
-        if (neighbour.isPresent() && !settings.has(Setting.PRIVATE_NETWORK)) {
-            settings.add(Setting.PRIVATE_NETWORK, neighbour.get().network());
-            out.println("this host is in the private network " + neighbour.get().network() + ", as "
-                    + neighbour.get().member() + " is");
+    Optional<Ipv4> apply(HostSettings settings, Config config, PrintStream out) throws StartupException {
+        List<Sighting> translated = translated();
+        neighbour().filter(any -> !settings.has(Setting.PRIVATE_NETWORK)).ifPresent(neighbour -> {
+            settings.add(Setting.PRIVATE_NETWORK, neighbour.network());
+            out.println("this host is in the private network " + neighbour.network() + ", as " + neighbour.member()
+                    + " is");
+        });
+        if (translated.isEmpty() || !config.autoPublicIp()) {
+            return Optional.empty();
         }
-        if (translated.isEmpty() || settings.has(Setting.PUBLIC_IP)) {
-            return;
-        }
-        Optional<Sighting> reachable = translated.stream()
+        Optional<Ipv4> reachable = translated.stream()
                 .filter(one -> one.byTcp() && one.port() == port)
+                .map(Sighting::address)
                 .findFirst();
         if (reachable.isPresent()) {
-            settings.add(Setting.PUBLIC_IP, reachable.get().address().toString());
-            out.println("this host is behind 1:1 NAT, and advertises "
-                    + reachable.get().address());
-        } else if (direct.isEmpty()) {
+            settings.add(Setting.PRIVATE_NETWORK, reachable.get().toString());
+            out.println("this host is behind 1:1 NAT, and advertises " + reachable.get());
+        } else if (translated.size() == seen.size()) {
             throw StartupException.unavailable(problem(translated.get(0))
                     + "\nNo settings were written. To join without this check, give --public-ip none.");
         } else {
             out.println("warning: this host reaches only a part of the mesh: " + problem(translated.get(0)));
         }
+        return reachable;
     }
 
     private String problem(Sighting one) {

@@ -9,17 +9,22 @@ import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** What {@code onlink init} and {@code onlink join} have in common: the checks before the settings are written, and the start. */
 final class NewHost {
+    /** How long an agent outside the service may be without its control socket while it starts again. */
+    private static final Duration RESTART = Duration.ofSeconds(30);
+
     private final Invocation call;
     private final PrintStream out;
     private final HostSettings settings;
     private final Preflight preflight;
     private final Questions questions;
     private final boolean service;
+    private boolean restarting;
 
     NewHost(Invocation call, HostSettings settings, Preflight preflight, Questions questions) {
         this.call = call;
@@ -44,7 +49,7 @@ final class NewHost {
     /** The first host of a private network names it. */
     void nameNetwork() {
         settings.values(Setting.PUBLIC_IP).stream()
-                .filter(address -> !address.equals("none"))
+                .filter(address -> !address.matches("(?i)none|auto"))
                 .forEach(address -> settings.add(Setting.PRIVATE_NETWORK, address));
     }
 
@@ -78,6 +83,11 @@ final class NewHost {
         return (flag || inTheWay) && HostFirewall.offer(config, DoctorChecks.underlay(config), flag, questions, out);
     }
 
+    /** An agent runs, although its control socket may be missing for a moment. */
+    void agentRestarts() {
+        restarting = true;
+    }
+
     private static boolean runs(AgentLocation agent) {
         try {
             new ControlClient(agent.socket()).request("GET", "/livez");
@@ -95,7 +105,7 @@ final class NewHost {
      */
     void start(Config config, boolean needsPeer) throws StartupException {
         AgentLocation agent = new AgentLocation(config.runDir(), config.stateDir(), config.tunnel());
-        boolean runs = runs(agent);
+        boolean runs = restarting || runs(agent);
         if (!runs && !service) {
             out.println("Start the agent, which runs until Ctrl-C or 'onlink leave':");
             out.println("    onlink agent"
@@ -110,7 +120,12 @@ final class NewHost {
             Service.start();
             out.println("started the service " + Service.NAME);
         }
-        new AgentWait(agent, out, AgentWait.PATIENCE, () -> !service || Service.hasEnded()).await(needsPeer);
+        new AgentWait(
+                        agent,
+                        out,
+                        AgentWait.PATIENCE,
+                        silence -> (service && !restarting) ? Service.hasEnded() : silence.compareTo(RESTART) > 0)
+                .await(needsPeer);
         if (service
                 && config.bridge().isPresent()
                 && config.masquerade()

@@ -16,6 +16,9 @@ public final class OnlinkCommand {
     /** What people type to stop the agent; none of these is a command. */
     private static final Set<String> STOP_WORDS = Set.of("stop", "quit", "exit", "shutdown", "down", "kill");
 
+    /** What an agent returns in place of an exit status, to be started again with the settings as they are now. */
+    public static final int RELOAD = -1;
+
     private final Command root;
     private final Streams streams;
 

@@ -58,7 +58,7 @@ public final class InputText {
     }
 
     /** A setting starts with an ASCII character, so a zero among the first two bytes shows the byte order of UTF-16. */
-    private static Charset charset(byte[] bytes) {
+    public static Charset charset(byte[] bytes) {
         int first = bytes.length < 2 ? 0 : ((bytes[0] & 0xff) << 8) | (bytes[1] & 0xff);
         if (first == 0xfffe || (first != 0 && (first & 0xff) == 0)) {
             return StandardCharsets.UTF_16LE;

@@ -16,6 +16,7 @@ import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.PeerStatus;
 import io.onlink.status.Problem;
+import io.onlink.status.Progress;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.PublicAddress;
@@ -59,6 +60,7 @@ public final class ControlApi implements AutoCloseable {
 
     private final StrictReadiness strict = new StrictReadiness(StrictReadiness::forwards);
     private boolean listening;
+    private volatile boolean restarting;
 
     /** What the pages need from the agent itself. Any thread. */
     public interface Agent {
@@ -67,8 +69,8 @@ public final class ControlApi implements AutoCloseable {
         /** Asks it to leave the mesh; completes when it has left. */
         CompletionStage<Response> requestLeave();
 
-        /** Ends this run and starts the next one, which reads keys and grant again. */
-        void restart();
+        /** Ends this run and starts the next one, which reads settings, keys and grant again. */
+        void reload();
 
         /** Asks it for another subnet. */
         CompletionStage<Response> requestRenumber(NodeStatus status);
@@ -107,18 +109,11 @@ public final class ControlApi implements AutoCloseable {
                         status -> Response.lines(
                                 200,
                                 status.problems().stream().map(Problem::encode).collect(Collectors.joining()))),
+                page("/v1/connected", this::connected),
                 page("/v1/joined", status -> Response.text(200, StatusPage.joined(status))),
                 page(
                         "/v1/progress",
-                        status -> Response.text(
-                                200,
-                                ProgressPage.of(
-                                                status,
-                                                subsystems
-                                                        .find(SeedReport.class)
-                                                        .map(SeedReport::seeds)
-                                                        .orElse(List.of()))
-                                        .encode())),
+                        status -> Response.text(200, progress(status).encode())),
                 page(
                         "/v1/encrypted",
                         status -> Response.lines(
@@ -138,7 +133,8 @@ public final class ControlApi implements AutoCloseable {
                 new Endpoint("POST", "/v1/rekey", false, this::rekey),
                 new Endpoint("GET", "/v1/invite", false, this::invite),
                 new Endpoint("POST", "/v1/restart", false, () -> {
-                    agent.restart();
+                    restarting = true;
+                    agent.reload();
                     return Response.text(200, "restarting");
                 }),
                 Endpoint.later("POST", "/v1/leave", agent::requestLeave),
@@ -198,6 +194,25 @@ public final class ControlApi implements AutoCloseable {
     /** As {@code /readyz?strict} answers. Any thread. */
     public boolean isReady() {
         return strictlyReady().status() == 200;
+    }
+
+    /** The run that is ending must not answer for the next one. */
+    private Progress progress(NodeStatus status) {
+        return restarting
+                ? new Progress(Progress.Stage.WORKING, "", List.of())
+                : ProgressPage.of(
+                        status,
+                        subsystems.find(SeedReport.class).map(SeedReport::seeds).orElse(List.of()));
+    }
+
+    /** The status is 409 if an invitation may help this host. */
+    private Response connected(NodeStatus status) {
+        boolean connected = subsystems
+                        .find(SeedReport.class)
+                        .filter(SeedReport::hearsMember)
+                        .isPresent()
+                && status.problems().stream().noneMatch(problem -> problem.code() == Code.PUBLIC_IP);
+        return Response.text(connected ? 200 : 409, connected ? "connected" : "not connected");
     }
 
     private Optional<WorkloadPage> workloads() {

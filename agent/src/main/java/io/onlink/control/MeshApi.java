@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
 
 /** The pages about other hosts, and this host's answers to them. They exist once this host has joined with its subnets. */
 public final class MeshApi implements Subsystem {
-    /** How many agents are asked who has left. Some may have restarted too. */
+    /** How many agents are asked who has left, or which settings the mesh has. Some may have restarted too. */
     private static final int WITNESSES = 5;
 
     private static final Response STARTING =
@@ -101,6 +101,7 @@ public final class MeshApi implements Subsystem {
                 later.apply(
                         "/v1/paths.json/all",
                         (mesh, any) -> mesh.survey(true, all -> Response.json(PairsPage.json(all)))),
+                later.apply("/v1/shared", (mesh, any) -> mesh.sharedSettings()),
                 later.apply("/v1/status/", (mesh, name) -> mesh.statusOf(name, Page.STATUS)),
                 later.apply("/v1/status.tty/", (mesh, name) -> mesh.statusOf(name, Page.STATUS_TABLE)),
                 later.apply("/v1/status.json/", (mesh, name) -> mesh.statusOf(name, Page.STATUS_JSON)),
@@ -125,19 +126,38 @@ public final class MeshApi implements Subsystem {
         }
         joined = true;
         if (!report.status().lost().isEmpty()) {
-            List<Long> some = roster.members().stream()
-                    .filter(Member::canBeAsked)
-                    .map(Member::boot)
-                    .sorted()
-                    .limit(WITNESSES)
-                    .toList();
-            requests.ask(some, new Question(Page.LEFT, 0))
+            requests.ask(witnesses(), new Question(Page.LEFT, 0))
                     .ifPresent(answers -> FatalErrors.onResult(
                             answers,
                             byBoot -> roster.haveLeft(byBoot.values().stream()
                                     .flatMap(answer -> ReportCodec.decodeBoots(answer.body()))
                                     .collect(Collectors.toSet()))));
         }
+    }
+
+    private List<Long> witnesses() {
+        return roster.members().stream()
+                .filter(Member::canBeAsked)
+                .map(Member::boot)
+                .sorted()
+                .limit(WITNESSES)
+                .toList();
+    }
+
+    /** The values of {@link MeshWide} that some other members have, as {@code KEY=VALUE} lines. */
+    private CompletionStage<Response> sharedSettings() {
+        return requests.ask(witnesses(), new Question(Page.REPORT, 0))
+                .map(answers -> answers.thenApply(byBoot -> Response.lines(
+                        200,
+                        byBoot.values().stream()
+                                .filter(answer -> answer.outcome() == Outcome.OK)
+                                .flatMap(answer -> new ReportCodec().decode(answer.body(), 0).stream())
+                                .flatMap(report -> report.settings().entrySet().stream())
+                                .map(one -> UNSAFE.matcher(one.getKey() + "=" + one.getValue())
+                                                .replaceAll("?") + "\n")
+                                .distinct()
+                                .collect(Collectors.joining()))))
+                .orElse(now(BUSY));
     }
 
     /** After an error, Prometheus keeps the list that it has. */

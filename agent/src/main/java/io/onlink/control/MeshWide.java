@@ -28,13 +28,19 @@ public final class MeshWide {
 
     private MeshWide() {}
 
-    /** The settings and the fingerprints of the keys. The order of the mesh keys counts, because the first one encrypts. */
-    public static Map<String, String> of(Config config, Keyring keys, Optional<Authority> authority) {
+    /** By the keys of the settings. */
+    public static Map<String, String> settings(Config config) {
         Map<String, String> values = new LinkedHashMap<>();
         SETTINGS.forEach(setting -> values.put(setting.key(), unordered(config.text(setting))));
         values.put(
                 Setting.OVERLAY_CIDR.key(),
                 unordered(config.overlay().stream().map(Prefix::toString).collect(Collectors.joining(","))));
+        return values;
+    }
+
+    /** The settings and the fingerprints of the keys. The order of the mesh keys counts, because the first one encrypts. */
+    public static Map<String, String> of(Config config, Keyring keys, Optional<Authority> authority) {
+        Map<String, String> values = settings(config);
         values.put(
                 Setting.AUTHORITY.key(),
                 unordered(

@@ -5,6 +5,7 @@ import io.onlink.agent.AgentContext;
 import io.onlink.agent.EventQueue;
 import io.onlink.agent.PassReport;
 import io.onlink.agent.SubnetSearch;
+import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
 import io.onlink.config.Version;
@@ -116,6 +117,7 @@ public final class Daemon implements ControlApi.Agent {
 
     private volatile boolean joined;
     private volatile boolean startAgain;
+    private volatile boolean reloading;
     private boolean nodeIpChanged;
 
     /** A public address that a run of this process has found. The disk may be unable to store it. */
@@ -152,13 +154,13 @@ public final class Daemon implements ControlApi.Agent {
     public static int run(Config config, Version version) {
         Daemon agent = new Daemon(config, version, Platform.HOST, false);
         int status = agent.run();
-        while (agent.startAgain) {
+        while (agent.startAgain && !agent.reloading) {
             Ipv4 found = agent.foundAddress.get();
             agent = new Daemon(config, version, Platform.HOST, agent.renumbering);
             agent.foundAddress.set(found);
             status = agent.run();
         }
-        return status;
+        return agent.reloading ? OnlinkCommand.RELOAD : status;
     }
 
     /** Runs until stopped; returns the exit status. */
@@ -220,7 +222,10 @@ public final class Daemon implements ControlApi.Agent {
     private Optional<Startup> chooseSubnet(Startup loaded)
             throws StartupException, KernelException, MembershipException, InterruptedException {
         AutoSubnet auto = loaded.autoSubnet().orElse(null);
-        if (auto == null || (!renumber && auto.inUse().isPresent())) {
+        // A host that has chosen its subnet in a mesh of its own asks the real one for it.
+        boolean newcomer = loaded.memory().isInvited()
+                && loaded.state().seniority(loaded.state().subnets()) == 0;
+        if (auto == null || (!renumber && !newcomer && auto.inUse().isPresent())) {
             return Optional.of(loaded);
         }
         Workloads.removeFiles(given);
@@ -449,10 +454,15 @@ public final class Daemon implements ControlApi.Agent {
     }
 
     /** Ends this run after the pass, and starts the next one in the same process. Any thread. */
-    @Override
-    public void restart() {
+    private void restart() {
         startAgain = true;
         events.stop();
+    }
+
+    @Override
+    public void reload() {
+        reloading = true;
+        restart();
     }
 
     /** Ends without removing routes, so that traffic goes on. */

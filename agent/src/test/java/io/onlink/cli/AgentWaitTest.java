@@ -31,7 +31,7 @@ class AgentWaitTest {
                             new AgentLocation(directory, directory, "tunl0"),
                             new PrintStream(out, true, StandardCharsets.UTF_8),
                             patience,
-                            () -> true)
+                            silence -> true)
                     .await(needsPeer);
             assertThat(agent.pages()).hasSameSizeAs(bodies);
         }

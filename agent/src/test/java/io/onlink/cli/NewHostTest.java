@@ -6,7 +6,14 @@ import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Key;
+import io.onlink.inet.Prefix;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Removal;
+import io.onlink.mesh.key.NodeKey;
+import io.onlink.state.FactsFile;
+import io.onlink.state.ListFile;
 import io.onlink.state.NodeKeyFile;
+import io.onlink.state.NodeStateFile;
 import io.onlink.state.StoredKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,8 +21,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +50,7 @@ class NewHostTest {
     @TempDir
     Path work;
 
+    private final Map<String, String> environment = new HashMap<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
@@ -365,6 +375,94 @@ class NewHostTest {
         }
     }
 
+    private List<String> addedSeeds() {
+        return new FactsFile(file("b/state"), Runnable::run).get(FactsFile.Fact.SEED);
+    }
+
+    @Test
+    void hostThatIsOutGetsSeedsAndDifferences() throws Exception {
+        assertThat(join("b", invite(MESH))).isZero();
+        String settings = Files.readString(file("b/onlink.yaml"));
+        assertThat(settings).contains("\npublic-ip: auto\n");
+        assertThat(join("b", invite(MESH + "seed=172.16.0.9\nencrypt=require\n")))
+                .as(printed(err))
+                .isZero();
+        assertThat(addedSeeds()).containsExactly("172.16.0.9:5114");
+        assertThat(printed(out))
+                .containsOnlyOnce("warning")
+                .contains("the setting encrypt is off here, but require on other hosts");
+        assertThat(file("b/onlink.yaml")).hasContent(settings);
+    }
+
+    @Test
+    void healthyHostIsComparedWithMembersAndStaysUnchanged() throws Exception {
+        assertThat(join("b", invite(MESH))).isZero();
+        String invitation = invite(MESH + "seed=172.16.0.9\n");
+        String ok = "HTTP/1.1 200 OK\r\n\r\n";
+        try (OneAnswer agent =
+                new OneAnswer(file("b"), ok, ok, ok + "CONNECTED\tconnected", ok + "relay=auto\nencrypt=off\n")) {
+            assertThat(join("b", invitation)).as(printed(err)).isZero();
+            assertThat(agent.pages()).containsExactly("/v1/connected", "/livez", "/v1/progress", "/v1/shared");
+        }
+        assertThat(addedSeeds()).isEmpty();
+        assertThat(printed(out)).contains("was not changed", "the setting relay is off here, but auto");
+    }
+
+    @Test
+    void cloneOfTheFirstHostLosesItsRank() throws Exception {
+        assertThat(join("b", invite(MESH), "--node-name=b")).isZero();
+        List<Prefix> subnets = List.of(Prefix.parse("10.50.2.0/24"));
+        NodeStateFile state = new NodeStateFile(file("b/state"), new NodeName("b"));
+        state.keep(1, 1, subnets);
+        assertThat(join("b", invite(MESH + "seed=172.16.0.9\n"))).isZero();
+        assertThat(state.seniority(subnets)).isZero();
+    }
+
+    @Test
+    void onlyAGrantThatDoesNotWorkIsReplaced() throws Exception {
+        String authority = file("authority").toString();
+        assertThat(run("", "authority", "", "init", authority)).isZero();
+        String mesh = MESH + "authority=" + authority + "/authority.pub\n";
+        String old = invite(mesh, "--authority", authority, "--node-name=b", "--node-ip=172.16.0.7");
+        String foreign = invite(mesh, "--authority", authority, "--node-name=c", "--node-ip=172.16.0.7");
+        assertThat(old).contains("private node key, which no rotation changes");
+        assertThat(join("b", invite(mesh, "--authority", authority, "--node-name=b", "--node-ip=172.16.0.7")))
+                .isZero();
+        String grant = Files.readString(file("b/grant"));
+
+        assertThat(join("b", old)).isZero();
+        Files.delete(file("b/state/node-key"));
+        assertThat(join("b", foreign)).isZero();
+        assertThat(file("b/grant")).hasContent(grant);
+        assertThat(join("b", old)).isZero();
+        assertThat(file("b/grant")).content().isNotEqualTo(grant);
+
+        environment.put(JoinCommand.IN_IMAGE, "1");
+        assertThat(join("c", foreign)).as("in a container without the volume").isEqualTo(78);
+        assertThat(printed(err)).contains("lacks the volume of the agent");
+        assertThat(file("c")).doesNotExist();
+    }
+
+    @Test
+    void statusSaysWhyNoAgentRuns() throws Exception {
+        assertThat(join("b", invite(MESH), "--node-name=b")).isZero();
+        new FactsFile(file("b/state"), Runnable::run).write(FactsFile.Fact.ALONE, List.of("no answer from a"));
+        assertThat(run("", "status", "b")).isEqualTo(69);
+        assertThat(printed(err)).endsWith("in the last run of the agent, there was no answer from a\n");
+
+        NodeKey key =
+                NodeKeyFile.readOrCreate(file("b/state"), "b", Runnable::run).key();
+        try (ListFile<Removal> removals = ListFile.removed(file("b/state"))) {
+            removals.keep(List.of(Removal.parse("b 172.16.0.7 " + key + " NO 0 -")));
+        }
+        assertThat(run("", "status", "b")).isEqualTo(69);
+        assertThat(printed(err)).contains("this host was removed from the mesh; to bring it back, run 'onlink invite");
+
+        Files.writeString(file("b/onlink.yaml"), "mtu: large\n", StandardOpenOption.APPEND);
+        assertThat(run("", "status", "b")).isEqualTo(69);
+        assertThat(printed(err)).contains("the settings have a mistake: mtu: ");
+    }
+
     @Test
     void damagedFirstPartOfAnInvitationIsRefused() throws Exception {
         rotate("a");
@@ -524,14 +622,13 @@ class NewHostTest {
         if (!host.isEmpty()) {
             words.addAll(List.of("--run-dir", file(host).toString()));
             words.addAll(
-                    command.equals("config") || command.equals("invite")
+                    command.matches("config|invite|status")
                             ? List.of()
                             : List.of("--key-file", file(host + "/key").toString()));
         }
+        environment.put("ONLINK_CONFIG", file(host + "/onlink.yaml").toString());
         return new OnlinkCommand(CommandTable.root(config -> 0, HEALTHY), streams(input))
-                .run(
-                        words.toArray(String[]::new),
-                        Map.of("ONLINK_CONFIG", file(host + "/onlink.yaml").toString()));
+                .run(words.toArray(String[]::new), environment);
     }
 
     private Streams streams(String input) {

@@ -1,0 +1,233 @@
+package io.onlink.cli;
+
+import io.onlink.config.Config;
+import io.onlink.config.ConfigException;
+import io.onlink.config.Seed;
+import io.onlink.config.Setting;
+import io.onlink.config.StartupException;
+import io.onlink.crypto.Keyring;
+import io.onlink.gossip.MembershipException;
+import io.onlink.gossip.NatProbe.Sighting;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.NodeName;
+import io.onlink.mesh.grant.Authority;
+import io.onlink.mesh.grant.Grant;
+import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.state.FactsFile;
+import io.onlink.state.FactsFile.Fact;
+import io.onlink.state.NodeKeyFile;
+import io.onlink.state.NodeStateFile;
+import io.onlink.state.RejoinFile;
+import io.onlink.subsystem.SeedReport;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code onlink join} on a host that has settings for the mesh. It changes something only if the host reaches no member. */
+final class Rejoin {
+    private static final int CONFLICT = 409;
+
+    private final HostSettings settings;
+    private final JoinKeys keys;
+    private final Invitation invitation;
+    private final Config config;
+    private final FactsFile facts;
+    private final PrintStream out;
+    private boolean changed;
+    private boolean stopped;
+
+    Rejoin(HostSettings settings, JoinKeys keys, PrintStream out) {
+        this.settings = settings;
+        this.keys = keys;
+        this.invitation = keys.invitation();
+        this.config = keys.config();
+        this.facts = new FactsFile(config.stateDir(), Runnable::run);
+        this.out = out;
+    }
+
+    /** Whether this host has made the invitation, as when a playbook runs the command on all hosts. An invitation names its maker first. */
+    boolean isOwnInvitation() throws StartupException {
+        List<Ipv4> own = OwnAddresses.every();
+        List<Ipv4> outside = Stream.concat(
+                        config.publicIp().stream(),
+                        facts.get(Fact.PUBLIC_IP, Ipv4::parse).stream().skip(1))
+                .toList();
+        return invitation.seeds().stream()
+                .flatMap(seed -> seed.address().stream())
+                .dropWhile(address -> outside.contains(address) && !own.contains(address))
+                .limit(1)
+                .anyMatch(own::contains);
+    }
+
+    /** Returns whether an agent outside the systemd service is starting again. */
+    boolean run(JoinKeys.Relation relation) throws ConfigException, StartupException {
+        boolean former = relation == JoinKeys.Relation.FORMER;
+        boolean isOut = DoctorChecks.ask(config, "/v1/connected")
+                .map(reply -> reply.status() == CONFLICT)
+                .orElse(true);
+        if (former || (isOut && !isOwnInvitation())) {
+            try {
+                addSeeds();
+                if (former) {
+                    beginChange();
+                    keys.replace(out);
+                }
+                NatCheck nat = askMembers();
+                renewGrant(nat);
+                follow(nat);
+            } catch (ConfigException | StartupException e) {
+                if (stopped) {
+                    var unused = Programs.run("systemctl", "start", Service.NAME);
+                }
+                throw e;
+            }
+        }
+        if (!changed) {
+            out.println("this host already has settings for this mesh; " + settings.file() + " was not changed");
+        }
+        return changed && restartAgent();
+    }
+
+    /** Stops the service. Otherwise a new key file would restart it while this command waits for it. */
+    private void beginChange() {
+        if (!changed
+                && Service.reads(settings.file())
+                && Service.state("ActiveState").matches("activ.*")) {
+            var unused = Programs.run("systemctl", "stop", "onlink-key.path", Service.NAME);
+            stopped = true;
+        }
+        changed = true;
+    }
+
+    private boolean restartAgent() {
+        if (DoctorChecks.ask(config, "/livez").isEmpty()) {
+            return false;
+        }
+        try {
+            var unused = new ControlClient(config.runDir().resolve("onlink.sock")).request("POST", "/v1/restart");
+        } catch (IOException e) {
+            // Its run has ended before its answer.
+        }
+        return true;
+    }
+
+    private void addSeeds() throws StartupException {
+        List<Seed> added = facts.get(Fact.SEED, Seed::parse);
+        List<Seed> news = invitation.seeds().stream()
+                .filter(seed -> !config.seeds().contains(seed) && !added.contains(seed))
+                .toList();
+        if (news.isEmpty()) {
+            return;
+        }
+        beginChange();
+        keys.write(
+                Fact.SEED,
+                Stream.concat(news.stream(), added.stream())
+                        .limit(Config.MAX_SEEDS / 4)
+                        .toList());
+        if (Files.notExists(config.stateDir().resolve("view"))
+                && RejoinFile.read(config.stateDir().resolve(RejoinFile.FILE)).isEmpty()) {
+            // A clone of the first host is the oldest member of a mesh of its own. It must not displace one of the real
+            // mesh.
+            NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()));
+            state.keep(state.nextGeneration(), 0, state.subnets());
+        }
+        out.println("this host now also looks for the mesh at " + SeedReport.names(news));
+    }
+
+    /** A running agent has the gossip port. Another port shows the address too, and the agent tests it before it uses it. */
+    private NatCheck askMembers() throws StartupException {
+        Keyring keyring = config.insecure()
+                ? Keyring.INSECURE
+                : HostKeys.read(config.keyFile(), config.stateDir()).current();
+        try {
+            try {
+                return NatCheck.ask(invitation, config, keyring, config.gossipPort());
+            } catch (MembershipException inUse) {
+                return NatCheck.ask(invitation, config, keyring, freePort());
+            }
+        } catch (MembershipException | IOException e) {
+            out.println("note: cannot find out whether this host is behind NAT: " + e.getMessage());
+            return new NatCheck(List.of(), List.of(), config.gossipPort());
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return socket.getLocalPort();
+        }
+    }
+
+    /** An old invitation must not replace a grant that works. So it takes only one that has what the present grant lacks. */
+    private void renewGrant(NatCheck nat) throws StartupException {
+        if (config.authority().isEmpty() || invitation.extras().nodeKey().isEmpty()) {
+            return;
+        }
+        try {
+            Authority authority =
+                    Authority.parse(HostFiles.read(config.authority().get()));
+            Grant present = authority
+                    .verify(GrantToken.parse(HostFiles.read(config.grant().orElseThrow())))
+                    .grant();
+            Grant offered = authority
+                    .verify(GrantToken.parse(invitation.extras().grant()))
+                    .grant();
+            List<Ipv4> addresses = Stream.concat(
+                            DoctorChecks.nodeIp(config).stream(),
+                            nat.translated().stream().map(Sighting::address).limit(1))
+                    .toList();
+            if (!fits(present, addresses, NodeKeyFile.read(config.stateDir(), config.nodeName()))
+                    && fits(offered, addresses, invitation.extras().nodeKey())) {
+                beginChange();
+                keys.renewIdentity();
+                out.println("this host now has the grant and the node key of the invitation");
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            out.println("note: cannot check the grant of this host: " + e.getMessage());
+        }
+    }
+
+    private boolean fits(@Nullable Grant grant, List<Ipv4> addresses, Optional<NodeKeyPair> key) {
+        return grant != null
+                && addresses.stream()
+                        .allMatch(address -> grant.excess(
+                                        config.nodeName(), address, config.subnets(), key.map(NodeKeyPair::key))
+                                .isEmpty());
+    }
+
+    /** Lets the agent find its public address, if members see another one than the settings have. */
+    private void follow(NatCheck nat) throws ConfigException, StartupException {
+        List<Ipv4> seen = nat.translated().stream()
+                .map(Sighting::address)
+                .filter(Ipv4::isPublic)
+                .toList();
+        boolean wrong = config.publicIp().map(fixed -> !seen.contains(fixed)).orElse(!config.isSet(Setting.PUBLIC_IP));
+        Map<Setting, String> edits = new EnumMap<>(Setting.class);
+        if (!seen.isEmpty() && wrong && !settings.isGiven(Setting.PUBLIC_IP)) {
+            edits.put(Setting.PUBLIC_IP, "auto");
+        }
+        if (!config.isSet(Setting.PRIVATE_NETWORK)) {
+            nat.neighbour()
+                    .map(Sighting::network)
+                    .or(() -> seen.stream()
+                            .filter(any -> config.autoPublicIp() || !edits.isEmpty())
+                            .map(Ipv4::toString)
+                            .findFirst())
+                    .ifPresent(name -> edits.put(Setting.PRIVATE_NETWORK, name));
+        }
+        if (!edits.isEmpty()) {
+            SettingsEdit.apply(settings, edits);
+            beginChange();
+            edits.forEach((setting, value) ->
+                    out.println("wrote '" + setting.key() + ": " + value + "' to " + settings.file()));
+        }
+    }
+}
