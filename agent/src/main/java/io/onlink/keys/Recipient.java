@@ -195,7 +195,8 @@ public final class Recipient {
                 throw new Refusal("it cannot read the order", false);
             } else if (hosts.forgettings.contains(run)) {
                 continue;
-            } else if (!self.isApproved(run.statement(), run.approval())) {
+            }
+            if (!self.isApproved(run.statement(), run.approval())) {
                 throw new Refusal("it needs the signature of its authority", false);
             } else if (hosts.forgettings.add(run)) {
                 hosts.forget(run.names());
