@@ -220,12 +220,12 @@ final class AgentCommands {
         }
         String none = "no agent is running at " + agent.runDir();
         Optional<Problem> cause = page.equals(LEAVE) ? Optional.empty() : cause();
-        if (cause.isPresent() && cause.get().code().isLocal()) {
+        if (cause.isPresent() && cause.get().code() == Code.REMOVED) {
             return StartupException.unavailable(none + "; " + cause.get());
         }
         String next = page.equals(LEAVE) ? "remove its routes with 'onlink cleanup'" : howToStart();
-        return StartupException.unavailable(none + "; " + next + ", or give its --run-dir"
-                + cause.map(problem -> "\n" + problem).orElse(""));
+        return StartupException.unavailable(
+                none + "; " + cause.map(problem -> problem + "\nThen ").orElse("") + next + ", or give its --run-dir");
     }
 
     /** Why the agent that the settings file describes is not in the mesh. */
@@ -247,7 +247,7 @@ final class AgentCommands {
             return config.runDir().equals(agent.runDir()) ? StoppedAgent.problem(config) : Optional.empty();
         } catch (ConfigException e) {
             return Optional.of(Code.SETTINGS
-                    .error("the settings have a mistake: " + e.problems().get(0))
+                    .error("the settings file has a mistake: " + e.problems().get(0))
                     .advise("'onlink config' shows all"));
         } catch (StartupException unreadable) {
             return Optional.empty();

@@ -47,6 +47,14 @@ record JoinKeys(Invitation invitation, Config config) {
         return Collections.disjoint(current, invitation.extras().retired()) ? Relation.STRANGER : Relation.FORMER;
     }
 
+    /** Whether the invitation is from before a rotation that this host has taken part in. */
+    boolean isOutdated() throws StartupException {
+        return !config.insecure()
+                && HostKeys.read(config.keyFile(), config.stateDir())
+                        .retired()
+                        .containsAll(invited().fingerprints());
+    }
+
     Keyring invited() throws StartupException {
         if (!invitation.files().containsKey(Setting.KEY_FILE)) {
             return Keyring.INSECURE;

@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code onlink join} on a host that has settings for the mesh. It changes something only if the host reaches no member. */
 final class Rejoin {
-    private static final int CONFLICT = 409;
+    /** What the agent answers if it is out of the mesh, and if it does not know yet. */
+    private static final int OUT = 409;
+
+    private static final int UNKNOWN = 503;
 
     private final HostSettings settings;
     private final JoinKeys keys;
@@ -53,7 +56,7 @@ final class Rejoin {
         this.out = out;
     }
 
-    /** Whether this host has made the invitation, as when a playbook runs the command on all hosts. An invitation names its maker first. */
+    /** Whether this host has made the invitation, as when a playbook runs the command on all hosts. A lasting host names itself first. */
     boolean isOwnInvitation() throws StartupException {
         List<Ipv4> own = OwnAddresses.every();
         List<Ipv4> outside = Stream.concat(
@@ -70,19 +73,14 @@ final class Rejoin {
     /** Returns whether an agent outside the systemd service is starting again. */
     boolean run(JoinKeys.Relation relation) throws ConfigException, StartupException {
         boolean former = relation == JoinKeys.Relation.FORMER;
-        boolean isOut = DoctorChecks.ask(config, "/v1/connected")
-                .map(reply -> reply.status() == CONFLICT)
-                .orElse(true);
-        if (former || (isOut && !isOwnInvitation())) {
+        int answer = DoctorChecks.ask(config, "/v1/connected")
+                .map(ControlClient.Reply::status)
+                .orElse(UNKNOWN);
+        if (!former && keys.isOutdated()) {
+            out.println("note: the invitation has a key that the mesh has retired; if this host is out, get a new one");
+        } else if (former || ((answer == OUT || answer == UNKNOWN) && !isOwnInvitation())) {
             try {
-                addSeeds();
-                if (former) {
-                    beginChange();
-                    keys.replace(out);
-                }
-                NatCheck nat = askMembers();
-                renewGrant(nat);
-                follow(nat);
+                repair(former, answer == OUT);
             } catch (ConfigException | StartupException e) {
                 if (stopped) {
                     var unused = Programs.run("systemctl", "start", Service.NAME);
@@ -94,6 +92,33 @@ final class Rejoin {
             out.println("this host already has settings for this mesh; " + settings.file() + " was not changed");
         }
         return changed && restartAgent();
+    }
+
+    /** The host may be healthy if its agent cannot be asked. Its settings then change only if they are certainly wrong. */
+    private void repair(boolean former, boolean isOut) throws ConfigException, StartupException {
+        boolean neverJoined = Files.notExists(config.stateDir().resolve("view"))
+                && RejoinFile.read(config.stateDir().resolve(RejoinFile.FILE)).isEmpty();
+        addSeeds(former);
+        if ((changed && neverJoined) || (former && config.autoSubnet().isPresent())) {
+            // Its claim is from a mesh of its own, or from before it was out. It must not displace a member.
+            NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()));
+            state.keep(state.nextGeneration(), 0, state.subnets());
+        }
+        if (former) {
+            beginChange();
+            keys.replace(out);
+        }
+        NatCheck nat = askMembers();
+        renewGrant(nat);
+        List<Ipv4> seen = nat.seen().stream()
+                .map(Sighting::address)
+                .filter(Ipv4::isPublic)
+                .toList();
+        boolean wrong = !seen.isEmpty()
+                && config.publicIp().filter(fixed -> !seen.contains(fixed)).isPresent();
+        if (isOut || former || neverJoined || wrong || !facts.get(Fact.ALONE).isEmpty()) {
+            follow(nat, wrong);
+        }
     }
 
     /** Stops the service. Otherwise a new key file would restart it while this command waits for it. */
@@ -119,10 +144,11 @@ final class Rejoin {
         return true;
     }
 
-    private void addSeeds() throws StartupException {
+    /** With {@code all}, the agent also gets those that it has, and so knows that it was invited. */
+    private void addSeeds(boolean all) throws StartupException {
         List<Seed> added = facts.get(Fact.SEED, Seed::parse);
         List<Seed> news = invitation.seeds().stream()
-                .filter(seed -> !config.seeds().contains(seed) && !added.contains(seed))
+                .filter(seed -> (all || !config.seeds().contains(seed)) && !added.contains(seed))
                 .toList();
         if (news.isEmpty()) {
             return;
@@ -133,14 +159,8 @@ final class Rejoin {
                 Stream.concat(news.stream(), added.stream())
                         .limit(Config.MAX_SEEDS / 4)
                         .toList());
-        if (Files.notExists(config.stateDir().resolve("view"))
-                && RejoinFile.read(config.stateDir().resolve(RejoinFile.FILE)).isEmpty()) {
-            // A clone of the first host is the oldest member of a mesh of its own. It must not displace one of the real
-            // mesh.
-            NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()));
-            state.keep(state.nextGeneration(), 0, state.subnets());
-        }
-        out.println("this host now also looks for the mesh at " + SeedReport.names(news));
+
+        out.println("this host now looks for the mesh at " + SeedReport.names(news));
     }
 
     /** A running agent has the gossip port. Another port shows the address too, and the agent tests it before it uses it. */
@@ -204,14 +224,21 @@ final class Rejoin {
     }
 
     /** Lets the agent find its public address, if members see another one than the settings have. */
-    private void follow(NatCheck nat) throws ConfigException, StartupException {
+    private void follow(NatCheck nat, boolean wrong) throws ConfigException, StartupException {
         List<Ipv4> seen = nat.translated().stream()
                 .map(Sighting::address)
                 .filter(Ipv4::isPublic)
                 .toList();
-        boolean wrong = config.publicIp().map(fixed -> !seen.contains(fixed)).orElse(!config.isSet(Setting.PUBLIC_IP));
+        if (config.autoPublicIp()
+                && invitation.extras().witnesses().isEmpty()
+                && !facts.get(Fact.PUBLIC_IP).isEmpty()) {
+            // No member has a public address, so the agent has none to ask.
+            beginChange();
+            keys.write(Fact.PUBLIC_IP, List.of());
+        }
+        boolean missing = !seen.isEmpty() && !config.isSet(Setting.PUBLIC_IP);
         Map<Setting, String> edits = new EnumMap<>(Setting.class);
-        if (!seen.isEmpty() && wrong && !settings.isGiven(Setting.PUBLIC_IP)) {
+        if ((wrong || missing) && !settings.isGiven(Setting.PUBLIC_IP)) {
             edits.put(Setting.PUBLIC_IP, "auto");
         }
         if (!config.isSet(Setting.PRIVATE_NETWORK)) {

@@ -205,14 +205,17 @@ public final class ControlApi implements AutoCloseable {
                         subsystems.find(SeedReport.class).map(SeedReport::seeds).orElse(List.of()));
     }
 
-    /** The status is 409 if an invitation may help this host. */
+    /** The status is 409 if this host is out of the mesh, and 503 if it is too early to say. */
     private Response connected(NodeStatus status) {
-        boolean connected = subsystems
-                        .find(SeedReport.class)
-                        .filter(SeedReport::hearsMember)
-                        .isPresent()
-                && status.problems().stream().noneMatch(problem -> problem.code() == Code.PUBLIC_IP);
-        return Response.text(connected ? 200 : 409, connected ? "connected" : "not connected");
+        Optional<SeedReport> seeds = subsystems.find(SeedReport.class);
+        if (status.problems().stream().anyMatch(problem -> problem.code() == Code.PUBLIC_IP)) {
+            return Response.text(409, "wrong address");
+        } else if (seeds.filter(SeedReport::hearsMember).isPresent()) {
+            return Response.text(200, "connected");
+        }
+        return seeds.map(SeedReport::isStarting).orElse(true)
+                ? Response.text(503, "starting")
+                : Response.text(409, "alone");
     }
 
     private Optional<WorkloadPage> workloads() {

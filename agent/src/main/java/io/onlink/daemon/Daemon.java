@@ -165,8 +165,9 @@ public final class Daemon implements ControlApi.Agent {
 
     /** Runs until stopped; returns the exit status. */
     public int run() {
+        Thread hook = Worker.thread("shutdown", this::stopOnSignal);
         try {
-            Runtime.getRuntime().addShutdownHook(Worker.thread("shutdown", this::stopOnSignal));
+            Runtime.getRuntime().addShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {
             return 0; // the signal came while the previous run ended
         }
@@ -210,6 +211,16 @@ public final class Daemon implements ControlApi.Agent {
         } finally {
             Logging.end();
             ended.countDown();
+            release(hook);
+        }
+    }
+
+    /** The hook would keep all objects of this run in memory during the next ones. */
+    private static void release(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException shuttingDown) {
+            // The process ends anyway.
         }
     }
 
@@ -222,7 +233,7 @@ public final class Daemon implements ControlApi.Agent {
     private Optional<Startup> chooseSubnet(Startup loaded)
             throws StartupException, KernelException, MembershipException, InterruptedException {
         AutoSubnet auto = loaded.autoSubnet().orElse(null);
-        // A host that has chosen its subnet in a mesh of its own asks the real one for it.
+        // The mesh may have given the subnet to another host while this one was out.
         boolean newcomer = loaded.memory().isInvited()
                 && loaded.state().seniority(loaded.state().subnets()) == 0;
         if (auto == null || (!renumber && !newcomer && auto.inUse().isPresent())) {

@@ -132,8 +132,8 @@ public record Startup(
                         config,
                         nodeIp,
                         grants.verified(),
-                        Optional.ofNullable(shared.foundAddress().get())
-                                .or(() -> memory.facts().publicIp(nodeIp)),
+                        Optional.ofNullable(shared.foundAddress().get()),
+                        memory.facts().publicIp(nodeIp),
                         address -> {
                             shared.foundAddress().set(address);
                             shared.restart().run();

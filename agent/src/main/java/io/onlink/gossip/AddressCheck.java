@@ -7,6 +7,7 @@ import io.onlink.mesh.Site;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Notices that members see this host at another public address than the one that it advertises. Members send their gossip to the
- * advertised address. So they are asked, as in {@link NatProbe}, only while none arrives from outside. Of the driver's thread.
+ * advertised address. So they are asked, as in {@link NatProbe}, only while none arrives from outside this host's private network. Of the driver's thread.
  */
 public final class AddressCheck {
     private static final Duration FIRST = Duration.ofSeconds(2);
@@ -44,6 +45,9 @@ public final class AddressCheck {
 
         boolean isAlone();
 
+        /** Whether a member outside this host's private network has one of these addresses. */
+        boolean isOutside(Set<Ipv4> addresses);
+
         void ask(Contact member);
 
         /** See {@code Sessions.hideSender}. */
@@ -57,6 +61,7 @@ public final class AddressCheck {
     private final Mesh mesh;
     private final Consumer<Optional<Finding>> result;
     private final Set<Sighting> answers = new LinkedHashSet<>();
+    private final Set<Ipv4> privateSenders = new HashSet<>();
     private Duration retry = FIRST;
     private boolean heard;
     private boolean answered;
@@ -71,7 +76,11 @@ public final class AddressCheck {
 
     /** A message of the membership protocol has come straight from this address. */
     void heard(Ipv4 member) {
-        heard |= member.isPublic();
+        if (site.network().isEmpty() || member.isPublic()) {
+            heard = true;
+        } else if (privateSenders.size() < MAX_ANSWERS) {
+            privateSenders.add(member);
+        }
     }
 
     /** A member of this host's private network proves nothing: it may have a connection to the private address. */
@@ -82,11 +91,16 @@ public final class AddressCheck {
         }
     }
 
+    private boolean isReached() {
+        return heard || (!privateSenders.isEmpty() && mesh.isOutside(privateSenders));
+    }
+
     private void check() {
         // A member without a public address of its own, as behind a NAT gateway, asks only once.
-        boolean settled = heard || (answered && site.nat().isEmpty() && !mesh.isAlone());
+        boolean settled = isReached() || (answered && site.nat().isEmpty() && !mesh.isAlone());
         List<Contact> members = settled ? List.of() : mesh.witnesses();
         heard = false;
+        privateSenders.clear();
         if (members.isEmpty()) {
             agree(PERIOD);
             return;
@@ -114,7 +128,7 @@ public final class AddressCheck {
 
     private void conclude(List<Sighting> seen) {
         answered |= !seen.isEmpty();
-        if (heard || seen.stream().anyMatch(one -> one.address().equals(advertised.ip()))) {
+        if (isReached() || seen.stream().anyMatch(one -> one.address().equals(advertised.ip()))) {
             agree(heard || mesh.isAlone() ? PERIOD : AFTER_AGREEMENT);
             return;
         }

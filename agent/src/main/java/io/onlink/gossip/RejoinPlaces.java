@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Where gossip looks for the mesh besides the seeds. Of the driver's thread.
@@ -45,7 +47,10 @@ final class RejoinPlaces {
     List<Contact> restore(List<Advertisement> peers, long now, RandomGenerator random) {
         List<Contact> ofPeers = peers.stream().map(RejoinPlaces::of).toList();
         List<Contact> stored = store.last();
-        List<Contact> known = new ArrayList<>(stored.isEmpty() ? ofPeers : stored);
+        peers.stream().filter(Advertisement::isEphemeral).map(RejoinPlaces::of).forEach(ephemeral::add);
+        List<Contact> known = Stream.concat((stored.isEmpty() ? ofPeers : stored).stream(), ephemeral.stream())
+                .distinct()
+                .collect(Collectors.toCollection(ArrayList::new));
         known.removeIf(swim.self().contact().anyBoot()::equals);
         // The file begins with the members that were present. After a leave there are no peers.
         Set<Contact> likely =
@@ -54,7 +59,6 @@ final class RejoinPlaces {
         Collections.shuffle(some, new Random(random.nextLong()));
         some.sort(Comparator.comparing(place -> !likely.contains(place)));
         swim.addRejoinTargets(now, known);
-        peers.stream().filter(Advertisement::isEphemeral).map(RejoinPlaces::of).forEach(ephemeral::add);
         int members = Math.max(1, Math.max(known.size(), peers.size()));
         return some.stream()
                 .limit(Math.min(MAX_FIRST, Math.max(1, MAX_RECORDS / members)))
@@ -70,7 +74,11 @@ final class RejoinPlaces {
         ephemeral.add(member.anyBoot());
     }
 
-    /** Stores the addresses for the next run. A host that hears no member keeps them all. */
+    /**
+     * Stores the addresses for the next run. That run finds short-lived members among its stored peers.
+     *
+     * @param isolated whether this host hears no member; it then goes on contacting all
+     */
     void keep(boolean isolated) {
         ephemeral.removeIf(place -> !swim.isRejoinTarget(place));
         if (!isolated) {
@@ -80,9 +88,7 @@ final class RejoinPlaces {
         }
         List<Contact> all = swim.rejoinTargets();
         latest = List.copyOf(all.subList(Math.max(0, all.size() - MAX_FIRST), all.size()));
-        store.keep(all.stream()
-                .filter(place -> isolated || !ephemeral.contains(place))
-                .toList());
+        store.keep(all.stream().filter(place -> !ephemeral.contains(place)).toList());
     }
 
     /** The addresses at which members were lost last. Any thread. */

@@ -93,8 +93,10 @@ final class UnknownKeyLog {
     }
 
     private String explain(int keyId) {
-        return (retired.isRetired(keyId) ? "which is retired" : "which this host does not have")
-                + "; the host with the wrong key needs " + Problem.INVITE;
+        return retired.isRetired(keyId)
+                ? "which is retired; if that is a host of yours, run " + Problem.INVITE
+                : "which this host does not have; the host with the wrong key needs " + Problem.INVITE + ". "
+                        + Problem.COPY_KEY;
     }
 
     private void removeExpired(long now) {

@@ -1,6 +1,7 @@
 package io.onlink.gossip;
 
 import io.onlink.gossip.swim.Contact;
+import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +49,16 @@ record Witnesses(GossipSettings settings, GossipSockets sockets, Membership memb
     @Override
     public boolean isAlone() {
         return membership.isAlone();
+    }
+
+    @Override
+    public boolean isOutside(Set<Ipv4> addresses) {
+        return membership.alive().stream()
+                .anyMatch(node -> addresses.contains(node.gossipIp())
+                        && !node.attachment()
+                                .site()
+                                .network()
+                                .equals(settings.site().network()));
     }
 
     @Override

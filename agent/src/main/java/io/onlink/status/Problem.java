@@ -23,6 +23,10 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
     /** What brings back a host that is kept out of the mesh. It is run on a member. */
     public static final String INVITE = "'onlink invite | ssh root@HOST onlink join'";
 
+    /** An invitation replaces only a key that a rotation has retired. */
+    public static final String COPY_KEY =
+            "After a key change by hand, run 'onlink key save' on a member and copy its key file";
+
     private static final int MAX_NAMED = 5;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 

@@ -12,6 +12,7 @@ import io.onlink.observe.history.ProblemLog;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.Problem;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -22,32 +23,43 @@ import org.slf4j.LoggerFactory;
 public final class PublicAddress implements Subsystem {
     private static final Logger LOG = LoggerFactory.getLogger(PublicAddress.class);
 
+    /** Between two moves. Each one restarts the agent. */
+    private static final Duration PAUSE = Duration.ofSeconds(30);
+
     private final Config config;
     private final Ipv4 nodeIp;
     private final Optional<Grant> grant;
     private final Optional<Ipv4> advertised;
     private final Consumer<Ipv4> move;
+
+    /** Whether this run began with a move. */
+    private final boolean moved;
+
+    private final long startedAt = System.nanoTime();
     private final ProblemLog problems;
 
     /**
      * Asks nothing yet.
      *
-     * @param last the public address that this node IP had last
+     * @param found the public address that the run before has moved to
+     * @param stored the public address that this node IP had last
      * @param move starts the agent again with a new public address
      */
     public PublicAddress(
             Config config,
             Ipv4 nodeIp,
             Optional<Grant> grant,
-            Optional<Ipv4> last,
+            Optional<Ipv4> found,
+            Optional<Ipv4> stored,
             Consumer<Ipv4> move,
             History history) {
         this.config = config;
         this.nodeIp = nodeIp;
         this.grant = grant;
         this.move = move;
+        this.moved = found.isPresent();
         this.problems = new ProblemLog(history);
-        this.advertised = (config.autoPublicIp() ? last.filter(this::isGranted) : config.publicIp())
+        this.advertised = (config.autoPublicIp() ? found.or(() -> stored).filter(this::isGranted) : config.publicIp())
                 .filter(address -> !address.equals(nodeIp));
     }
 
@@ -77,7 +89,7 @@ public final class PublicAddress implements Subsystem {
                 .orElse(null);
         if (usable == null) {
             problems.update(finding.map(this::problem).stream().toList());
-        } else {
+        } else if (!moved || System.nanoTime() - startedAt >= PAUSE.toNanos()) {
             LOG.info(
                     "{} has reached this host at {}; advertising that address in place of {}",
                     usable.member(),

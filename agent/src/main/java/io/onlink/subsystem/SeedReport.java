@@ -130,6 +130,11 @@ public final class SeedReport implements Subsystem {
         return membership != null && !membership.isAlone();
     }
 
+    /** Whether the seeds have had no time to answer yet. Any thread. */
+    public boolean isStarting() {
+        return world.clock.getAsLong() - startedAt < WARN_AFTER.toNanos();
+    }
+
     /** Those of the settings and of an invitation, without this host. */
     public List<Seed> seeds() {
         return seeds;
@@ -177,8 +182,8 @@ public final class SeedReport implements Subsystem {
             return Optional.of(Code.NO_SEED
                     .error("no answer from " + open.ip() + ":" + open.port()
                             + ", although its TCP port is open; this host may have a retired mesh key")
-                    .advise("run " + Problem.INVITE
-                            + " on a member. If that does not help, open the UDP port on the way" + nat));
+                    .advise("run " + Problem.INVITE + " on a member. " + Problem.COPY_KEY
+                            + ". If the key is right, open the UDP port on the way" + nat));
         } else if (answered || membership == null || membership.hasJoined() || seeds.isEmpty()) {
             return Optional.empty();
         }

@@ -409,6 +409,21 @@ class NewHostTest {
     }
 
     @Test
+    void returningHostAsksForItsSubnetAgain() throws Exception {
+        String[] flags = {"--node-name=b", "--state-dir=" + file("b/state")};
+        assertThat(run(invite(MESH), "join", "b", flags)).isZero();
+        NodeStateFile state = new NodeStateFile(file("b/state"), new NodeName("b"));
+        state.keep(1, 1, List.of(Prefix.parse("10.50.2.0/24")));
+        Files.createFile(file("b/state/view"));
+        Files.createFile(file("b/state/nodes"));
+        rotate("a");
+        assertThat(run(invite(MESH), "join", "b", flags)).isZero();
+        assertThat(state.subnets()).hasToString("[10.50.2.0/24]");
+        assertThat(state.seniority(state.subnets())).isZero();
+        assertThat(file("b/state/nodes")).doesNotExist();
+    }
+
+    @Test
     void cloneOfTheFirstHostLosesItsRank() throws Exception {
         assertThat(join("b", invite(MESH), "--node-name=b")).isZero();
         List<Prefix> subnets = List.of(Prefix.parse("10.50.2.0/24"));
@@ -448,7 +463,7 @@ class NewHostTest {
         assertThat(join("b", invite(MESH), "--node-name=b")).isZero();
         new FactsFile(file("b/state"), Runnable::run).write(FactsFile.Fact.ALONE, List.of("no answer from a"));
         assertThat(run("", "status", "b")).isEqualTo(69);
-        assertThat(printed(err)).endsWith("in the last run of the agent, there was no answer from a\n");
+        assertThat(printed(err)).contains("in the last run of the agent, there was no answer from a\n");
 
         NodeKey key =
                 NodeKeyFile.readOrCreate(file("b/state"), "b", Runnable::run).key();
@@ -460,7 +475,7 @@ class NewHostTest {
 
         Files.writeString(file("b/onlink.yaml"), "mtu: large\n", StandardOpenOption.APPEND);
         assertThat(run("", "status", "b")).isEqualTo(69);
-        assertThat(printed(err)).contains("the settings have a mistake: mtu: ");
+        assertThat(printed(err)).contains("the settings file has a mistake: mtu: ");
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AddressCheckTest implements AddressCheck.Mesh {
@@ -22,7 +23,7 @@ class AddressCheckTest implements AddressCheck.Mesh {
 
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private final Queue<Optional<Finding>> results = new ArrayDeque<>();
-    private final AddressCheck check = new AddressCheck(
+    private AddressCheck check = new AddressCheck(
             new Contact(OLD, 5114, 1),
             new Site("own", Optional.of(new Site.Nat(Ipv4.parse("172.31.1.2"), OLD))),
             this,
@@ -39,6 +40,11 @@ class AddressCheckTest implements AddressCheck.Mesh {
     @Override
     public boolean isAlone() {
         return true;
+    }
+
+    @Override
+    public boolean isOutside(Set<Ipv4> addresses) {
+        return addresses.contains(Ipv4.parse("10.0.0.9"));
     }
 
     @Override
@@ -104,5 +110,19 @@ class AddressCheckTest implements AddressCheck.Mesh {
                 .isEmpty();
         assertThat(next(reached(A, Ipv4.parse("10.0.0.1")), reached(B, Ipv4.parse("224.0.0.1"))))
                 .isEmpty();
+    }
+
+    @Test
+    void privateMemberOfAnotherNetworkKeepsTheAddress() {
+        check.heard(Ipv4.parse("10.0.0.9"));
+        assertThat(next(reached(A, NEW))).isEmpty();
+    }
+
+    @Test
+    void onlyPublicMemberCannotMoveAPrivateHost() {
+        timers.clear();
+        check = new AddressCheck(new Contact(Ipv4.parse("172.31.1.2"), 5114, 1), Site.NONE, this, results::add);
+        check.heard(Ipv4.parse("172.31.1.3"));
+        assertThat(next(reached(A, NEW))).isEmpty();
     }
 }

@@ -51,7 +51,7 @@ class RejoinPlacesTest implements RejoinStore {
         swim.addRejoinTargets(0, lost);
         lost.stream().skip(1).forEach(places::lostEphemeral);
         places.keep(true);
-        assertThat(stored).as("isolated").isEqualTo(lost);
+        assertThat(swim.rejoinTargets()).as("isolated").isEqualTo(lost);
 
         places.keep(false);
         assertThat(swim.rejoinTargets())

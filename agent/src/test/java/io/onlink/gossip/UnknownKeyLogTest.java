@@ -58,9 +58,9 @@ class UnknownKeyLogTest {
         assertThat(takeLines())
                 .containsExactly(
                         "member 10.0.0.1 uses key c0ffee00, which this host does not have; the host with the wrong key needs "
-                                + Problem.INVITE + " (packets rejected: 1)",
+                                + Problem.INVITE + ". " + Problem.COPY_KEY + " (packets rejected: 1)",
                         "member 10.0.0.1 uses key c0ffee00, which this host does not have; the host with the wrong key needs "
-                                + Problem.INVITE + " (packets rejected: 61)");
+                                + Problem.INVITE + ". " + Problem.COPY_KEY + " (packets rejected: 61)");
     }
 
     @Test
@@ -76,7 +76,7 @@ class UnknownKeyLogTest {
                 .first()
                 .isEqualTo(
                         "unknown host 10.0.0.1 uses key c0ffee00, which this host does not have; the host with the wrong key needs "
-                                + Problem.INVITE);
+                                + Problem.INVITE + ". " + Problem.COPY_KEY);
         assertThat(counts(120)).isEmpty();
     }
 

@@ -21,6 +21,7 @@ class PublicAddressTest {
     private static final Ipv4 NEW = Ipv4.parse("203.0.113.77");
 
     private final List<Ipv4> moves = new ArrayList<>();
+    private Optional<Ipv4> found = Optional.empty();
 
     private String status(String setting, Optional<Grant> grant, boolean reached) throws Exception {
         Config config = new ConfigReader()
@@ -31,7 +32,8 @@ class PublicAddressTest {
                                 "--subnet=10.42.1.0/24",
                                 "--public-ip=" + setting),
                         Map.of());
-        PublicAddress address = new PublicAddress(config, OWN, grant, Optional.of(OLD), moves::add, Statuses.history());
+        PublicAddress address =
+                new PublicAddress(config, OWN, grant, found, Optional.of(OLD), moves::add, Statuses.history());
         assertThat(address.advertised()).contains(OLD);
         address.found(Optional.of(new AddressCheck.Finding(NEW, Ipv4.parse("198.51.100.2"), reached)));
         return Statuses.of(address).problems().toString();
@@ -54,6 +56,13 @@ class PublicAddressTest {
                         Optional.of(new Grant("b", List.of(OWN, OLD), List.of(Prefix.parse("10.42.1.0/24")))),
                         true))
                 .contains("--node-name b --node-ip 172.31.1.2 --public-ip 203.0.113.77 --subnet 10.42.1.0/24 | ssh");
+        assertThat(moves).isEmpty();
+    }
+
+    @Test
+    void hostThatHasJustMovedWaits() throws Exception {
+        found = Optional.of(OLD);
+        status("auto", Optional.empty(), true);
         assertThat(moves).isEmpty();
     }
 }

@@ -81,7 +81,7 @@ public final class HostSetup {
     /** Whether the kernel refuses the tunnel as long as that link exists. */
     private boolean excluded;
 
-    /** The links that have had the node IP, in this run or an earlier one. */
+    /** The links from which the node IP has moved to its present one. */
     private List<String> cards = List.of();
 
     public HostSetup(Config config, Kernel kernel, LinuxKernel linux, OriginalState before) {
@@ -342,27 +342,27 @@ public final class HostSetup {
 
     /** Stores which link has the node IP, so that a later run can return to it. */
     public void rememberCard(FactsFile facts, Dump dump, TunnelSettings links) {
-        cards = Stream.concat(
-                        LinkPlan.underlay(dump, links).map(Link::name).stream(),
-                        facts.get(FactsFile.Fact.CARD).stream())
-                .distinct()
+        String present = LinkPlan.underlay(dump, links).map(Link::name).orElse("");
+        cards = facts.get(FactsFile.Fact.CARD).stream()
+                .takeWhile(name -> !name.equals(present))
                 .limit(MAX_CARDS)
                 .toList();
-        facts.keep(FactsFile.Fact.CARD, cards);
+        facts.keep(
+                FactsFile.Fact.CARD,
+                Stream.concat(cards.stream(), Stream.of(present)).toList());
     }
 
     /**
      * The node IP that would be detected now, if it differs from the current one; empty if the node IP is set.
      *
      * <p>Before another host has answered, the current address may be wrong although it exists: the right one may have been
-     * missing at the start. After that, a node IP that exists gives way only to the address of a link that has had it before.
+     * missing at the start. After that, a node IP that exists gives way only to the address of a link from which it has moved.
      */
     public Optional<Ipv4> otherNodeIp(Dump dump, TunnelSettings links, boolean heard) throws KernelException {
         Ipv4 target = detectedBy;
         Optional<Link> card = LinkPlan.underlay(dump, links).filter(any -> heard);
         List<Ipv4> onFormerCards = cards.stream()
                 .flatMap(name -> dump.link(name).stream())
-                .filter(link -> !card.equals(Optional.of(link)))
                 .flatMap(link -> link.addresses().stream())
                 .map(Link.Address::local)
                 .toList();

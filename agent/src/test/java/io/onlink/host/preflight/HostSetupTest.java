@@ -308,13 +308,18 @@ class HostSetupTest {
             try (LinuxKernel linux = LinuxKernel.open("tunl0")) {
                 HostSetup host = new HostSetup(config, linux, linux, OriginalState.in(directory));
                 TunnelSettings links = host.links(host.nodeIp(config.seeds()), config.subnets());
-                host.rememberCard(facts, linux.dump(), links);
+                host.rememberCard(new FactsFile(directory.resolve("other"), Runnable::run), linux.dump(), links);
                 Namespace.run("ip route add default via 172.31.2.1");
                 assertThat(host.otherNodeIp(linux.dump(), links, true)).isEmpty();
 
                 host.rememberCard(facts, linux.dump(), host.links(Ipv4.parse("172.31.2.3"), config.subnets()));
                 host.rememberCard(new FactsFile(directory, Runnable::run), linux.dump(), links);
                 assertThat(host.otherNodeIp(linux.dump(), links, true)).contains(Ipv4.parse("172.31.2.3"));
+
+                TunnelSettings returned = host.links(Ipv4.parse("172.31.2.3"), config.subnets());
+                host.rememberCard(new FactsFile(directory, Runnable::run), linux.dump(), returned);
+                Namespace.run("ip route del default via 172.31.2.1");
+                assertThat(host.otherNodeIp(linux.dump(), returned, true)).isEmpty();
             }
         });
     }
