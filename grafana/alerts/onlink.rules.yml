@@ -211,7 +211,10 @@ groups:
           description: 'The IPIP tunnel on {{ $labels.instance }} is missing or down, so this host reaches no other subnet. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkTunnelDown.md
       - alert: OnlinkTunnelCarrierErrors
-        expr: rate(onlink_tunnel_transmit_carrier_errors_total[5m]) > 0
+        # Each host that joins or dies causes a short burst. A missing route changes the counter at nearly every scrape.
+        expr: |-
+          rate(onlink_tunnel_transmit_carrier_errors_total[5m]) > 0
+          and changes(onlink_tunnel_transmit_carrier_errors_total[5m]) > on (job, instance) 0.7 * count_over_time(up{job=~"onlink.*"}[5m])
         for: 10m
         labels:
           severity: warning

@@ -834,12 +834,20 @@ tests:
   - name: OnlinkTunnelCarrierErrors is silent after a short outage
     interval: 30s
     input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
       - { series: 'onlink_tunnel_transmit_carrier_errors_total{job="onlink", instance="a"}', values: '0x4 30x200' }
     promql_expr_test:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkTunnelCarrierErrors", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkTunnelCarrierErrors", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkTunnelCarrierErrors", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkTunnelCarrierErrors", alertstate="firing"}', exp_samples: [] }
+  - name: OnlinkTunnelCarrierErrors is silent while a host joins every two minutes
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
+      - { series: 'onlink_tunnel_transmit_carrier_errors_total{job="onlink", instance="a"}', values: '0x3 5x3 10x3 15x3 20x3 25x3 30x3 35x3 40x3 45x3 50x3' }
+    promql_expr_test:
+      - { eval_time: 20m, expr: 'ALERTS{alertname="OnlinkTunnelCarrierErrors"}', exp_samples: [] }
   - name: OnlinkTunnelLoop fires, and nothing else
     interval: 30s
     input_series:

@@ -81,8 +81,9 @@ public final class KeyFile {
             }
         } catch (NoSuchFileException e) {
             lastRead = null;
-            throw bad("does not exist; create it with '(umask 077; onlink keygen > " + path
-                    + ")' on one host and copy it to all others");
+            throw bad(
+                    "does not exist; create it with '(umask 077; onlink keygen > " + path
+                            + ")' on one host and copy it to all others; in a running mesh, run 'onlink key save' on a member and copy its file");
         } catch (AccessDeniedException e) {
             throw bad("permission denied; the file must belong to the user that the agent runs as");
         } catch (IOException e) {

@@ -53,6 +53,11 @@ final class UnknownKeyLog {
 
     /** Counts and logs a packet from the address of a member. Called by the event loop. */
     void member(InetAddress source, int keyId, long now) {
+        if (retired.isRetired(keyId)) {
+            // The rotation has named that host, and anyone can forge its packets. They must raise no alert.
+            stranger(source, keyId, now);
+            return;
+        }
         Count count = members.get(source);
         if (count == null) {
             if (members.size() >= MAX_MEMBERS) {

@@ -123,7 +123,7 @@ class UnknownKeyLogTest {
         for (int host = 1; host <= 1000; host++) {
             InetAddress source = Sockets.address(new Ipv4(0x0a000000 + host), 1).getAddress();
             unknownKeys.retired.packet(source, host == 1 ? 7 : 0xc0ffee00, 0);
-            unknownKeys.stranger(source, 0xc0ffee00, 0);
+            unknownKeys.member(source, 0xc0ffee00, 0);
         }
         assertThat(takeLines()).singleElement().asString().contains("which is retired");
         assertThat(counts(0)).as("the metric of the alert").isEmpty();

@@ -358,7 +358,7 @@ public enum Metric {
     GOSSIP_UNKNOWN_KEY(
             Type.COUNTER,
             "onlink_gossip_unknown_key_total",
-            "Packets from a known node that were encrypted with a key this node does not have",
+            "Packets from a known node that were encrypted with a key this node does not have and has not retired",
             Label.open("address")),
     GOSSIP_SEALED(
             Type.GAUGE, "onlink_gossip_sealed", "1 if gossip is encrypted with secret keys, 0 if insecure is set"),
