@@ -471,7 +471,7 @@ public final class Agent {
      * Unused links, ports and WireGuard peers are deleted some time after their last use, udev sets the filter of each new link, WireGuard moves endpoints, and
      * unreachable routes give way to new addresses of the underlay.
      */
-    private static boolean isRoutine(Change change) {
+    static boolean isRoutine(Change change) {
         return change instanceof Change.DeleteLink
                 || change instanceof Change.DeleteWireGuardPeer
                 || change instanceof Change.SetLooseFilter

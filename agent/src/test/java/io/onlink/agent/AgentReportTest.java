@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.control.Statuses;
 import io.onlink.mesh.Claims;
+import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.mesh.key.WireGuardKey;
 import io.onlink.observe.HistoryRecorder;
 import io.onlink.observe.PassMetrics;
 import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.AgentMetrics;
+import io.onlink.route.Change;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -154,5 +158,13 @@ class AgentReportTest {
                 .lines()
                 .filter(line -> line.matches("onlink_(tunnel_up|tunnel_mtu|route_conflicts|routes_).*"))
                 .toList();
+    }
+
+    @Test
+    void deletingAnUnusedWireGuardPeerIsNoRepair() {
+        WireGuardKey key =
+                NodeKeyPair.generate(new SplittableRandom(1)).wireGuard().key();
+        assertThat(Agent.isRoutine(new Change.DeleteWireGuardPeer("ol-wg", key)))
+                .isTrue();
     }
 }

@@ -110,6 +110,13 @@ class StatusPagesTest {
     }
 
     @Test
+    void joinCountsNoPeerThatDoesNotAnswer() {
+        peer("b", "ipip", PathVerdict.OK);
+        peer("c", "ipip", PathVerdict.PROTOCOL_4_DROPPED);
+        assertThat(StatusPage.joined(build())).isEqualTo("connected to 1 other host");
+    }
+
+    @Test
     void oneCauseComesFirstWithItsCommand() {
         status = node("require");
         NodeName b = peer("b", "ipip", PathVerdict.NO_KEYS);

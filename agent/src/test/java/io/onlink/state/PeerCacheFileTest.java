@@ -3,8 +3,10 @@ package io.onlink.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.control.Statuses;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
+import io.onlink.subsystem.DiskReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,8 +114,14 @@ class PeerCacheFileTest {
         try (PeerCacheFile file = new PeerCacheFile(blocked, Duration.ofMillis(100))) {
             file.keep(PEERS);
             await().atMost(Duration.ofSeconds(60)).until(() -> file.failures() > 0);
+            DiskReport report = new DiskReport(List.of(file));
+            assertThat(Statuses.of(report).problems())
+                    .singleElement()
+                    .asString()
+                    .startsWith("cannot write " + blocked);
             Files.delete(obstacle);
-            await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(blocked.resolve("view")));
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> Statuses.of(report).problems().isEmpty());
         }
         assertThat(PeerCacheFile.read(blocked)).isEqualTo(PEERS);
     }
