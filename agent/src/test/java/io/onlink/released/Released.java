@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Reads the lists of released names. */
-final class Released {
+public final class Released {
     private Released() {}
 
-    static List<String> names(String file) {
+    public static List<String> names(String file) {
         try {
             return Files.readAllLines(Path.of("src", "test", "resources", "released", file));
         } catch (IOException e) {

@@ -56,6 +56,9 @@ class ReleasedAgentIT {
                             .toList());
             agent.destroy();
             assertThat(agent.waitFor()).as("after SIGTERM").isEqualTo(143);
+
+            started(net);
+            assertThat(fetch(net, "socket POST /v1/restart")).endsWith("\n200");
         }
     }
 

@@ -10,6 +10,7 @@ import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.MetricTable;
+import io.onlink.status.Code;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +36,12 @@ class ReleasedNamesTest {
     private static final Pattern METRIC = Pattern.compile("(?m)^\\| `(\\w+)` \\| (\\w+) \\| (.*?) \\| ");
     private static final Pattern ALERT = Pattern.compile("(?m)^ *- alert: (\\w+)$");
 
+    private static final Pattern SWITCHES =
+            Pattern.compile("--(all|apply|check|fix|force|json|keep-key|metrics|open-firewall|yes)");
+
+    /** If {@code reset --yes} overlooked the unknown flag, it would reset the machine that runs the tests. */
+    private static final Pattern NOT_RUN = Pattern.compile("onlink (authority .*|reset --yes|.* -h|.* --help)");
+
     private static final String INVITATION =
             "onlink-secret-invitation-1,seed=192.0.2.2,overlay-cidr=10.42.0.0/16,insecure=true,sum=bb226129";
 
@@ -49,19 +56,24 @@ class ReleasedNamesTest {
     void commandsAndOptions() {
         for (String line : Released.names("commands.txt")) {
             String[] words = line.split(" ", -1);
-            if (words.length == 3 && !words[1].equals("authority") && !words[2].matches("-h|--help")) {
-                List<String> arguments = new ArrayList<>(List.of(words[1]));
+            String flag = words[words.length - 1];
+            if (words.length >= 3
+                    && flag.startsWith("-")
+                    && !NOT_RUN.matcher(line).matches()) {
+                List<String> arguments = new ArrayList<>(List.of(words).subList(1, words.length - 1));
                 arguments.addAll(
                         switch (words[1]) {
                             case "explain" -> List.of("10.42.2.7");
+                            case "remove" -> List.of("b");
+                            case "monitoring" -> List.of(directory.toString());
                             case "network" -> List.of("docker");
                             case "init" -> List.of("--node-ip=192.0.2.1", "--overlay-cidr=10.42.0.0/16");
                             default -> List.<String>of();
                         });
-                arguments.add(words[2]);
-                if (!words[2].equals("--fix")) {
+                arguments.add(flag);
+                if (!SWITCHES.matcher(flag).matches()) {
                     arguments.add(
-                            words[2].equals("-o")
+                            flag.equals("-o")
                                     ? "json"
                                     : directory.resolve("value").toString());
                 }
@@ -171,6 +183,11 @@ class ReleasedNamesTest {
                 .containsAll(Released.names("history-changes.txt"));
     }
 
+    @Test
+    void problemCodes() {
+        assertThat(Stream.of(Code.values()).map(Code::label)).containsAll(Released.names("problem-codes.txt"));
+    }
+
     /** These need a state that {@link ReleasedAgentIT} does not have, so they are looked up in the class that writes them. */
     @Test
     void rareJsonFields() throws IOException {
@@ -182,7 +199,7 @@ class ReleasedNamesTest {
                         .orElseThrow();
                 String code = Files.readString(source);
                 assertThat(words.subList(1, words.size()))
-                        .allMatch(field -> Pattern.compile("\\.(put|of)\\(\\s*\"" + field + "\",")
+                        .allMatch(field -> Pattern.compile("\\.(put|of|object)\\(([^;]*,)?\\s*\"" + field + "\",")
                                 .matcher(code)
                                 .find());
             }
