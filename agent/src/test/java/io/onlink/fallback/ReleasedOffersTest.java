@@ -1,0 +1,40 @@
+package io.onlink.fallback;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.released.Recorded;
+import io.onlink.route.Fallback;
+import io.onlink.route.UdpEndpoint;
+import java.io.IOException;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Frame type 16 of 0.3.0. */
+class ReleasedOffersTest {
+    private static final UdpEndpoint RELAY = new UdpEndpoint(Recorded.nodeIp(3), 20001);
+
+    @Test
+    void offerIsUnchanged() throws IOException {
+        Offer offer = new Offer(
+                Fallback.Need.RELAY,
+                true,
+                Recorded.nodeKey().wireGuard().key(),
+                Optional.of(Recorded.nodeIp(1)),
+                Optional.of(RELAY));
+        assertBothWays("offer", new Message.Tell(7, 5, true, offer));
+    }
+
+    @Test
+    void relayRequestAndAnswerAreUnchanged() throws IOException {
+        assertBothWays("relay-request", new Message.Request(Recorded.nodeIp(1), Recorded.nodeIp(2)));
+        assertBothWays("relay-answer", new Message.Answer(Recorded.nodeIp(2), RELAY));
+    }
+
+    private static void assertBothWays(String name, Message message) throws IOException {
+        byte[] bytes = Recorded.payload(name);
+        assertThat(MessageCodec.decode(bytes, Recorded.h1(), Recorded.RECEIVER)).contains(message);
+        assertThat(MessageCodec.encode(
+                        message, Recorded.nodeKey(), Recorded.h1().boot(), Recorded.RECEIVER))
+                .isEqualTo(bytes);
+    }
+}

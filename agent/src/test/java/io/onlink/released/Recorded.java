@@ -1,0 +1,70 @@
+package io.onlink.released;
+
+import io.onlink.gossip.AdvertisementCodec;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.grant.Authority;
+import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.state.NodeKeyFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What a mesh of 0.3.0 has stored and sent. The README in each directory tells how it was recorded. */
+public final class Recorded {
+    public static final Path STATE = Path.of("src", "test", "resources", "state-50ab3004");
+    public static final Path WIRE = STATE.resolveSibling("wire-50ab3004");
+
+    /** The boot id for which the frames of the types 8 and 16 are signed. */
+    public static final long RECEIVER = 2;
+
+    private Recorded() {}
+
+    public static List<String> frameNames() throws IOException {
+        return frames().map(words -> words[0]).toList();
+    }
+
+    public static byte[] frame(String name) throws IOException {
+        return frames().filter(words -> words[0].equals(name))
+                .map(words -> HexFormat.of().parseHex(words[1]))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private static Stream<String[]> frames() throws IOException {
+        return Files.readAllLines(WIRE.resolve("frames.txt")).stream().map(line -> line.split(" ", 2));
+    }
+
+    /** The frame without its type. */
+    public static byte[] payload(String name) throws IOException {
+        byte[] frame = frame(name);
+        return Arrays.copyOfRange(frame, 1, frame.length);
+    }
+
+    /** Of h1. */
+    public static byte[] advertisement() throws IOException {
+        return HexFormat.of()
+                .parseHex(Files.readString(WIRE.resolve("advertisement.txt")).strip());
+    }
+
+    public static Advertisement h1() throws IOException {
+        return AdvertisementCodec.decode(advertisement());
+    }
+
+    /** Of h1. */
+    public static NodeKeyPair nodeKey() throws IOException {
+        return NodeKeyFile.read(STATE, "h1").orElseThrow();
+    }
+
+    public static Authority authority() throws IOException {
+        return Authority.parse(Files.readString(WIRE.resolve("authority.pub")));
+    }
+
+    public static Ipv4 nodeIp(int host) {
+        return Ipv4.parse("198.51.100." + host);
+    }
+}
