@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Earlier releases, built from the history of this repository on first use and cached outside the checkout. To be sourced after lib.sh.
 
+# 0.1.0, 0.2.0 and 0.3.0. The second one is the newest without node keys, reports, NAT and relays.
 # shellcheck disable=SC2034 # for the scripts that source this
-FIRST_RELEASE=ed694e4 LAST_RELEASE=330e1892
+FIRST_RELEASE=ed694e4 SECOND_RELEASE=330e1892 LAST_RELEASE=50ab3004
 RELEASE_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/onlink/releases
 
 # release_launcher COMMIT: prints the path of that release's bin/onlink, which uses this machine's Java.
