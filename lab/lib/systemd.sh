@@ -15,6 +15,8 @@ export DEBIAN_FRONTEND=noninteractive
 PATIENCE=180
 # The process id of each running host's systemd.
 declare -A INIT=()
+# Of the hosts behind NAT; see cloud.sh.
+declare -A PUBLIC_IP=()
 
 # at HOST LINE: runs a line of shell on the host, in the directory with the files of LAB_OUT.
 at() { nsenter -t "${INIT[$1]}" -m -u -i -n -p -r sh -ec "cd /run/lab; $2"; }
@@ -24,6 +26,10 @@ enter() {
   typed "$@"
   at "$@" </dev/null 2>&1 | indent
 }
+
+# prints HOST LINE PATTERN: enters the line; whether it succeeds and prints the pattern. "printed PATTERN" searches that output again.
+prints() { enter "$1" "$2" | tee "$LAB_RUN/printed" && printed "$3"; }
+printed() { [[ $(<"$LAB_RUN/printed") =~ $1 ]]; }
 
 # must TEXT COMMAND...: a claim without which the scenario cannot continue.
 must() {
@@ -77,6 +83,17 @@ power_off() {
   unset "INIT[$1]"
 }
 
+# shut_down HOST: systemd stops all services while the network still works.
+shut_down() {
+  save_log "$1"
+  # The shutdown may kill this command.
+  enter "$1" 'systemctl --no-block start poweroff.target' || true
+  soon test ! -e "/proc/${INIT[$1]}" || die "host $1 does not shut down"
+  on r ip link del "port-$1"
+  ip netns del "$(netns "$1")"
+  unset "INIT[$1]"
+}
+
 # save_log HOST: appends what the agent has logged since the last call to the host's log.
 save_log() {
   at "$1" 'journalctl --sync; journalctl -q -o cat --cursor-file /run/cursor _SYSTEMD_UNIT=onlink.service' >>"$LAB_RUN/$1/log"
@@ -112,6 +129,9 @@ finish() {
 
 # --- Onlink on these hosts ---
 
+# install_in_image PACKAGE: all hosts then have it, as from a machine image. Before the first boot.
+install_in_image() { dpkg -i "$LAB_OUT/$1" >"$LAB_RUN/dpkg" 2>&1 || die "$1 cannot be installed: $(<"$LAB_RUN/dpkg")"; }
+
 # install_archive HOST ARCHIVE UNIT: by hand, as the first release needs it.
 install_archive() {
   enter "$1" "tar -C /opt -xzf $2"
@@ -132,12 +152,29 @@ find_subnet() {
   SUBNET[$1]=${BASH_REMATCH[1]} BRIDGE_IP[$1]=${BASH_REMATCH[2]}
 }
 
-routes_to() { [[ $(on "$1" ip route show "${SUBNET[$2]}") == *" via ${NODE_IP[$2]} "* ]]; }
+routes_to() { [[ $(on "$1" ip route show "${SUBNET[$2]}") == *" via ${PUBLIC_IP[$2]:-${NODE_IP[$2]}} "* ]]; }
 lacks_route() { ! routes_to "$@"; }
 reaches() { find_subnet "$2" && routes_to "$@" && on "$1" ping -q -c 1 -W 5 "${BRIDGE_IP[$2]}" >/dev/null; }
 ready() { on "$1" curl -sfm 10 http://127.0.0.1:5115/readyz >/dev/null || on "$1" curl -sfm 10 "http://${NODE_IP[$1]}:5115/readyz" >/dev/null; }
+status_has() { at "$1" 'onlink status || true' 2>&1 | grep -E -- "$2" | indent; }
 service_state() { at "$1" "systemctl show -P $2 onlink"; }
 service_has() { [[ $(service_state "$1" "$2") == "$3" ]]; }
+
+# metric_label HOST METRIC LABEL: prints the label's value in each series.
+metric_label() {
+  at "$1" 'curl -sfm 60 --unix-socket /run/onlink/onlink.sock http://localhost/metrics' | sed -n "/^$2{/s/.*[{,]$3=\"\([^\"]*\)\".*/\1/p"
+}
+
+# rotated_by LINE HOST...: whether LINE on the first host gives a new mesh key to exactly these hosts, and they keep no other one.
+rotated_by() {
+  local host old new
+  old=$(metric_label "$2" onlink_gossip_key_info fingerprint)
+  prints "$2" "$1" "is now ([0-9a-f]+) on $(($# - 1)) hosts" || return
+  new=${BASH_REMATCH[1]}
+  for host in "${@:2}"; do
+    [[ $new != "$old" && $(metric_label "$host" onlink_gossip_key_info fingerprint) == "$new" ]] || return
+  done
+}
 
 # reaches_by_ipip HOST PEER: whether a ping is answered, and the answer arrives in IP protocol 4.
 reaches_by_ipip() {
@@ -160,6 +197,14 @@ claim_connected() {
   done
 }
 
+# for_others CHECK HOST: whether "CHECK OTHER HOST" comes true for each other host that runs.
+for_others() {
+  local other
+  for other in "${!INIT[@]}"; do [[ $other == "$2" ]] || soon "$1" "$other" "$2" || return; done
+}
+claim_reached() { must "all reach ${1^^}" for_others reaches "$1"; }
+claim_gone() { must "all remove their route to ${1^^}" for_others lacks_route "$1"; }
+
 # claim_death HOST SURVIVOR...: cuts the host's power. The limit is a third of the time for which a stopped agent's routes are held.
 claim_death() {
   local host limit=20
@@ -176,7 +221,7 @@ claim_death() {
 
 # claim_no_loss HOST PEER COMMAND...: HOST pings PEER five times a second, from before COMMAND until after it.
 claim_no_loss() {
-  local pings=$LAB_RUN/pings ping sent answered
+  local pings=$LAB_RUN/pings-$1-$2 ping sent answered
   : >"$pings"
   start_on "$1" ping -n -O -i 0.2 "${BRIDGE_IP[$2]}" >>"$pings" 2>&1
   ping=$STARTED
