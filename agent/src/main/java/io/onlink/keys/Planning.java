@@ -30,6 +30,7 @@ final class Planning {
     private static final Duration RECENT = Duration.ofDays(1);
 
     private static final int MAX_RECENT = 20;
+    private static final String FORGET = " If hosts are gone for good, run 'onlink forget'.";
 
     private final Coordinator.Parts parts;
     private final Plan.Options options;
@@ -111,10 +112,7 @@ final class Planning {
             out.say(
                     "If an SSH key can run 'onlink invite' and the thief may have it, revoke that key first: it gets the new mesh key too.");
         }
-        if (!leftBehind().isEmpty()) {
-            out.say("These hosts are left behind:\n" + list(leftBehind()));
-        }
-        listRecentlyLost();
+        listThoseWithoutKey();
         out.propose(new Plan(ballot, recipients, leftBehind(), options));
     }
 
@@ -131,20 +129,25 @@ final class Planning {
                 .toList();
         if (hosts.contains(Optional.<Host>empty()) && !older.isEmpty()) {
             out.fail(
-                    text + "\nThe version on " + Problem.some(older)
-                            + " remembers every host that has died, also a short-lived or forgotten one. Such hosts need --force.");
+                    text + FORGET + "\nThe version on " + Problem.some(older)
+                            + " remembers every host that has died, also a short-lived or forgotten one. Such hosts may need --force.");
         } else if (hosts.stream().anyMatch(host -> host.map(Host::isGone).orElse(true))) {
-            out.failForGoneHosts(text + " If hosts are gone for good, run 'onlink forget'.");
+            out.failForGoneHosts(text + FORGET);
         } else {
             out.fail(text);
         }
     }
 
-    private void listRecentlyLost() {
+    private void listThoseWithoutKey() {
         long now = parts.seconds().getAsLong();
         List<FormerHost> recent = parts.hosts().lostWithKey().stream()
                 .filter(host -> now - host.lostAt() < RECENT.toSeconds())
                 .toList();
+        Map<NodeName, String> others = leftBehind();
+        recent.forEach(host -> others.remove(host.node().name()));
+        if (!others.isEmpty()) {
+            out.say("These hosts are left behind:\n" + list(others));
+        }
         if (recent.isEmpty()) {
             return;
         }
