@@ -4,7 +4,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,9 @@ public final class Sessions {
     private Cookies cookies;
     private boolean hidesSender;
 
+    /** The boot ids of the sessions that may exist only because of that. */
+    private final Set<Long> openedHidden = new HashSet<>();
+
     /** Sequence number of the last packet sent. Tests increase it to simulate months of traffic. */
     long sequence;
 
@@ -81,6 +86,14 @@ public final class Sessions {
     /** Whether a HELLO leaves out this agent's address. Only then is it answered through a NAT that this agent does not know of yet. */
     public void hideSender(boolean hide) {
         hidesSender = hide;
+        if (hide) {
+            openedHidden.clear();
+        }
+    }
+
+    /** Closes the sessions that this agent opened while it last hid its address. */
+    public void closeHidden() {
+        openedHidden.forEach(sessions::remove);
     }
 
     /** Whether there has been a session with an agent at this address. Allocates nothing. */
@@ -309,6 +322,9 @@ public final class Sessions {
             return existing == null ? restartHandshake(answeredSequence, packet) : refuse(RejectReason.STALE, packet);
         }
         Session session = existing == null ? openSession(packet) : existing;
+        if (existing == null && hidesSender && !self.anyAddress) {
+            openedHidden.add(session.boot());
+        }
         if (handshake != null) {
             session.address = handshake.target.address();
         }

@@ -53,6 +53,8 @@ public final class AddressCheck {
         /** See {@code Sessions.hideSender}. */
         void hideSender(boolean hide);
 
+        void closeHidden();
+
         void after(Duration delay, Runnable task);
     }
 
@@ -132,6 +134,9 @@ public final class AddressCheck {
             agree(heard || mesh.isAlone() ? PERIOD : AFTER_AGREEMENT);
             return;
         }
+        // These members cannot answer at the advertised address. If they went on hearing this host, they would take no
+        // detour.
+        mesh.closeHidden();
         result.accept(seen.stream()
                 .filter(one -> one.address().isPublic())
                 .map(one -> new Finding(one.address(), one.member(), one.byTcp() && one.port() == advertised.port()))

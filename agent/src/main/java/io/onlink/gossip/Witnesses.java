@@ -72,6 +72,11 @@ record Witnesses(GossipSettings settings, GossipSockets sockets, Membership memb
     }
 
     @Override
+    public void closeHidden() {
+        sockets.transport.sessions.closeHidden();
+    }
+
+    @Override
     public void after(Duration delay, Runnable task) {
         var unused = sockets.schedule(task, delay.toNanos());
     }

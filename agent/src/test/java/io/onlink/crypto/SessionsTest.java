@@ -385,4 +385,14 @@ class SessionsTest {
         replayToB(all);
         assertThat(b.received).isEmpty();
     }
+
+    @Test
+    void sessionOfAnAddressCheckEndsWithIt() {
+        a.sessions.hideSender(true);
+        openSession();
+        a.sessions.hideSender(false);
+        a.sessions.closeHidden();
+        openSession();
+        assertThat(network.types()).filteredOn("HELLO"::equals).hasSize(2);
+    }
 }

@@ -31,6 +31,7 @@ class AddressCheckTest implements AddressCheck.Mesh {
     private List<Sighting> answers = List.of();
     private int questions;
     private boolean hidden;
+    private boolean closed;
 
     @Override
     public List<Contact> witnesses() {
@@ -56,6 +57,11 @@ class AddressCheckTest implements AddressCheck.Mesh {
     @Override
     public void hideSender(boolean hide) {
         hidden = hide;
+    }
+
+    @Override
+    public void closeHidden() {
+        closed = true;
     }
 
     @Override
@@ -93,6 +99,7 @@ class AddressCheckTest implements AddressCheck.Mesh {
     void addressNeedsAConnectionToTheGossipPort() {
         assertThat(next(new Sighting(A, NEW, 5114, "", false))).contains(new Finding(NEW, A, false));
         assertThat(next(new Sighting(A, NEW, 40000, "", true))).contains(new Finding(NEW, A, false));
+        assertThat(closed).isTrue();
     }
 
     @Test
