@@ -41,14 +41,18 @@ class KeysIT extends OnHosts {
         String old = Files.readString(net.key());
         String fresh = Netns.run(Netns.LAUNCHER, "keygen");
         awaitStatus(1, "gossip    encrypted with key ");
-        String before = net.onlink(1, "status").lines().findFirst().orElse("");
+        String before = net.onlink(1, "status")
+                .lines()
+                .filter(line -> line.startsWith("gossip "))
+                .findFirst()
+                .orElseThrow();
 
         write(old + fresh, "rw-------");
         Netns.run("kill", "-HUP", Long.toString(agents[0].pid()), Long.toString(agents[1].pid()));
         await().atMost(Netns.SOON)
                 .untilAsserted(() -> assertThat(net.onlink(1, "status"))
                         .contains(before.substring(0, before.indexOf(" (")))
-                        .contains(", "));
+                        .contains(", the first of "));
         write(fresh + old, "rw-------");
         await().atMost(Netns.SOON)
                 .untilAsserted(() ->
