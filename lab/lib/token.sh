@@ -21,7 +21,7 @@ serve_token() {
   for host in c d; do
     # shellcheck disable=SC2016 # expanded on the host
     at "$host" 'for package in sshd/*.deb; do dpkg-deb --fsys-tarfile "$package" | tar -C / --keep-directory-symlink -x; done
-      for directory in /etc/ssh /root/.ssh /run/sshd; do mount --mkdir -t tmpfs -o mode=700 ssh $directory; done
+      for directory in /etc/ssh ~root/.ssh /run/sshd; do mount --mkdir -t tmpfs -o mode=700 ssh $directory; done
       id sshd >/dev/null 2>&1 || useradd --system sshd
       usermod -p "*" root
       ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key
