@@ -16,8 +16,10 @@ import java.util.function.Consumer;
  * The chain {@value #CHAIN} in the filter table of iptables, and the jump to it. A table of our own would not help: a packet must
  * pass the base chains of all tables. The rules stay when the agent ends. Not thread-safe.
  *
- * <p>The jump is appended, so rules that drop packets on purpose come first. A host without a FORWARD chain gets nothing. The
- * rules have the form in which iptables-nft writes them; {@code iptables-save} refuses a table that has others.
+ * <p>The jump is appended, so rules that drop packets on purpose come first. A host without a FORWARD chain gets nothing.
+ *
+ * <p>No match on the connection's state suits both programs that save firewalls. {@code iptables-save} refuses a table with nft's
+ * match. nft may write the match of iptables into a file that does not load. So the rules follow the program that manages the table.
  */
 public final class ForwardRules implements AutoCloseable {
     public static final String CHAIN = "ONLINK-FORWARD";
@@ -31,10 +33,13 @@ public final class ForwardRules implements AutoCloseable {
     private static final int CONNTRACK_MATCH_FLAGS = 146;
     private static final int CONNTRACK_STATE_MASK = 150;
     private static final short XT_CONNTRACK_STATE = 1;
-    private static final short ESTABLISHED_RELATED_DNAT = 0x86;
+    private static final short XT_CONNTRACK_STATE_DNAT = 0x80;
+
+    /** The same bits for nft and iptables. */
+    private static final short ESTABLISHED_RELATED = 0x06;
 
     private final NetlinkConnection connection;
-    private final List<NftRule> rules = new ArrayList<>();
+    private final List<String> links;
     /** The generation of nf_tables at which the rules were last found in place. */
     private OptionalInt intactAt = OptionalInt.empty();
 
@@ -45,21 +50,37 @@ public final class ForwardRules implements AutoCloseable {
      */
     public ForwardRules(List<String> links) throws KernelException {
         connection = new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
-        links.forEach(link -> add(NftMatch.ANY.named(NftUapi.NFT_META_IIFNAME, link)));
-        links.forEach(
-                link -> add(NftMatch.ANY.named(NftUapi.NFT_META_OIFNAME, link).then(replyOrDnat())));
+        this.links = List.copyOf(links);
     }
 
-    private void add(NftMatch packets) {
-        rules.add(new NftRule(CHAIN, packets.accept().steps()));
+    private List<NftRule> rules(NftReader table) throws KernelException {
+        List<NftMatch> accepted = new ArrayList<>();
+        links.forEach(link -> accepted.add(NftMatch.ANY.named(NftUapi.NFT_META_IIFNAME, link)));
+        boolean iptables = table.hasChainCounters(JUMP.chain()) || table.hasExtensionOutside(CHAIN);
+        // A table that needs no match on the state stays readable for both programs.
+        for (String link : iptables || table.mayDropAfter(JUMP) ? links : List.<String>of()) {
+            NftMatch to = NftMatch.ANY.named(NftUapi.NFT_META_OIFNAME, link);
+            // nft would translate one match with all three states to DNAT alone.
+            accepted.add(
+                    iptables
+                            ? to.then(ctstate(ESTABLISHED_RELATED))
+                            : to.tracked(NftUapi.NFT_CT_STATE, ESTABLISHED_RELATED));
+            accepted.add(
+                    iptables
+                            ? to.then(ctstate(XT_CONNTRACK_STATE_DNAT))
+                            : to.tracked(NftUapi.NFT_CT_STATUS, NftUapi.IPS_DST_NAT));
+        }
+        return accepted.stream()
+                .map(packets -> new NftRule(CHAIN, packets.accept().steps()))
+                .toList();
     }
 
-    /** {@code -m conntrack --ctstate RELATED,ESTABLISHED,DNAT}. */
-    private static NftExpression replyOrDnat() {
+    /** {@code -m conntrack --ctstate STATES}. */
+    private static NftExpression ctstate(short states) {
         byte[] info = ByteBuffer.allocate(CONNTRACK_BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putShort(CONNTRACK_MATCH_FLAGS, XT_CONNTRACK_STATE)
-                .putShort(CONNTRACK_STATE_MASK, ESTABLISHED_RELATED_DNAT)
+                .putShort(CONNTRACK_STATE_MASK, states)
                 .array();
         return new NftExpression(
                 "match",
@@ -92,6 +113,7 @@ public final class ForwardRules implements AutoCloseable {
         if (!reader.hasChain(JUMP.chain())) {
             return false;
         }
+        List<NftRule> rules = rules(reader);
         boolean jumps = !reader.handles(JUMP).isEmpty();
         if (jumps && reader.hasRules(CHAIN, rules)) {
             return false;

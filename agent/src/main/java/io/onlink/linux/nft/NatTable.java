@@ -1,14 +1,10 @@
 package io.onlink.linux.nft;
 
-import static io.onlink.linux.nft.NftExpression.compareAddress;
 import static io.onlink.linux.nft.NftExpression.compareU32;
 import static io.onlink.linux.nft.NftExpression.constant;
 import static io.onlink.linux.nft.NftExpression.goTo;
 import static io.onlink.linux.nft.NftExpression.jump;
 import static io.onlink.linux.nft.NftExpression.loadSourceType;
-import static io.onlink.linux.nft.NftExpression.loadStatus;
-import static io.onlink.linux.nft.NftExpression.mask;
-import static io.onlink.linux.nft.NftExpression.maskU32;
 import static io.onlink.linux.nft.NftExpression.masquerade;
 import static io.onlink.linux.nft.NftExpression.sourceNat;
 import static io.onlink.linux.nft.NftMatch.ANY;
@@ -23,7 +19,6 @@ import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.route.KernelException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,8 +63,7 @@ public final class NatTable implements AutoCloseable {
     /** {@code include/uapi/linux/rtnetlink.h}. */
     private static final int RTN_LOCAL = 2;
 
-    private static final NftMatch DNAT =
-            ANY.then(loadStatus(), maskU32(NftUapi.IPS_DST_NAT), compareU32(Comparison.NEQ, 0));
+    private static final NftMatch DNAT = ANY.tracked(NftUapi.NFT_CT_STATUS, NftUapi.IPS_DST_NAT);
 
     private static final NftMatch LOCAL = ANY.then(loadSourceType(), compareU32(Comparison.EQ, RTN_LOCAL));
 
@@ -189,11 +183,8 @@ public final class NatTable implements AutoCloseable {
         return within(match, NftMatch.destination(prefix.family()), prefix);
     }
 
-    /** Compares with a netmask, which nft prints as a prefix. It would print {@link NftMatch#in} as a range. */
     private static NftMatch within(NftMatch match, NftExpression address, Prefix prefix) {
-        byte[] netmask = prefix.base().highest(0).lowest(prefix.length()).bytes();
-        return match.of(prefix.family())
-                .then(address, mask(HexFormat.of().formatHex(netmask)), compareAddress(Comparison.EQ, prefix.base()));
+        return match.of(prefix.family()).within(address, prefix);
     }
 
     /**

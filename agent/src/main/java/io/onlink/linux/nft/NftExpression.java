@@ -267,12 +267,10 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
                         .text(NftUapi.NFTA_OBJREF_IMM_NAME, counter));
     }
 
-    /** Loads the status bits of the packet's connection into the first register. */
-    static NftExpression loadStatus() {
+    /** Loads a property of the packet's connection ({@code NFT_CT_*}) into the first register. */
+    static NftExpression loadTracking(int key) {
         return new NftExpression(
-                "ct",
-                message -> message.be32(NftUapi.NFTA_CT_KEY, NftUapi.NFT_CT_STATUS)
-                        .be32(NftUapi.NFTA_CT_DREG, NftUapi.NFT_REG_1));
+                "ct", message -> message.be32(NftUapi.NFTA_CT_KEY, key).be32(NftUapi.NFTA_CT_DREG, NftUapi.NFT_REG_1));
     }
 
     /** Translates the source to the address in the first register. {@code family} is its {@code NFPROTO_*}. */

@@ -89,6 +89,23 @@ record NftMatch(List<NftExpression> steps) {
                         compareAddress(Comparison.LTE, prefix.last()));
     }
 
+    /** Compares with a netmask, which nft and iptables print as a prefix. nft would print {@link #in} as a range. */
+    NftMatch within(NftExpression address, Prefix prefix) {
+        byte[] netmask = prefix.base().highest(0).lowest(prefix.length()).bytes();
+        return then(
+                address,
+                NftExpression.mask(HexFormat.of().formatHex(netmask)),
+                compareAddress(Comparison.EQ, prefix.base()));
+    }
+
+    /** Packets whose connection has one of these bits in its state or status ({@code NFT_CT_*}). */
+    NftMatch tracked(int key, int bits) {
+        return then(
+                NftExpression.loadTracking(key),
+                NftExpression.maskU32(bits),
+                NftExpression.compareU32(Comparison.NEQ, 0));
+    }
+
     NftMatch accept() {
         return then(NftLayout.ACCEPT);
     }

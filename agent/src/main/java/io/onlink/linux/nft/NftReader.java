@@ -362,6 +362,46 @@ final class NftReader {
         return get(message -> true).isPresent();
     }
 
+    /** Whether a base chain has the counters that iptables gives it from version 1.8.9 on. nft never does. */
+    boolean hasChainCounters(String chain) throws KernelException {
+        request(NftUapi.NFT_MSG_GETCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, chain);
+        return get(message -> message.attributes(NftUapi.NFGENMSG_BYTES).find(NftUapi.NFTA_CHAIN_COUNTERS))
+                .orElse(false);
+    }
+
+    /** Whether a rule outside this chain has a match or target of iptables. */
+    boolean hasExtensionOutside(String chain) throws KernelException {
+        request(NftUapi.NFT_MSG_GETRULE, Uapi.NLM_F_DUMP);
+        return !dump(NftUapi.NFT_MSG_NEWRULE, message -> {
+                    AttributeReader rule = message.attributes(NftUapi.NFGENMSG_BYTES);
+                    boolean outside =
+                            !NftUapi.findName(rule, NftUapi.NFTA_RULE_CHAIN).equals(chain);
+                    for (AttributeReader steps = rule.findNest(NftUapi.NFTA_RULE_EXPRESSIONS);
+                            outside && steps.next(); ) {
+                        String name = NftUapi.findName(steps.nest(), NftUapi.NFTA_EXPR_NAME);
+                        if (name.equals("match") || name.equals("target")) {
+                            return true;
+                        }
+                    }
+                    return null;
+                })
+                .isEmpty();
+    }
+
+    /** Whether a base chain has the policy drop, or more rules after one that ends with these expressions. */
+    boolean mayDropAfter(NftRule ending) throws KernelException {
+        request(NftUapi.NFT_MSG_GETCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, ending.chain());
+        int policy = get(message -> message.attributes(NftUapi.NFGENMSG_BYTES)
+                        .findBe32(NftUapi.NFTA_CHAIN_POLICY, NftUapi.NF_ACCEPT))
+                .orElse(NftUapi.NF_ACCEPT);
+        String wanted = ending.canonical();
+        return policy == NftUapi.NF_DROP
+                || rules(ending.chain()).getOrDefault(ending.chain(), List.of()).stream()
+                                .dropWhile(rule -> !canonical(rule).endsWith(wanted))
+                                .count()
+                        > 1;
+    }
+
     /** Whether a chain has exactly these rules. */
     boolean hasRules(String chain, List<NftRule> wanted) throws KernelException {
         return rules(chain).getOrDefault(chain, List.of()).stream()

@@ -48,6 +48,7 @@ public final class NftUapi {
     public static final int NFTA_CHAIN_POLICY = 5;
     public static final int NFTA_CHAIN_USE = 6;
     public static final int NFTA_CHAIN_TYPE = 7;
+    public static final int NFTA_CHAIN_COUNTERS = 8;
     public static final int NFTA_HOOK_HOOKNUM = 1;
     public static final int NFTA_HOOK_PRIORITY = 2;
     public static final int NFTA_RULE_CHAIN = 2;

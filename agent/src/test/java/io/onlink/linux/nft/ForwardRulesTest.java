@@ -39,9 +39,12 @@ class ForwardRulesTest {
                         -A ONLINK-FORWARD -i tunl0 -j ACCEPT
                         -A ONLINK-FORWARD -i ol-+ -j ACCEPT
                         -A ONLINK-FORWARD -i mybr0 -j ACCEPT
-                        -A ONLINK-FORWARD -o tunl0 -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT
-                        -A ONLINK-FORWARD -o ol-+ -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT
-                        -A ONLINK-FORWARD -o mybr0 -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT
+                        -A ONLINK-FORWARD -o tunl0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+                        -A ONLINK-FORWARD -o tunl0 -m conntrack --ctstate DNAT -j ACCEPT
+                        -A ONLINK-FORWARD -o ol-+ -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+                        -A ONLINK-FORWARD -o ol-+ -m conntrack --ctstate DNAT -j ACCEPT
+                        -A ONLINK-FORWARD -o mybr0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+                        -A ONLINK-FORWARD -o mybr0 -m conntrack --ctstate DNAT -j ACCEPT
                         """;
                 assertThat(saved(program)).isEqualTo(expected);
                 assertThat(rules.ensure(BOTH)).isFalse();
@@ -77,6 +80,60 @@ class ForwardRulesTest {
                 assertThat(rules.ensure(BOTH)).isTrue();
                 assertThat(saved("iptables-nft")).isEqualTo(intact);
             }
+        });
+    }
+
+    private static void firewallOfNft(String content) throws Exception {
+        feed(
+                "nft -f -",
+                "table ip filter { chain FORWARD { type filter hook forward priority 0; " + content + "; }; }\n");
+    }
+
+    private static String ourChain() throws Exception {
+        return run("nft list chain ip filter ONLINK-FORWARD");
+    }
+
+    @Test
+    void nftSavesThemWithoutIptables() throws Exception {
+        Namespace.inside(() -> {
+            firewallOfNft("policy drop");
+            try (ForwardRules rules = new ForwardRules(LINKS)) {
+                rules.ensure(BOTH);
+            }
+            String before = ourChain();
+            feed("nft -f -", "flush ruleset\n" + run("env XTABLES_LIBDIR=/nonexistent nft list ruleset") + "\n");
+            assertThat(ourChain())
+                    .isEqualTo(before)
+                    .contains(
+                            "oifname \"mybr0\" ct state established,related accept",
+                            "oifname \"mybr0\" ct status dnat accept");
+        });
+    }
+
+    @Test
+    void rulesFollowWhenIptablesTakesTheTableOver() throws Exception {
+        Namespace.inside(() -> {
+            firewallOfNft("policy drop");
+            try (ForwardRules rules = new ForwardRules(LINKS)) {
+                rules.ensure(BOTH);
+                run("iptables-nft -I FORWARD -o docker0 -m conntrack --ctstate ESTABLISHED -j ACCEPT");
+                assertThat(rules.ensure(BOTH)).isTrue();
+            }
+            assertThat(saved("iptables-nft")).contains("-o mybr0 -m conntrack --ctstate DNAT -j ACCEPT");
+        });
+    }
+
+    @Test
+    void tableThatDropsNothingStaysReadableForBoth() throws Exception {
+        Namespace.inside(() -> {
+            firewallOfNft("policy accept");
+            try (ForwardRules rules = new ForwardRules(LINKS)) {
+                rules.ensure(BOTH);
+                assertThat(saved("iptables-nft")).endsWith("-A ONLINK-FORWARD -i mybr0 -j ACCEPT\n");
+                run("nft add rule ip filter FORWARD drop");
+                rules.ensure(BOTH);
+            }
+            assertThat(ourChain()).contains("oifname \"mybr0\" ct state established,related accept");
         });
     }
 }
