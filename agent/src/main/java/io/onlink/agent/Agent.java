@@ -462,7 +462,7 @@ public final class Agent {
         return result.applied().stream()
                 .filter(change -> !(change instanceof Change.AddRoute add
                         && conflicts.contains(add.route().dst())))
-                .filter(change -> !isRoutine(change))
+                .filter(change -> !isRoutine(change) && !isRenewal(change, result))
                 .filter(change -> !newMtu.equals(Optional.of(change)))
                 .toList();
     }
@@ -478,6 +478,14 @@ public final class Agent {
                 || change instanceof Change.SetWireGuardEndpoint
                 || (change instanceof Change.SetUnreachable route && !route.present())
                 || (change instanceof Change.SetUdpPort port && !port.open());
+    }
+
+    /** The pass itself has deleted this WireGuard peer, because it was stuck. */
+    private static boolean isRenewal(Change change, ReconcileResult result) {
+        return change instanceof Change.SetWireGuardPeer set
+                && result.applied()
+                        .contains(new Change.DeleteWireGuardPeer(
+                                set.link(), set.peer().key()));
     }
 
     /** The change of the tunnel's MTU, if the last pass wanted another value: then the underlay's MTU has changed. */

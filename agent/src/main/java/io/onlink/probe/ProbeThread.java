@@ -144,8 +144,13 @@ public final class ProbeThread implements AutoCloseable {
 
     /** The MTU in bytes for the routes to a peer, 0 for the tunnel's own; empty until it is measured through that link. */
     public synchronized OptionalInt mtuTo(NodeName peer, String link) {
-        Integer known = prober.link(peer).equals(Optional.of(link)) ? routeMtus.get(peer) : null;
+        Integer known = prober.target(peer).map(Target::link).equals(Optional.of(link)) ? routeMtus.get(peer) : null;
         return known == null ? OptionalInt.empty() : OptionalInt.of(known);
+    }
+
+    /** The peer as of the last pass. */
+    public synchronized Optional<Target> target(NodeName peer) {
+        return prober.target(peer);
     }
 
     /** Sets whether packets of peers use other links than the one given at the start. */

@@ -479,9 +479,8 @@ public final class Prober {
         return Optional.ofNullable(byName.get(peer)).map(path -> path.path(now));
     }
 
-    /** The link for which the path to a peer is measured. */
-    Optional<String> link(NodeName peer) {
-        return Optional.ofNullable(byName.get(peer)).map(path -> path.target().link());
+    Optional<Target> target(NodeName peer) {
+        return Optional.ofNullable(byName.get(peer)).map(PathState::target);
     }
 
     /** Every path, in the order of the peers given. */

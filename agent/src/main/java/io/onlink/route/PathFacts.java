@@ -26,6 +26,11 @@ public interface PathFacts {
         return Trial.UNKNOWN;
     }
 
+    /** Whether gossip hears the peer's agent. Without the agent, trials fail although traffic passes. */
+    default boolean hearsAgent(NodeName peer) {
+        return false;
+    }
+
     /** Whether a fallback is to be tried now: gossip hears the peer, but the carrier in use drops packets. */
     default boolean blocked(NodeName peer, Family family) {
         return false;

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /** Runs reconcile passes: reads the kernel's state, compares it with the desired one and applies the difference. */
 public final class Reconciler {
@@ -20,6 +21,7 @@ public final class Reconciler {
     private final int maxPlainPeers;
     private final List<Protection> protections;
     private final DevicePlan devicePlan = new DevicePlan();
+    private final StuckPeers stuckPeers = new StuckPeers();
     private Carriers carriers = Carriers.PLAIN;
     private UnreachableRoutes unreachable = UnreachableRoutes.NONE;
 
@@ -53,9 +55,10 @@ public final class Reconciler {
         return this;
     }
 
-    /** When unused links or ports need the next pass, in nanoseconds. */
+    /** When unused links, unused ports or stuck WireGuard peers need the next pass, in nanoseconds. */
     public OptionalLong dueAt() {
-        return devicePlan.dueAt();
+        return LongStream.concat(devicePlan.dueAt().stream(), stuckPeers.deadlines())
+                .reduce((a, b) -> a - b < 0 ? a : b);
     }
 
     /** Whether the last pass repaired the packet guard after another program had changed it. */
@@ -100,7 +103,8 @@ public final class Reconciler {
                 protection.widen(plan);
             }
             dump = configureDevices(dump, plan, tunnelMtu, applied, failures);
-            List<Change> wireGuard = WireGuardPlan.configure(dump, plan);
+            List<Change> wireGuard = WireGuardPlan.configure(
+                    dump, plan, now.isEmpty() ? Set.of() : stuckPeers.due(plan, facts, now.getAsLong()));
             apply(wireGuard, applied, failures);
             dump = wireGuard.isEmpty() ? dump : dump();
         }

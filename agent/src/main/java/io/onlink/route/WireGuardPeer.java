@@ -14,6 +14,10 @@ import java.util.stream.Collectors;
  * @param allowed the destinations that go to it, and the sources that it may send from
  */
 public record WireGuardPeer(WireGuardKey key, Optional<UdpEndpoint> endpoint, Set<Prefix> allowed) {
+    WireGuardPeer at(Optional<UdpEndpoint> other) {
+        return new WireGuardPeer(key, other, allowed);
+    }
+
     /** The words of {@code wg set}. */
     @Override
     public String toString() {

@@ -1,9 +1,9 @@
 package io.onlink.route;
 
+import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.key.WireGuardKey;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,36 +26,74 @@ final class WireGuardPlan {
 
     private WireGuardPlan() {}
 
-    /** The changes that the plan's ways need, for the links that exist. */
-    static List<Change> configure(Dump dump, Plan plan) {
+    /**
+     * The changes that the plan's ways need, for the links that exist.
+     *
+     * @param stuck the peers to delete and add again
+     */
+    static List<Change> configure(Dump dump, Plan plan, Set<Change.DeleteWireGuardPeer> stuck) {
         List<Change> changes = new ArrayList<>();
         plan.devices()
                 .forEach((device, carrier) -> carrier.wireGuard()
                         .ifPresent(wanted -> dump.link(device.name())
                                 .filter(link -> link.tunnel().device().equals(Optional.of(device)))
-                                .ifPresent(link -> configure(
-                                        link, wanted, peers(plan, link.name()).values(), changes))));
+                                .ifPresent(link -> {
+                                    WireGuardState state = link.tunnel().wireGuard();
+                                    if (!state.key()
+                                                    .equals(Optional.of(
+                                                            wanted.keys().key()))
+                                            || state.port() != wanted.port()) {
+                                        changes.add(new Change.SetWireGuard(link.name(), wanted));
+                                    }
+                                    changes.addAll(configurePeers(link, plan, stuck));
+                                })));
         return changes;
     }
 
-    private static void configure(
-            Link link, Carrier.WireGuard wanted, Collection<WireGuardPeer> peers, List<Change> changes) {
-        WireGuardState state = link.tunnel().wireGuard();
-        if (!state.key().equals(Optional.of(wanted.keys().key())) || state.port() != wanted.port()) {
-            changes.add(new Change.SetWireGuard(link.name(), wanted));
-        }
+    private static List<Change> configurePeers(Link link, Plan plan, Set<Change.DeleteWireGuardPeer> stuck) {
+        List<Change> changes = new ArrayList<>();
         Map<WireGuardKey, WireGuardPeer> installed = new HashMap<>();
-        state.peers().forEach(peer -> installed.put(peer.key(), peer));
-        for (WireGuardPeer peer : peers) {
+        link.tunnel().wireGuard().peers().forEach(peer -> installed.put(peer.key(), peer));
+        Map<Prefix, Ipv4> nodeIps = new HashMap<>();
+        plan.kept().routes().stream()
+                .filter(route -> route.via().link().equals(link.name()))
+                .forEach(route -> nodeIps.put(route.dst(), route.gateway()));
+        for (WireGuardPeer peer : peers(plan, link.name()).values()) {
             WireGuardPeer there = installed.get(peer.key());
-            if (there == null || !there.allowed().equals(peer.allowed())) {
-                boolean replace = there != null && !peer.allowed().containsAll(there.allowed());
-                changes.add(new Change.SetWireGuardPeer(link.name(), peer, replace));
-            } else if (peer.endpoint().isPresent() && !peer.endpoint().equals(there.endpoint())) {
-                changes.add(new Change.SetWireGuardEndpoint(
-                        link.name(), peer.key(), peer.endpoint().get()));
+            Change.DeleteWireGuardPeer deletion = new Change.DeleteWireGuardPeer(link.name(), peer.key());
+            if (there == null) {
+                changes.add(new Change.SetWireGuardPeer(link.name(), peer, false));
+            } else if (stuck.contains(deletion)) {
+                changes.add(deletion);
+                changes.add(new Change.SetWireGuardPeer(
+                        link.name(), peer.at(peer.endpoint().or(there::endpoint)), false));
+            } else {
+                update(link.name(), there, keepsEndpoint(there, peer, nodeIps) ? peer.at(Optional.empty()) : peer)
+                        .ifPresent(changes::add);
             }
         }
+        return changes;
+    }
+
+    /**
+     * The kernel learns where the packets of a peer come from, which may be a NAT gateway. So a node IP is written as the endpoint only
+     * once: before the routes have it.
+     */
+    private static boolean keepsEndpoint(WireGuardPeer there, WireGuardPeer wanted, Map<Prefix, Ipv4> nodeIps) {
+        return there.endpoint().isPresent()
+                && wanted.endpoint()
+                        .filter(at -> there.allowed().stream().map(nodeIps::get).anyMatch(at.address()::equals))
+                        .isPresent();
+    }
+
+    private static Optional<Change> update(String link, WireGuardPeer there, WireGuardPeer wanted) {
+        if (!there.allowed().equals(wanted.allowed())) {
+            return Optional.of(
+                    new Change.SetWireGuardPeer(link, wanted, !wanted.allowed().containsAll(there.allowed())));
+        }
+        return wanted.endpoint()
+                .filter(at -> !there.endpoint().equals(Optional.of(at)))
+                .map(at -> new Change.SetWireGuardEndpoint(link, wanted.key(), at));
     }
 
     /**

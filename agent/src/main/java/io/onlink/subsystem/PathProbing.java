@@ -158,6 +158,11 @@ public final class PathProbing implements Subsystem {
             }
 
             @Override
+            public boolean hearsAgent(NodeName peer) {
+                return target(peer).filter(Target::alive).isPresent();
+            }
+
+            @Override
             public boolean blocked(NodeName peer, Family family) {
                 ProbeThread prober = probers.get(family);
                 return prober != null && prober.blocked(peer);
@@ -193,6 +198,13 @@ public final class PathProbing implements Subsystem {
                 }
             }
         };
+    }
+
+    /** The peer with the first family that both hosts have. */
+    private Optional<Target> target(NodeName peer) {
+        return probers.values().stream()
+                .flatMap(prober -> prober.target(peer).stream())
+                .findFirst();
     }
 
     /** The agent with this boot id reports that it receives our probes. The message is empty. */

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,7 @@ class WireGuardCarriersTest implements PathFacts {
     private Optional<Fallback> agreed = Optional.empty();
     private List<Peer> peers = List.of(B, C);
     private boolean adopting;
+    private boolean agentHeard = true;
     private long now;
     private Reconciler reconciler = start("--wireguard=auto", "--relay=auto");
 
@@ -224,5 +226,70 @@ class WireGuardCarriersTest implements PathFacts {
                 10.42.2.0/24 via 192.0.2.2 dev tunl0 proto onlink onlink
                 10.42.3.0/24 via 192.0.2.3 dev tunl0 proto onlink onlink
                 """);
+    }
+
+    @Override
+    public boolean hearsAgent(NodeName peer) {
+        return agentHeard;
+    }
+
+    private void onWireGuardBehindAGateway() throws KernelException {
+        trials(Trial.FAILS, Trial.PASSES, Trial.UNKNOWN);
+        agreed = Optional.of(new Fallback(Need.WIREGUARD, false, KEY, Optional.empty()));
+        assertThat(carrier()).isEqualTo("wireguard");
+        kernel.apply(List.of(
+                new Change.SetWireGuardEndpoint("ol-wg", KEY, new UdpEndpoint(Ipv4.parse("203.0.113.9"), 40_000))));
+    }
+
+    private List<String> changesAfter(int seconds) throws KernelException {
+        now += TimeUnit.SECONDS.toNanos(seconds);
+        return pass().applied().stream()
+                .map(change -> change.toString().replace(KEY.text(), "C"))
+                .toList();
+    }
+
+    @Test
+    void learnedEndpointSurvivesRestartsOfBothAgents() throws Exception {
+        onWireGuardBehindAGateway();
+        assertThat(changesAfter(1)).isEmpty();
+        restart("--wireguard=auto");
+        assertThat(changesAfter(1)).isEmpty();
+        agentHeard = false;
+        trials(Trial.FAILS, Trial.FAILS, Trial.UNKNOWN);
+        assertThat(changesAfter(1)).isEmpty();
+        assertThat(changesAfter(3600)).isEmpty();
+    }
+
+    @Test
+    void newNodeIpReplacesTheLearnedEndpoint() throws Exception {
+        onWireGuardBehindAGateway();
+        peers = List.of(B, new Peer(C.name(), Ipv4.parse("192.0.2.4"), C.subnets(), 0, BOTH));
+        pass();
+        assertThat(wg()).contains("endpoint 192.0.2.4:5118");
+    }
+
+    @Test
+    void stuckPeerIsRenewedAtGrowingIntervals() throws Exception {
+        List<String> renewal = List.of(
+                "wg set ol-wg peer C remove", "wg set ol-wg peer C endpoint 192.0.2.3:5118 allowed-ips 10.42.3.0/24");
+        onWireGuardBehindAGateway();
+        trials(Trial.FAILS, Trial.FAILS, Trial.UNKNOWN);
+        assertThat(changesAfter(0)).isEmpty();
+        assertThat(reconciler.dueAt()).hasValue(TimeUnit.SECONDS.toNanos(20));
+        assertThat(changesAfter(20)).isEqualTo(renewal);
+        assertThat(changesAfter(39)).isEmpty();
+        assertThat(changesAfter(1)).isEqualTo(renewal);
+    }
+
+    @Test
+    void stuckRelayedPeerKeepsItsRelay() throws Exception {
+        relay();
+        restart("--wireguard=auto", "--relay=auto");
+        trials(Trial.FAILS, Trial.UNKNOWN, Trial.FAILS);
+        pass();
+        assertThat(changesAfter(20))
+                .containsSubsequence(
+                        "wg set ol-relay peer C remove",
+                        "wg set ol-relay peer C endpoint 10.42.2.0:20000 allowed-ips 10.42.3.0/24");
     }
 }
