@@ -82,6 +82,11 @@ public interface GossipIo {
      */
     CompletableFuture<Boolean> askThroughTunnel(Advertisement peer);
 
+    /** Whether the traffic with this peer goes through a relay. */
+    default boolean isRelayed(Advertisement peer) {
+        return false;
+    }
+
     /** The bytes that say what this node is. */
     default byte[] encode(Advertisement self) {
         return AdvertisementCodec.encode(self);

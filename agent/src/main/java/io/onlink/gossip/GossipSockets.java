@@ -37,6 +37,7 @@ public final class GossipSockets implements GossipIo {
     private final Site site;
     private final GossipSettings settings;
     private volatile Function<Advertisement, CompletableFuture<Boolean>> tunnel = peer -> new CompletableFuture<>();
+    private volatile Predicate<Advertisement> relayed = peer -> false;
     private final Map<FrameType, Handler> handlers = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
     private @Nullable AddressCheck addressCheck;
@@ -61,6 +62,16 @@ public final class GossipSockets implements GossipIo {
     /** Sets what asks a host for an answer through the tunnel. Without it, none answers that way. */
     public void tunnel(Function<Advertisement, CompletableFuture<Boolean>> ask) {
         tunnel = ask;
+    }
+
+    /** Sets the source of {@link #isRelayed}. */
+    public void relayed(Predicate<Advertisement> peers) {
+        relayed = peers;
+    }
+
+    @Override
+    public boolean isRelayed(Advertisement peer) {
+        return relayed.test(peer);
     }
 
     /** Replaces the keys before any later task runs; sessions and members stay. */

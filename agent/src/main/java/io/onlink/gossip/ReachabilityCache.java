@@ -91,6 +91,10 @@ final class ReachabilityCache {
         private final CompletableFuture<Boolean> tunnel;
         private final CompletableFuture<GossipIo.Answer> other;
         private final GossipIo.Timer heardTimer;
+
+        /** The underlay does not lead to a relayed peer, so a refusal there comes from a firewall on the way. */
+        private final boolean relayed;
+
         private boolean heardAnother;
 
         /** Whether the result is needed. Until then the question goes on for as long as possible. */
@@ -99,6 +103,7 @@ final class ReachabilityCache {
         Question(Advertisement peer, boolean awaited) {
             this.place = place(peer);
             this.awaited = awaited;
+            this.relayed = io.isRelayed(peer);
             this.heardTimer =
                     io.schedule(() -> heardAnother = heardAt - began > 0, TimeUnit.MILLISECONDS.toNanos(HEARD_MILLIS));
             this.tunnel = peer.subnets().isEmpty() ? new CompletableFuture<>() : io.askThroughTunnel(peer);
@@ -135,8 +140,12 @@ final class ReachabilityCache {
             switch (answer) {
                 case ACCEPTED_OR_REFUSED -> waitForTunnel();
                 case NOT_SENT -> end(Reachability.NOT_ASKED);
-                case SILENT -> end(heardAnother ? Reachability.SILENT : Reachability.SILENT_ALONE);
+                case SILENT -> end(silence());
             }
+        }
+
+        private Reachability silence() {
+            return heardAnother ? Reachability.SILENT : Reachability.SILENT_ALONE;
         }
 
         /** The way through the tunnel takes as long as that on the underlay, and may lose a packet. */
@@ -152,7 +161,7 @@ final class ReachabilityCache {
         /** If this process was paused meanwhile, the result is out of date. It must not end the peer's {@code hold}. */
         private void endWithoutTunnel() {
             boolean paused = io.now() - began > TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS + LEAST_MILLIS);
-            end(paused ? Reachability.NOT_ASKED : Reachability.UNDERLAY);
+            end(paused ? Reachability.NOT_ASKED : relayed ? silence() : Reachability.UNDERLAY);
         }
 
         /** Remembers how long this host takes. */

@@ -133,6 +133,8 @@ public final class PathProbing implements Subsystem {
             traffic.runWithin(Flows.INTERVAL);
         }
         sockets.tunnel(peer -> ask(sockets, peer));
+        sockets.relayed(peer ->
+                target(peer.name()).filter(one -> one.hop().way().isRelayed()).isPresent());
         sockets.handle(FrameType.HEARD, this::heardThere);
     }
 

@@ -38,6 +38,12 @@ class ReachabilityCacheTest {
         private final List<Task> tasks = new ArrayList<>();
         private CompletableFuture<Boolean> tunnel = new CompletableFuture<>();
         private long now;
+        private boolean relayed;
+
+        @Override
+        public boolean isRelayed(Advertisement peer) {
+            return relayed;
+        }
 
         void at(double seconds) {
             now = Math.round(seconds * 1e9);
@@ -112,6 +118,17 @@ class ReachabilityCacheTest {
         assertThat(result).isNotDone();
         io.at(1.5);
         assertThat(result).isCompletedWithValue(Reachability.UNDERLAY);
+    }
+
+    @Test
+    void refusalForARelayedPeerIsNoAnswer() {
+        io.relayed = true;
+        CompletableFuture<Reachability> result = hosts.ask(B);
+        asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
+        io.at(0.5);
+        hosts.heard(contact(C));
+        io.at(1.5);
+        assertThat(result).isCompletedWithValue(Reachability.SILENT);
     }
 
     @Test
