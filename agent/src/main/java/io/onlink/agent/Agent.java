@@ -390,7 +390,7 @@ public final class Agent {
                 reserved,
                 dump.addresses());
         if (decided == null || !decided.here.equals(here) || !decided.claims.equals(claims)) {
-            decided = new Decided(here, claims, PeerView.of(here, claims));
+            decided = new Decided(here, claims, PeerView.of(here, claims, members::advertised));
         }
         PeerView admitted = decided.view;
         if (adopting && !gossip.complete()) {

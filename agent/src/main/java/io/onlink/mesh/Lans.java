@@ -3,12 +3,14 @@ package io.onlink.mesh;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * Chooses the gateway of each LAN, and the routes to it.
@@ -31,12 +33,14 @@ final class Lans {
      * The view with the LANs of its peers and of this node.
      *
      * @param claims all of them, this node's included
+     * @param advertised gives a claim its own seniority back. A gateway forwards without its agent, and a change would end connections
      */
-    static PeerView add(PeerView view, LocalConstraints here, List<Advertisement> claims) {
+    static PeerView add(
+            PeerView view, LocalConstraints here, List<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
         List<Advertisement> offering = claims.stream()
                 .filter(claim -> !claim.attachment().lans().isEmpty()
                         && here.rules().refuse(claim).isEmpty())
-                .sorted(Ownership.BY_SENIORITY)
+                .sorted(Comparator.comparing(advertised, Ownership.BY_SENIORITY))
                 .toList();
         if (offering.isEmpty()) {
             return view;

@@ -563,6 +563,12 @@ public final class MemberTable {
         return claims;
     }
 
+    /** One of the {@link #claims}, with the seniority that its node has advertised. */
+    public Advertisement advertised(Advertisement claim) {
+        Advertisement known = peer(claim.name());
+        return known != null && known.boot() == claim.boot() ? known : claim;
+    }
+
     private Advertisement claim(Entry entry, long now) {
         return ranksLast(entry, now)
                 ? entry.advertisement.ranked(entry.advertisement.generation(), 0)

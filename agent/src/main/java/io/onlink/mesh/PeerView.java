@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * The accepted peers, and the claims that were rejected.
@@ -43,6 +44,12 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
 
     /** Decides about the claims of all other nodes. */
     public static PeerView of(LocalConstraints here, Collection<Advertisement> claims) {
+        return of(here, claims, UnaryOperator.identity());
+    }
+
+    /** The same if some claims rank last because their agents are silent; see {@link MemberTable#advertised}. */
+    public static PeerView of(
+            LocalConstraints here, Collection<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
         List<Advertisement> all = new ArrayList<>(claims);
         all.add(here.self());
         Ownership ownership =
@@ -62,7 +69,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
             }
         }
         local.rejections.sort(Comparator.comparing(Rejection::member).thenComparing(Rejection::text));
-        return Lans.add(new PeerView(peers, local.rejections), here, all);
+        return Lans.add(new PeerView(peers, local.rejections), here, all, advertised);
     }
 
     /** Rejects what conflicts with this host's own addresses and networks, even if another node owns it. */

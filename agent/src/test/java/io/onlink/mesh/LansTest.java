@@ -6,6 +6,7 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.grant.Grants;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,11 +24,14 @@ class LansTest {
     }
 
     private static PeerView view(String accepted, Advertisement... claims) {
+        return PeerView.of(accepting(accepted), List.of(claims));
+    }
+
+    private static LocalConstraints accepting(String accepted) {
         LocalConstraints a = Claims.atA();
         ClaimPolicy rules = new ClaimPolicy(
                 a.rules().overlay(), a.rules().minPrefixLength(), Optional.empty(), List.of(Prefix.parse(accepted)));
-        return PeerView.of(
-                new LocalConstraints(a.self(), rules, a.connected(), a.reserved(), a.local()), List.of(claims));
+        return new LocalConstraints(a.self(), rules, a.connected(), a.reserved(), a.local());
     }
 
     private static List<String> routes(PeerView view) {
@@ -45,6 +49,19 @@ class LansTest {
         assertThat(view.rejections()).isEmpty();
         assertThat(routes(view("192.168.0.0/16", offers(B, "192.168.75.0/24"), Claims.one(C))))
                 .containsExactly("192.168.75.0/24 via b");
+    }
+
+    @Test
+    void gatewayWithAStoppedAgentKeepsItsLan() {
+        MemberTable members = new MemberTable(
+                new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true), KeyProofs.none());
+        Advertisement standby = offers(B, "192.168.75.0/24");
+        members.gossip(
+                new MembershipSnapshot(List.of(standby, offers(C, "192.168.75.0/24")), Set.of(), List.of(), true), 0);
+        members.gossip(new MembershipSnapshot(List.of(standby), Set.of(), List.of(), true), 0);
+        List<Advertisement> anHourLater = members.claims(Duration.ofHours(1).toNanos());
+        assertThat(routes(PeerView.of(accepting("192.168.0.0/16"), anHourLater, members::advertised)))
+                .containsExactly("192.168.75.0/24 via c");
     }
 
     @Test
