@@ -444,7 +444,7 @@ public final class GossipDriver implements Membership {
     public void ping(Advertisement peer) {
         unansweredPings.merge(peer.boot(), 1, Integer::sum);
         io.execute(() ->
-                io.send(new Contact(peer.nodeIp(), peer.gossipPort(), peer.boot()), new Message.Ping(0, List.of())));
+                io.send(new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot()), new Message.Ping(0, List.of())));
     }
 
     @Override

@@ -123,7 +123,7 @@ public final class GossipSockets implements GossipIo {
 
     /** Sends a message to this run of a peer, in their sealed session. It can be lost. Any thread. */
     public void send(Advertisement peer, FrameType type, byte[] payload) {
-        Contact to = new Contact(peer.nodeIp(), peer.gossipPort(), peer.boot());
+        Contact to = new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot());
         execute(() -> send(to, type, payload));
     }
 

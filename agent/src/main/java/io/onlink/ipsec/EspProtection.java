@@ -204,9 +204,13 @@ public final class EspProtection implements Protection {
         return all;
     }
 
-    /** The run at this address whose messages count. Any thread. */
-    public Optional<Advertisement> agentAt(Ipv4 address) {
-        return Optional.ofNullable(
-                lastPeers.getOrDefault(address, EspPeer.SILENT).agent());
+    /** The run with this boot id whose messages count, if its gossip listens at this address. Any thread. */
+    public Optional<Advertisement> agentAt(Ipv4 address, long boot) {
+        Map<Ipv4, EspPeer> peers = lastPeers;
+        // The address is the node IP, unless the peer has the setting bind.
+        return Stream.concat(Stream.ofNullable(peers.get(address)), peers.values().stream())
+                .flatMap(peer -> Stream.ofNullable(peer.agent()))
+                .filter(run -> run.boot() == boot && run.gossipIp().equals(address))
+                .findFirst();
     }
 }

@@ -114,13 +114,13 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     private boolean receive(Ipv4 from, long boot, byte[] payload) {
         Optional<KeyMessage> message = KeyMessage.decode(payload);
         // The peer repeats a message that comes before its claim.
-        Advertisement sender =
-                protection.agentAt(from).filter(run -> run.boot() == boot).orElse(null);
+        Advertisement sender = protection.agentAt(from, boot).orElse(null);
         if (sender == null) {
             return message.isPresent();
         }
         message = message.filter(any -> KeyMessage.isFrom(sender, ownBoot, payload));
-        if (message.isPresent() && protection.receive(from, new EspReconciler.Received(boot, message.get()))) {
+        if (message.isPresent()
+                && protection.receive(sender.nodeIp(), new EspReconciler.Received(boot, message.get()))) {
             wake();
         }
         return message.isPresent();
