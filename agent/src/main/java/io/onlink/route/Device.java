@@ -16,8 +16,10 @@ import java.util.zip.CRC32;
  * @param remote the peer's node IP, or {@link Ipv4#ANY} likewise
  * @param key 1 to 2^32-1; 0 for none
  * @param udpPort the port if it sends in UDP, otherwise 0
+ * @param sourcePort of those UDP packets; 0 if each inner flow gets its own
  */
-public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key, int udpPort, OuterHeader header) {
+public record Device(
+        String name, String kind, Ipv4 local, Ipv4 remote, long key, int udpPort, int sourcePort, OuterHeader header) {
     /** Start of all names. */
     public static final String PREFIX = "ol-";
 
@@ -35,6 +37,17 @@ public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key
 
     /** 36^5: a hash has five letters and digits. */
     private static final long HASHES = 60_466_176;
+
+    /**
+     * One port for all flows, so that connection tracking needs one entry for each peer and direction. It is an ephemeral port, as those
+     * that the kernel would choose, so a stateful firewall gives the same verdict.
+     */
+    private static final int SOURCE_PORT = 55_117;
+
+    /** A link as the agent wants it. */
+    public Device(String name, String kind, Ipv4 local, Ipv4 remote, long key, int udpPort, OuterHeader header) {
+        this(name, kind, local, remote, key, udpPort, udpPort == 0 ? 0 : SOURCE_PORT, header);
+    }
 
     /**
      * The name of a peer's link, such as {@code ol-g-web1}. A node name of more than ten characters, or with a dot,
@@ -76,7 +89,8 @@ public record Device(String name, String kind, Ipv4 local, Ipv4 remote, long key
     public String toString() {
         return name + " type " + kind
                 + (isWireGuard() ? "" : isShared() ? " external" : " local " + local + " remote " + remote)
-                + (key == 0 ? "" : " key " + key) + (udpPort == 0 ? "" : " encap fou encap-dport " + udpPort)
+                + (key == 0 ? "" : " key " + key)
+                + (udpPort == 0 ? "" : " encap fou encap-sport " + sourcePort + " encap-dport " + udpPort)
                 + (header.equals(OuterHeader.DEFAULT) ? "" : " " + header);
     }
 }

@@ -28,6 +28,7 @@ final class TunnelData {
             new Attributes(4, 5, NONE, NONE, NONE, 2, NONE));
 
     private static final int IFLA_IPTUN_ENCAP_TYPE = 15;
+    private static final int IFLA_IPTUN_ENCAP_SPORT = 17;
     private static final int TUNNEL_ENCAP_FOU = 1;
     private static final int IFLA_GRE_IFLAGS = 2;
     private static final int IFLA_GRE_OFLAGS = 3;
@@ -49,6 +50,7 @@ final class TunnelData {
         boolean pmtudisc = false;
         long key = 0;
         int udpPort = 0;
+        int sourcePort = 0;
         while (data.next()) {
             int type = data.type();
             local = type == of.local ? data.address() : local;
@@ -58,8 +60,9 @@ final class TunnelData {
             pmtudisc = type == of.pmtudisc ? data.u8() != 0 : pmtudisc;
             key = type == of.key ? Integer.toUnsignedLong(data.be32()) : key;
             udpPort = type == of.udpPort ? data.be16() : udpPort;
+            sourcePort = of.udpPort != NONE && type == IFLA_IPTUN_ENCAP_SPORT ? data.be16() : sourcePort;
         }
-        return new Device(link, kindName, local, remote, key, udpPort, new OuterHeader(ttl, tos, pmtudisc));
+        return new Device(link, kindName, local, remote, key, udpPort, sourcePort, new OuterHeader(ttl, tos, pmtudisc));
     }
 
     static void write(MessageWriter data, Device device) {
@@ -80,7 +83,9 @@ final class TunnelData {
             }
         }
         if (device.udpPort() != 0) {
-            data.u16(IFLA_IPTUN_ENCAP_TYPE, TUNNEL_ENCAP_FOU).be16(of.udpPort, device.udpPort());
+            data.u16(IFLA_IPTUN_ENCAP_TYPE, TUNNEL_ENCAP_FOU)
+                    .be16(IFLA_IPTUN_ENCAP_SPORT, device.sourcePort())
+                    .be16(of.udpPort, device.udpPort());
         }
     }
 }
