@@ -54,6 +54,7 @@ import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.DiskReport;
 import io.onlink.subsystem.LoopStatus;
 import io.onlink.subsystem.MeshKeys;
+import io.onlink.subsystem.PathProbing;
 import io.onlink.subsystem.Roster;
 import io.onlink.subsystem.SizeReport;
 import io.onlink.subsystem.StaleSeeds;
@@ -436,6 +437,8 @@ public final class Daemon implements ControlApi.Agent {
         mesh.peerCache.keep(List.of());
         startup.state().surrender();
         mesh.membership.leave();
+        // A probe needs no route through the tunnel. Without one, no IPsec policy would match it.
+        subsystems.find(PathProbing.class).ifPresent(PathProbing::close);
         Response response = withdraw(host.node.reconciler());
         subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
         leaveResponse.complete(response);
