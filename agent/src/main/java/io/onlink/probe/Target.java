@@ -72,8 +72,11 @@ public record Target(Hop hop, List<Ip> addresses, boolean alive, boolean routed,
                 .findFirst();
     }
 
-    /** Whether both have the same addresses and link, so that measurements of one hold for the other. */
+    /** Whether both have the same addresses, link and relay, so that measurements of one hold for the other. */
     boolean hasSamePath(Target other) {
-        return endpoint().equals(other.endpoint()) && addresses.equals(other.addresses) && link().equals(other.link());
+        return endpoint().equals(other.endpoint())
+                && addresses.equals(other.addresses)
+                && link().equals(other.link())
+                && hop.way().relay().equals(other.hop.way().relay());
     }
 }
