@@ -240,10 +240,10 @@ public record Advertisement(
         return identity.map(Identity::key);
     }
 
-    /** The address at which its gossip listens. */
+    /** The address at which this host reaches its gossip. */
     public Ipv4 gossipIp() {
         return identity.map(Identity::gossipIp)
-                .filter(ip -> !ip.equals(Ipv4.ANY))
+                .filter(ip -> !ip.equals(Ipv4.ANY) && attachment.site().nat().isEmpty())
                 .orElse(nodeIp);
     }
 
