@@ -39,6 +39,9 @@ final class ProgressPage {
         if (status.peers().isEmpty()) {
             return progress(Progress.Stage.ALONE, joined);
         }
+        if (status.problems().stream().anyMatch(ProgressPage::stopsWorkloads)) {
+            return progress(Progress.Stage.UNANSWERED, "waiting until this host forwards the packets of the mesh");
+        }
         if (status.peers().stream().anyMatch(PeerStatus::isReachable)) {
             return progress(Progress.Stage.CONNECTED, joined);
         }
@@ -53,6 +56,15 @@ final class ProgressPage {
                         .map(Prefix::tunnelAddress)
                         .limit(MAX_PINGED)
                         .toList());
+    }
+
+    /** Probes end at the host, so they pass in spite of these. A firewall without a known cure may only be one that the agent cannot read. */
+    private static boolean stopsWorkloads(Problem problem) {
+        return !problem.isNote()
+                && (problem.code() == Code.SHADOWED
+                        || problem.code() == Code.FORWARDING
+                        || (problem.code() == Code.FIREWALL_FORWARD
+                                && !problem.command().isEmpty()));
     }
 
     private static Progress progress(Progress.Stage stage, String text) {

@@ -2,6 +2,7 @@ package io.onlink.host;
 
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
@@ -30,13 +31,7 @@ final class HostCheck {
                                 + ", not the node IP: the peer's packet guard drops them")
                         .advise((facts.fixed().contains(source) ? "set node-ip to " + source + ", or set" : "set")
                                 + " the node IP as src of the route to " + peer)));
-        first(
-                facts.shadowed(),
-                (subnet, link) -> problems.add(Code.SHADOWED
-                        .error("packets to the peer's subnet " + subnet + " leave through " + link + ", not through "
-                                + (subnet.family() == Family.IPV4 ? facts.tunnel() : "the mesh")
-                                + ": another route or rule has priority")
-                        .advise("see 'ip rule' and 'ip route get " + subnet.base() + "'")));
+        first(facts.shadowed(), (subnet, shadow) -> problems.add(shadowed(subnet, shadow, facts)));
         if (facts.tracked() >= ALMOST_FULL) {
             String max = "net.netfilter.nf_conntrack_max";
             problems.add(Code.CONNTRACK
@@ -57,6 +52,26 @@ final class HostCheck {
 
     private static <K, V> void first(Map<K, V> byPeer, BiConsumer<K, V> action) {
         new TreeMap<>(byPeer).entrySet().stream().limit(1).forEach(one -> action.accept(one.getKey(), one.getValue()));
+    }
+
+    private static Problem shadowed(Prefix subnet, Shadows.Shadow shadow, HostFacts facts) {
+        String link = shadow.exit().link();
+        String right = shadow.own() ? facts.bridge() : subnet.family() == Family.IPV4 ? facts.tunnel() : "the mesh";
+        Problem problem = Code.SHADOWED.error("packets to " + (shadow.own() ? "this host's" : "the peer's") + " subnet "
+                + subnet + (link.isEmpty() ? " are refused" : " leave through " + link + ", not through " + right)
+                + ": another route or rule has priority");
+        if (!shadow.exit().byRule()) {
+            return problem.advise("see 'ip rule' and 'ip route get " + subnet.base() + "'");
+        }
+        Prefix mesh = facts.overlay().stream()
+                .filter(prefix -> prefix.contains(subnet))
+                .findFirst()
+                .orElse(subnet);
+        return problem.run(
+                "exclude " + mesh + " in the program that manages " + link
+                        + ", such as a VPN; or until the next boot, run",
+                (subnet.family() == Family.IPV4 ? "ip" : "ip -6") + " rule add to " + mesh
+                        + " lookup main suppress_prefixlength 0");
     }
 
     private static Problem notForwarding(String path) {

@@ -19,7 +19,8 @@ import java.util.Set;
  * @param detours endpoints whose route leads through another link than the underlay, with the name of that link. Empty
  *     unless the underlay has a strict {@code rp_filter}
  * @param sources endpoints to which outer packets have another source than the node IP, with that source
- * @param shadowed subnets of peers whose packets leave through another link although our route exists, with that link
+ * @param shadowed subnets whose packets go elsewhere, although their route exists
+ * @param overlay the setting {@code overlay-cidr}
  * @param firewall rules that drop packets of the mesh
  * @param inUse the outer packets that traffic depends on now
  * @param legacyFilter whether legacy iptables has a filter table that drops packets
@@ -34,7 +35,8 @@ record HostFacts(
         List<String> notForwarding,
         Map<Ipv4, String> detours,
         Map<Ipv4, Ipv4> sources,
-        Map<Prefix, String> shadowed,
+        Map<Prefix, Shadows.Shadow> shadowed,
+        List<Prefix> overlay,
         List<BlockingRule> firewall,
         Set<Outer> inUse,
         boolean legacyFilter,

@@ -20,7 +20,6 @@ import io.onlink.route.Link;
 import io.onlink.route.LinkPlan;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
-import io.onlink.route.Route;
 import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.Way;
@@ -53,6 +52,7 @@ public final class HostWatch {
     private final Carriers carriers;
     private final int gossipPort;
     private final boolean forwardRules;
+    private final List<Prefix> overlay;
 
     private @Nullable Firewall firewall;
     private int nextGroup;
@@ -66,6 +66,7 @@ public final class HostWatch {
         this.carriers = carriers;
         this.gossipPort = config.gossipPort();
         this.forwardRules = config.forwardRules();
+        this.overlay = config.overlay();
     }
 
     /**
@@ -155,7 +156,8 @@ public final class HostWatch {
                 notForwarding(),
                 detours,
                 sources,
-                shadowed(hops),
+                new Shadows(kernel, settings).find(dump, hops),
+                overlay,
                 rules.blocking(traffic).stream()
                         .filter(rule -> !forwardRules || !rule.isForwardPolicy() || isDirect(rule))
                         .toList(),
@@ -231,30 +233,5 @@ public final class HostWatch {
     private Device device(String link) throws KernelException {
         OptionalInt index = link.isEmpty() || link.equals("lo") ? OptionalInt.empty() : kernel.index(link);
         return index.isPresent() ? new Device(link, index.getAsInt()) : Device.UNKNOWN;
-    }
-
-    /** Asks the kernel, because all routing tables and rules count. */
-    private Map<Prefix, String> shadowed(List<Hop> hops) throws KernelException {
-        Map<Prefix, String> suspects = new HashMap<>();
-        Map<Integer, String> names = new HashMap<>();
-        for (Hop hop : hops) {
-            for (Prefix subnet : hop.peer().subnets()) {
-                kernel.linkTo(subnet.base(), names)
-                        .filter(link -> !link.equals(hop.way().via().linkOr(settings.tunnel())))
-                        .ifPresent(link -> suspects.put(subnet, link));
-            }
-        }
-        // The route may be refused, or the loop may have changed it since its last report.
-        Map<Prefix, String> shadowed = new HashMap<>();
-        for (Route route :
-                suspects.isEmpty() ? List.<Route>of() : kernel.dump().table().routes()) {
-            if (route.intact() && suspects.containsKey(route.dst())) {
-                kernel.linkTo(route.dst().base())
-                        .filter(link -> link.equals(suspects.get(route.dst()))
-                                && !link.equals(route.via().linkOr(settings.tunnel())))
-                        .ifPresent(link -> shadowed.put(route.dst(), link));
-            }
-        }
-        return shadowed;
     }
 }

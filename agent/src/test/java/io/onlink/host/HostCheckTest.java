@@ -7,6 +7,7 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.firewall.BlockingRule;
 import io.onlink.linux.firewall.BlockingRule.Owner;
 import io.onlink.linux.firewall.BlockingRule.Way;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.route.Outer;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
@@ -24,7 +25,7 @@ class HostCheckTest {
     private List<String> notForwarding = List.of();
     private Map<Ipv4, String> detours = Map.of();
     private Map<Ipv4, Ipv4> sources = Map.of();
-    private Map<Prefix, String> shadowed = Map.of();
+    private Map<Prefix, Shadows.Shadow> shadowed = Map.of();
     private Set<Ipv4> fixed = Set.of();
     private String bridge = "";
     private boolean legacy;
@@ -40,6 +41,7 @@ class HostCheckTest {
                 detours,
                 sources,
                 shadowed,
+                List.of(Prefix.parse("10.42.0.0/16")),
                 List.of(rules),
                 Set.of(Outer.IPIP, Outer.ESP),
                 legacy,
@@ -236,7 +238,7 @@ class HostCheckTest {
 
     @Test
     void routeWithPriorityOverOursIsReported() {
-        shadowed = Map.of(Prefix.parse("10.42.2.0/24"), "eth0");
+        shadowed = Map.of(Prefix.parse("10.42.2.0/24"), new Shadows.Shadow(false, new LinuxKernel.Exit("eth0", false)));
         assertThat(texts())
                 .containsExactly(
                         "shadowed: packets to the peer's subnet 10.42.2.0/24 leave through eth0, not through tunl0:"

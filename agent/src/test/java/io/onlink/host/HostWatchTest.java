@@ -43,6 +43,9 @@ class HostWatchTest {
     private static final PeerView B_AND_C =
             PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.2.0/24\nc 172.16.165.245 10.42.3.0/24"));
 
+    private static final TunnelSettings WITH_BRIDGE =
+            new TunnelSettings(Namespace.TUNNEL, LINKS.subnets(), LINKS.nodeIp(), 0, "mybr0", true);
+
     private LinuxKernel kernel;
     private HostWatch watch;
     private ReconcileResult result;
@@ -118,6 +121,36 @@ class HostWatchTest {
                     .singleElement()
                     .asString()
                     .contains("to the peer's subnet 10.42.3.0/24 leave through far");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {
+                "from all, this host's subnet 10.42.1.0/24",
+                "to 10.42.1.0/24, this host's subnet 10.42.1.0/24",
+                "iif mybr0, the peer's subnet 10.42.2.0/24",
+                "from 10.42.1.0/24, the peer's subnet 10.42.2.0/24"
+            })
+    void printedCommandExemptsTheMeshFromAVpn(String selector, String subnet) throws Exception {
+        onAHost(() -> {
+            pass(WITH_BRIDGE, B_AND_C);
+            run("ip rule add pref 5270 " + selector + " table 52");
+            run("ip route add default dev far table 52");
+            List<Problem> found = watch.check(result.dump(), result.hops(), PathFacts.NONE, true);
+            assertThat(found).singleElement().asString().startsWith("packets to " + subnet + " leave through far");
+            run(found.get(0).command());
+            assertThat(check(true)).isEmpty();
+        });
+    }
+
+    @Test
+    void killSwitchOfAVpnIsNamed() throws Exception {
+        onAHost(() -> {
+            pass(WITH_BRIDGE, B_AND_C);
+            run("ip rule add to 10.42.0.0/16 prohibit");
+            assertThat(check(true)).singleElement().asString().contains("10.42.2.0/24 are refused");
         });
     }
 

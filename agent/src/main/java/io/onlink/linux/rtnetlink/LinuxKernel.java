@@ -174,11 +174,36 @@ public final class LinuxKernel implements Kernel, Links {
 
     /** The same for a series of look-ups, which keeps the names of links by their index in {@code names}. */
     public Optional<String> linkTo(Ip dst, Map<Integer, String> names) throws KernelException {
-        RouteMessage route = route(dst).orElse(null);
-        if (route != null && !names.containsKey(route.oif())) {
+        return exit(dst, names).map(Exit::link);
+    }
+
+    /** Where a look-up has ended, and whether a rule of policy routing has chosen the table. */
+    public record Exit(String link, boolean byRule) {}
+
+    /** The same with the kind of table. */
+    public Optional<Exit> exit(Ip dst, Map<Integer, String> names) throws KernelException {
+        return exitOf(route(dst).orElse(null), names);
+    }
+
+    /** The same for a packet that arrives from this source on the link with the index {@code iif}. Empty if the kernel would not forward it. */
+    public Optional<Exit> exit(Ip dst, Ip source, int iif, Map<Integer, String> names) throws KernelException {
+        RouteMessage.requestLookup(connection.request(), dst, source, iif);
+        return exitOf(
+                connection.ask(RouteMessage::decode, error -> true).values().stream()
+                        .findFirst()
+                        .orElse(null),
+                names);
+    }
+
+    private Optional<Exit> exitOf(@Nullable RouteMessage route, Map<Integer, String> names) throws KernelException {
+        if (route == null) {
+            return Optional.empty();
+        }
+        if (!names.containsKey(route.oif())) {
             links.name(route.oif()).ifPresent(name -> names.put(route.oif(), name));
         }
-        return Optional.ofNullable(route == null ? null : names.get(route.oif()));
+        return Optional.ofNullable(names.get(route.oif()))
+                .map(link -> new Exit(link, route.type() == Uapi.RTN_UNICAST && route.table() != Uapi.RT_TABLE_MAIN));
     }
 
     /** The name of the link on which an address is connected. Empty if it is behind a router, or there is no route. */

@@ -70,6 +70,9 @@ public record RouteMessage(
 
     private static final int OTHER_METRICS = -1;
 
+    /** Without this flag, an IPv4 look-up always names the main table. */
+    private static final int RTM_F_LOOKUP_TABLE = 0x1000;
+
     /** {@code IP6_RT_PRIO_USER}: the metric of an IPv6 route that is added without one. */
     private static final int IPV6_METRIC = 1024;
 
@@ -285,10 +288,21 @@ public record RouteMessage(
 
     /** Requests the route that the kernel would use for a destination ({@code ip route get}). */
     static void requestLookup(MessageWriter writer, Ip dst) {
-        writer.start(Uapi.RTM_GETROUTE, 0)
-                .bytes(Uapi.af(dst.family()), dst.family().bits(), 0, 0)
+        startLookup(writer, dst, 0);
+    }
+
+    /** The same for a packet that arrives from this source on the link with the index {@code iif}. */
+    static void requestLookup(MessageWriter writer, Ip dst, Ip source, int iif) {
+        startLookup(writer, dst, source.family().bits())
+                .address(Uapi.RTA_SRC, source)
+                .u32(Uapi.RTA_IIF, iif);
+    }
+
+    private static MessageWriter startLookup(MessageWriter writer, Ip dst, int sourceLength) {
+        return writer.start(Uapi.RTM_GETROUTE, 0)
+                .bytes(Uapi.af(dst.family()), dst.family().bits(), sourceLength, 0)
                 .bytes(0, 0, 0, 0)
-                .u32(0)
+                .u32(dst.family() == Family.IPV4 ? RTM_F_LOOKUP_TABLE : 0)
                 .address(Uapi.RTA_DST, dst);
     }
 

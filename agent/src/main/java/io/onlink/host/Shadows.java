@@ -1,0 +1,97 @@
+package io.onlink.host;
+
+import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.route.Dump;
+import io.onlink.route.Hop;
+import io.onlink.route.KernelException;
+import io.onlink.route.Link;
+import io.onlink.route.Route;
+import io.onlink.route.TunnelSettings;
+import io.onlink.route.Via;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Finds routes and rules of other programs that take packets away from the mesh. It asks the kernel, because all tables count. For one check. */
+final class Shadows {
+    /** A look-up that has ended at a route or rule of the type unreachable, prohibit or blackhole. */
+    private static final LinuxKernel.Exit REFUSED = new LinuxKernel.Exit("", false);
+
+    private final LinuxKernel kernel;
+    private final TunnelSettings settings;
+    private final Map<Integer, String> names = new HashMap<>();
+
+    /** The index of the bridge. */
+    private final OptionalInt bridge;
+
+    /**
+     * Where the packets for a subnet go instead.
+     *
+     * @param own whether it is a subnet of this host
+     * @param exit its link is empty if the packets are refused
+     */
+    record Shadow(boolean own, LinuxKernel.Exit exit) {}
+
+    Shadows(LinuxKernel kernel, TunnelSettings settings) throws KernelException {
+        this.kernel = kernel;
+        this.settings = settings;
+        this.bridge = settings.bridge().isEmpty() ? OptionalInt.empty() : kernel.index(settings.bridge());
+    }
+
+    Map<Prefix, Shadow> find(Dump dump, List<Hop> hops) throws KernelException {
+        Map<Prefix, Shadow> found = ofPeers(hops);
+        for (Prefix subnet : settings.firstSubnets()) {
+            boolean onBridge = dump.link(settings.bridge()).stream()
+                    .flatMap(Link::allAddresses)
+                    .anyMatch(address -> address.prefix().equals(subnet));
+            if (onBridge && subnet.contains(workload(subnet))) {
+                kernel.exit(workload(subnet), names)
+                        .filter(exit -> exit.byRule() && !exit.link().equals(settings.bridge()))
+                        .ifPresent(exit -> found.put(subnet, new Shadow(true, exit)));
+            }
+        }
+        return found;
+    }
+
+    private Map<Prefix, Shadow> ofPeers(List<Hop> hops) throws KernelException {
+        Map<Prefix, LinuxKernel.Exit> suspects = new HashMap<>();
+        for (Hop hop : hops) {
+            for (Prefix subnet : hop.peer().subnets()) {
+                otherExit(subnet, hop.way().via()).ifPresent(exit -> suspects.put(subnet, exit));
+            }
+        }
+        // The route may be refused, or the loop may have changed it since its last report.
+        Map<Prefix, Shadow> found = new HashMap<>();
+        for (Route route :
+                suspects.isEmpty() ? List.<Route>of() : kernel.dump().table().routes()) {
+            LinuxKernel.Exit exit = suspects.get(route.dst());
+            if (exit != null
+                    && route.intact()
+                    && otherExit(route.dst(), route.via()).equals(Optional.of(exit))) {
+                found.put(route.dst(), new Shadow(false, exit));
+            }
+        }
+        return found;
+    }
+
+    /** A rule may select packets by their source or link, so those of workloads get a look-up of their own. */
+    private Optional<LinuxKernel.Exit> otherExit(Prefix subnet, Via via) throws KernelException {
+        String link = via.linkOr(settings.tunnel());
+        LinuxKernel.Exit exit = kernel.exit(subnet.base(), names).orElse(REFUSED);
+        Optional<Prefix> own = settings.subnet(subnet.family());
+        if (exit.link().equals(link) && bridge.isPresent() && own.isPresent()) {
+            exit = kernel.exit(subnet.base(), workload(own.get()), bridge.getAsInt(), names)
+                    .orElse(exit);
+        }
+        return Optional.of(exit).filter(found -> !found.link().equals(link));
+    }
+
+    /** The address after that of the gateway. */
+    private static Ip workload(Prefix subnet) {
+        return subnet.firstHost().next();
+    }
+}
