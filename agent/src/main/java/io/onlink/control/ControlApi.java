@@ -18,6 +18,7 @@ import io.onlink.status.PeerStatus;
 import io.onlink.status.Problem;
 import io.onlink.status.Progress;
 import io.onlink.subsystem.Encryption;
+import io.onlink.subsystem.HostChecks;
 import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.PublicAddress;
 import io.onlink.subsystem.Roster;
@@ -198,11 +199,16 @@ public final class ControlApi implements AutoCloseable {
 
     /** The run that is ending must not answer for the next one. */
     private Progress progress(NodeStatus status) {
+        boolean hostChecked = subsystems
+                .find(HostChecks.class)
+                .map(HostChecks::hasCheckedPeers)
+                .orElse(true);
         return restarting
                 ? new Progress(Progress.Stage.WORKING, "", List.of())
                 : ProgressPage.of(
                         status,
-                        subsystems.find(SeedReport.class).map(SeedReport::seeds).orElse(List.of()));
+                        subsystems.find(SeedReport.class).map(SeedReport::seeds).orElse(List.of()),
+                        hostChecked);
     }
 
     /** The status is 409 if this host is out of the mesh, and 503 if it is too early to say. */

@@ -18,7 +18,7 @@ final class ProgressPage {
 
     private ProgressPage() {}
 
-    static Progress of(NodeStatus status, List<Seed> seeds) {
+    static Progress of(NodeStatus status, List<Seed> seeds, boolean hostChecked) {
         Set<Code> codes = status.problems().stream()
                 .filter(problem -> !problem.isNote())
                 .map(Problem::code)
@@ -38,6 +38,9 @@ final class ProgressPage {
         String joined = StatusPage.joined(status);
         if (status.peers().isEmpty()) {
             return progress(Progress.Stage.ALONE, joined);
+        }
+        if (!hostChecked) {
+            return progress(Progress.Stage.WORKING, "");
         }
         if (status.problems().stream().anyMatch(ProgressPage::stopsWorkloads)) {
             return progress(Progress.Stage.UNANSWERED, "waiting until this host forwards the packets of the mesh");

@@ -85,7 +85,11 @@ public interface Platform {
         LinuxKernel own = LinuxKernel.open(config.tunnel());
         HostWatch watch = new HostWatch(own, links, carriers, config);
         list.add(new HostChecks(
-                (result, paths) -> watch.check(result.dump(), result.hops(), paths, false), own::close, history));
+                (result, paths) -> new HostChecks.Findings(
+                        watch.check(result.dump(), result.hops(), paths, false), watch.forwarding()),
+                probing::forwarding,
+                own::close,
+                history));
         return new Routing(
                 carriers,
                 Stream.of(encryption.protections(), guard.protections(), List.of(fallbacks.protection()))

@@ -1,5 +1,7 @@
 package io.onlink.host;
 
+import io.onlink.inet.Family;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.firewall.BlockingRule;
 import io.onlink.linux.firewall.BlockingRule.Owner;
 import io.onlink.linux.firewall.BlockingRule.Way;
@@ -9,6 +11,7 @@ import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -31,7 +34,8 @@ final class FirewallAdvice {
     /** One problem for each base chain and fix. An error has priority over a note. */
     static Collection<Problem> problems(HostFacts facts) {
         Map<String, Problem> problems = new LinkedHashMap<>();
-        for (BlockingRule rule : facts.firewall()) {
+        for (BlockingRule rule : Stream.concat(facts.firewall().stream(), facts.avoided().stream())
+                .toList()) {
             Problem problem = new FirewallAdvice(rule, facts).problem();
             String fix = problem.command().isEmpty() ? problem.advice() : problem.command();
             problems.merge(rule.base() + " " + fix, problem, (first, next) -> first.isNote() ? next : first);
@@ -76,15 +80,15 @@ final class FirewallAdvice {
                                 + rule.destination().map(Object::toString).orElse("this node's subnet");
                     case FROM_SUBNET, SUBNET_SOURCE -> "packets from this node's subnet to " + link;
                 };
-        boolean unused = (rule.way() == Way.FROM_PEER || rule.way() == Way.TO_PEER)
-                && !facts.inUse().contains(rule.outer());
+        boolean unused = !facts.firewall().contains(rule)
+                || ((rule.way() == Way.FROM_PEER || rule.way() == Way.TO_PEER)
+                        && !facts.inUse().contains(rule.outer()));
         return fix(unused ? code.note(drops + ", so they take another carrier") : code.error(drops), "to allow this");
     }
 
     private Problem fix(Problem problem, String purpose) {
         if (rule.way().isForwarded() && !link.equals(facts.tunnel()) && !link.startsWith(Device.PREFIX)) {
-            // A rule for the whole link would admit every host of the underlay.
-            return problem.advise("accept packets between the mesh's subnets on " + link + ", or set direct to off");
+            return direct(problem, purpose);
         }
         if (rule.owner() == Owner.DOCKER_NFTABLES) {
             return problem.run(
@@ -111,6 +115,23 @@ final class FirewallAdvice {
                     case TO_SUBNET, FROM_SUBNET -> links("in", "out") + bridge();
                     case SUBNET_SOURCE -> links("out");
                 });
+    }
+
+    /** A rule for the whole link would admit every host of the underlay. So would one for an overlay that contains its addresses. */
+    private Problem direct(Problem problem, String purpose) {
+        Problem inWords =
+                problem.advise("accept packets between the mesh's subnets on " + link + ", or set direct to off");
+        List<Prefix> overlay = Family.IPV4.among(facts.overlay());
+        if (overlay.size() != 1 || overlay.get(0).contains(facts.nodeIp()) || rule.way() == Way.SUBNET_SOURCE) {
+            return inWords;
+        }
+        Prefix mesh = overlay.get(0);
+        return switch (rule.owner()) {
+            case FIREWALLD, DOCKER_NFTABLES -> inWords;
+            case UFW -> problem.run(purpose, "ufw route prepend allow from " + mesh + " to " + mesh);
+            case DOCKER, IPTABLES -> problem.run(purpose, iptables("-s " + mesh + " -d " + mesh));
+            case NFTABLES -> problem.run(purpose, nft("ip saddr " + mesh + " ip daddr " + mesh));
+        };
     }
 
     /** ufw prepends, because a rule that denies some sources cannot be judged for hosts that are not known yet. */

@@ -22,6 +22,7 @@ import java.util.Set;
  * @param shadowed subnets whose packets go elsewhere, although their route exists
  * @param overlay the setting {@code overlay-cidr}
  * @param firewall rules that drop packets of the mesh
+ * @param avoided rules that would drop them on a carrier that ranks above the tunnel
  * @param inUse the outer packets that traffic depends on now
  * @param legacyFilter whether legacy iptables has a filter table that drops packets
  * @param tracked how full the connection tracking table is, in percent; 0 if there is none
@@ -30,6 +31,7 @@ import java.util.Set;
 record HostFacts(
         String tunnel,
         String underlay,
+        Ipv4 nodeIp,
         String workloads,
         String bridge,
         List<String> notForwarding,
@@ -38,6 +40,7 @@ record HostFacts(
         Map<Prefix, Shadows.Shadow> shadowed,
         List<Prefix> overlay,
         List<BlockingRule> firewall,
+        List<BlockingRule> avoided,
         Set<Outer> inUse,
         boolean legacyFilter,
         int tracked,

@@ -31,6 +31,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -56,6 +57,7 @@ public final class HostWatch {
 
     private @Nullable Firewall firewall;
     private int nextGroup;
+    private Forwarding forwarding = Forwarding.UNCHECKED;
 
     /** The groups in which the last check found its problems. They are checked every time. */
     private Set<Integer> troubled = Set.of();
@@ -83,10 +85,12 @@ public final class HostWatch {
         nextGroup = turn + 1;
         Map<Object, Problem> found = new LinkedHashMap<>();
         Set<Integer> withProblems = new HashSet<>();
+        Map<Forwarding.Use, Boolean> forwarded = new HashMap<>();
+        List<BlockingRule> avoided = checkPreferred(hops, rules, forwarded);
         for (int group = 0; group < groups; group++) {
             if (all || group == turn || troubled.contains(group)) {
                 List<Hop> some = hops.subList(group * GROUP, Math.min(hops.size(), (group + 1) * GROUP));
-                for (Problem problem : HostCheck.problems(facts(dump, some, paths, rules))) {
+                for (Problem problem : HostCheck.problems(facts(dump, some, paths, rules, avoided))) {
                     // These name the first peer that they affect.
                     boolean once =
                             Set.of(Code.SHADOWED, Code.SOURCE, Code.RP_FILTER).contains(problem.code());
@@ -97,11 +101,61 @@ public final class HostWatch {
             }
         }
         troubled = withProblems;
+        forwarding = new Forwarding(forwarded, Optional.empty(), found.containsKey(Code.SHADOWED));
         return Stream.concat(found.values().stream(), rules.unjudged().stream().map(Code.UNJUDGED::note))
                 .toList();
     }
 
-    private HostFacts facts(Dump dump, List<Hop> hops, PathFacts paths, Firewall rules) throws KernelException {
+    /** As of the last {@link #check}. */
+    public Forwarding forwarding() {
+        return forwarding;
+    }
+
+    /** Judges each carrier above the tunnel by its first peer, and returns the rules because of which one is avoided. */
+    private List<BlockingRule> checkPreferred(List<Hop> hops, Firewall rules, Map<Forwarding.Use, Boolean> forwarded)
+            throws KernelException {
+        List<BlockingRule> avoided = new ArrayList<>();
+        for (Hop hop : hops) {
+            for (Way way : hop.preferred()) {
+                Forwarding.Use use =
+                        new Forwarding.Use(hop.family(), way.carrier().format().id());
+                if (!forwarded.containsKey(use)) {
+                    List<BlockingRule> drops = forwardDrops(hop, way, rules);
+                    boolean worse = !drops.isEmpty()
+                            && forwardDrops(hop, hop.base(), rules).isEmpty();
+                    avoided.addAll(worse ? drops : List.of());
+                    forwarded.put(use, !worse && (forwards(hop, way) || !forwards(hop, hop.base())));
+                }
+            }
+        }
+        return avoided;
+    }
+
+    private boolean forwards(Hop hop, Way way) {
+        return hop.family() != Family.IPV4
+                || ProcFiles.read("conf/" + way.via().linkOr(settings.tunnel()) + "/forwarding")
+                                .orElse(1)
+                        != 0;
+    }
+
+    private List<BlockingRule> forwardDrops(Hop hop, Way way, Firewall rules) throws KernelException {
+        Remote peer = new Remote(
+                ANY, hop.peer().subnets().get(0), device(way.via().linkOr(settings.tunnel())), List.of(), List.of());
+        MeshTraffic traffic = new MeshTraffic(
+                Device.UNKNOWN,
+                device(workloads()),
+                settings.nodeIp(),
+                gossipPort,
+                settings.firstSubnets(),
+                List.of(peer));
+        return rules.blocking(traffic).stream()
+                .filter(rule -> rule.way() == BlockingRule.Way.TO_SUBNET || rule.way() == BlockingRule.Way.FROM_SUBNET)
+                .filter(rule -> rule.destination().isEmpty() && counts(rule))
+                .toList();
+    }
+
+    private HostFacts facts(Dump dump, List<Hop> hops, PathFacts paths, Firewall rules, List<BlockingRule> avoided)
+            throws KernelException {
         String underlay = LinkPlan.underlay(dump, settings).map(Link::name).orElse("");
         // The higher of both values counts, so loose (2) beats strict.
         boolean strict = STRICT
@@ -151,6 +205,7 @@ public final class HostWatch {
         return new HostFacts(
                 settings.tunnel(),
                 underlay,
+                settings.nodeIp(),
                 workloads,
                 settings.bridge(),
                 notForwarding(),
@@ -158,9 +213,8 @@ public final class HostWatch {
                 sources,
                 new Shadows(kernel, settings).find(dump, hops),
                 overlay,
-                rules.blocking(traffic).stream()
-                        .filter(rule -> !forwardRules || !rule.isForwardPolicy() || isDirect(rule))
-                        .toList(),
+                rules.blocking(traffic).stream().filter(this::counts).toList(),
+                avoided,
                 inUse,
                 LegacyIptables.drops(),
                 ProcFiles.trackedPercent().orElse(0),
@@ -170,7 +224,11 @@ public final class HostWatch {
                         .collect(Collectors.toSet()));
     }
 
-    /** The agent's forward rules do not cover the link of direct routes. */
+    /** The agent's forward rules overcome the policy of iptables, even if they are not written yet. They may not cover direct routes. */
+    private boolean counts(BlockingRule rule) {
+        return !forwardRules || !rule.isForwardPolicy() || isDirect(rule);
+    }
+
     private boolean isDirect(BlockingRule rule) {
         return !rule.link().isEmpty()
                 && !rule.link().equals(settings.tunnel())

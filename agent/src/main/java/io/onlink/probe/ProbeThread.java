@@ -3,6 +3,7 @@ package io.onlink.probe;
 import io.onlink.crypto.Keyring;
 import io.onlink.crypto.ProbeMac;
 import io.onlink.guard.DroppedSource;
+import io.onlink.host.Forwarding;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -64,6 +65,9 @@ public final class ProbeThread implements AutoCloseable {
 
     /** Whether probes use other links than that of {@link #place}. The socket is then bound to none. */
     private volatile boolean allLinks;
+
+    /** A socket that is bound to the tunnel would skip the route that takes the packets of workloads. */
+    private volatile boolean shadowed;
 
     private List<Target> targets = List.of();
     private int tunnelMtu;
@@ -161,6 +165,15 @@ public final class ProbeThread implements AutoCloseable {
         }
     }
 
+    /** Sets what this host does with the packets of workloads. */
+    public synchronized void forwarding(Forwarding now) {
+        trials.forwarding(now);
+        if (shadowed != now.shadowed()) {
+            shadowed = now.shadowed();
+            wake();
+        }
+    }
+
     /** The result of the trials of a carrier, by the id of its format. */
     public synchronized Trial trial(NodeName peer, int carrier) {
         return trials.result(peer, carrier);
@@ -229,11 +242,11 @@ public final class ProbeThread implements AutoCloseable {
 
     private void run() {
         while (!isClosed()) {
-            boolean unbound = allLinks;
+            boolean unbound = allLinks || shadowed;
             TunnelSocket.Place here = unbound ? new TunnelSocket.Place("", place.address(), place.port()) : place;
             try (TunnelSocket open = TunnelSocket.open(here, Prober.MAX_SIZE)) {
                 socket(open);
-                while (!isClosed() && unbound == allLinks) {
+                while (!isClosed() && unbound == (allLinks || shadowed)) {
                     open.await(untilDue());
                     step(open);
                 }

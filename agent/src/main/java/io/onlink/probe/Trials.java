@@ -1,8 +1,10 @@
 package io.onlink.probe;
 
 import io.onlink.crypto.TokenBucket;
+import io.onlink.host.Forwarding;
 import io.onlink.inet.Ip;
 import io.onlink.mesh.NodeName;
+import io.onlink.route.Hop;
 import io.onlink.route.Trial;
 import io.onlink.route.Way;
 import java.util.ArrayList;
@@ -81,6 +83,7 @@ final class Trials {
     private final Map<Ip, Target> byAddress = new HashMap<>();
     private final Set<NodeName> invitations = new HashSet<>();
     private boolean changed;
+    private Forwarding forwarding = Forwarding.ASSUMED;
 
     Trials(RandomGenerator random, Predicate<Ip> beingAsked, long now) {
         this.random = random;
@@ -114,6 +117,27 @@ final class Trials {
         }
     }
 
+    void forwarding(Forwarding now) {
+        forwarding = now;
+    }
+
+    /**
+     * Whether this host sends and answers trials of a carrier; empty until that is known. It does not if it would drop the packets of
+     * workloads there while the tunnel works. The trials then fail at both ends, so neither end moves.
+     */
+    private Optional<Boolean> offers(Target target, int carrier) {
+        Hop hop = target.hop();
+        boolean inUse = hop.way().carrier().format().id() == carrier;
+        // A change of the firewall must not end the encryption.
+        if ((inUse && hop.way().wireGuard().isPresent())
+                || hop.preferred().stream()
+                        .noneMatch(way -> way.carrier().format().id() == carrier)
+                || result(target.name(), hop.base().carrier().format().id()) == Trial.FAILS) {
+            return Optional.of(true);
+        }
+        return forwarding.passes(hop.family(), carrier).or(() -> inUse ? Optional.of(true) : Optional.empty());
+    }
+
     /** The trials to send now. A trial is lost if it has no reply when the next one is due. */
     List<Send> due(long now) {
         List<Send> due = new ArrayList<>();
@@ -123,7 +147,8 @@ final class Trials {
                 return;
             }
             List<Ip> addresses = state.target.addresses();
-            if (addresses.stream().anyMatch(beingAsked)) {
+            Optional<Boolean> offered = offers(state.target, key.carrier);
+            if (offered.isEmpty() || addresses.stream().anyMatch(beingAsked)) {
                 state.dueAt = now + SECOND / 4;
                 return;
             }
@@ -133,7 +158,7 @@ final class Trials {
             state.waiting = true;
             state.number++;
             state.dueAt = now + (state.result() == Trial.FAILS ? interval() : SECOND);
-            if (addresses.stream().anyMatch(refusedAt::containsKey)) {
+            if (!offered.get() || addresses.stream().anyMatch(refusedAt::containsKey)) {
                 return;
             }
             Ip to = state.address != null
@@ -171,7 +196,7 @@ final class Trials {
                 state.dueAt = state.streak >= DECISIVE ? state.dueAt - SECOND + interval() : now + SECOND;
             }
         }
-        return packet.reply() || !replies.take(now)
+        return packet.reply() || !offers(target, packet.heard()).orElse(false) || !replies.take(now)
                 ? Optional.empty()
                 : Optional.of(
                         new Send(link, from, new Packet(true, packet.size(), packet.heard(), 0, packet.number())));

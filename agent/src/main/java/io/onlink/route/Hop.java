@@ -19,6 +19,19 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
         return peer.subnets().get(0).family();
     }
 
+    /** The best way that needs no trial. */
+    public Way base() {
+        return ways.stream()
+                .filter(one -> !one.carrier().needsTrial())
+                .findFirst()
+                .orElse(ways.get(0));
+    }
+
+    /** The ways that the peer moves to although the {@link #base} works. */
+    public List<Way> preferred() {
+        return ways.size() == 1 ? List.of() : ways.subList(0, ways.indexOf(base()));
+    }
+
     /** The carrier for people, such as {@code ipip}, {@code gre+esp} or {@code relay via c}. */
     public String carrier() {
         return way.text() + (encrypted ? "+esp" : "");

@@ -3,6 +3,7 @@ package io.onlink.subsystem;
 import io.onlink.agent.PassReport;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.host.Forwarding;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
@@ -17,6 +18,7 @@ import io.onlink.thread.Job;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,20 +37,32 @@ public final class HostChecks implements Subsystem {
 
     private final Job job = new Job("onlink-host", this::check);
     private final Check check;
+    private final Consumer<Forwarding> probes;
     private final Runnable release;
     private final ProblemLog problems;
 
     private volatile LongSupplier overloadDelay = () -> 0;
     private volatile @Nullable PassReport lastPass;
+    private volatile Forwarding forwarding = Forwarding.ASSUMED;
+    private volatile boolean checkedPeers;
     private volatile long notBefore = System.nanoTime() + PAUSE.toNanos();
 
     /** Finds the problems after a pass that has read the kernel. */
     public interface Check {
-        List<Problem> after(ReconcileResult result, PathFacts paths) throws KernelException;
+        Findings after(ReconcileResult result, PathFacts paths) throws KernelException;
     }
 
-    /** {@code release} closes what the check uses, once no check is under way. */
-    public HostChecks(Check check, Runnable release, History history) {
+    /** What a check has found. */
+    public record Findings(List<Problem> problems, Forwarding forwarding) {}
+
+    /**
+     * Checks nothing before the first pass.
+     *
+     * @param probes told after each check what this host forwards
+     * @param release closes what the check uses, once no check is under way
+     */
+    public HostChecks(Check check, Consumer<Forwarding> probes, Runnable release, History history) {
+        this.probes = probes;
         this.check = check;
         this.release = release;
         this.problems = new ProblemLog(history);
@@ -73,7 +87,9 @@ public final class HostChecks implements Subsystem {
         Duration overload = Duration.ofNanos(10 * overloadDelay.getAsLong());
         notBefore = System.nanoTime() + PAUSE.plus(overload).toNanos();
         try {
-            problems.update(check.after(Objects.requireNonNull(report.result()), report.paths()));
+            Findings found = check.after(Objects.requireNonNull(report.result()), report.paths());
+            problems.update(found.problems);
+            forwarding = found.forwarding;
         } catch (KernelException e) {
             failed(Code.UNJUDGED.note("cannot read this host's routes or firewall: " + e.text()));
         } catch (RuntimeException e) {
@@ -83,11 +99,19 @@ public final class HostChecks implements Subsystem {
                 LOG.error("the checks of this host fail", e);
             }
         }
+        probes.accept(forwarding);
+        checkedPeers |= !Objects.requireNonNull(report.result()).view().peers().isEmpty();
         job.runWithin(PERIOD.plus(overload));
+    }
+
+    /** Whether the routes to a peer have been checked in this run. Any thread. */
+    public boolean hasCheckedPeers() {
+        return checkedPeers;
     }
 
     /** The earlier findings count until the host can be checked again. Returns whether the reason is new. */
     private boolean failed(Problem reason) {
+        forwarding = new Forwarding(forwarding.carriers(), Forwarding.ASSUMED.others(), forwarding.shadowed());
         List<Problem> before = problems.current();
         problems.update(Stream.concat(before.stream().filter(one -> one.code() != Code.UNJUDGED), Stream.of(reason))
                 .toList());

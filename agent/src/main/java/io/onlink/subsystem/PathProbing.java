@@ -8,6 +8,7 @@ import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.guard.DroppedSource;
 import io.onlink.guard.GuardCounts;
+import io.onlink.host.Forwarding;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -83,6 +84,7 @@ public final class PathProbing implements Subsystem {
     private volatile List<Advertisement> alive = List.of();
     private volatile List<Hop> hops = List.of();
     private volatile @Nullable Membership gossip;
+    private Forwarding forwarding = Forwarding.UNCHECKED;
 
     /** The rest of the agent: the mesh keys, and the packet guard's counters by node IP. {@link ProbeThread.Callbacks} explains the last three. */
     public record Others(
@@ -126,6 +128,7 @@ public final class PathProbing implements Subsystem {
             TunnelSocket.Place place = new TunnelSocket.Place(link, subnet.tunnelAddress(), ProbeThread.PORT);
             ProbeThread prober = ProbeThread.start(place, others.keys.get(), callbacks);
             prober.overloadDelay(membership::overloadDelay);
+            prober.forwarding(forwarding);
             started.put(subnet.family(), prober);
         }
         probers = started;
@@ -237,6 +240,12 @@ public final class PathProbing implements Subsystem {
     @Override
     public synchronized void keysChanged(Keyring keys) {
         probers.values().forEach(prober -> prober.keyring(keys));
+    }
+
+    /** Tells the probers what this host does with the packets of workloads. Any thread. */
+    public synchronized void forwarding(Forwarding now) {
+        forwarding = now;
+        probers.values().forEach(prober -> prober.forwarding(now));
     }
 
     /** Tells the probers which peers have routes. */

@@ -35,6 +35,7 @@ class HostCheckTest {
         return HostCheck.problems(new HostFacts(
                 "tunl0",
                 "eth0",
+                Ipv4.parse("172.16.165.33"),
                 "br0",
                 bridge,
                 notForwarding,
@@ -43,6 +44,7 @@ class HostCheckTest {
                 shadowed,
                 List.of(Prefix.parse("10.42.0.0/16")),
                 List.of(rules),
+                List.of(),
                 Set.of(Outer.IPIP, Outer.ESP),
                 legacy,
                 tracked,
@@ -182,7 +184,7 @@ class HostCheckTest {
             UFW      | ip filter FORWARD  | ol-u-b  | for link in tunl0 ol-+; do ufw route prepend allow in on $link; ufw route prepend allow out on $link; done
             NFTABLES | inet fw forward    | ol-u-b  | for link in tunl0 'ol-*'; do nft insert rule inet fw forward iifname "$link" accept;
             FIREWALLD | inet firewalld f  | tunl0   | firewall-cmd --permanent --zone=trusted --add-interface=tunl0 --add-interface=ol-+ --add-interface=br0;
-            UFW      | ip filter FORWARD  | eth0    | accept packets between the mesh's subnets on eth0, or set direct to off
+            UFW      | ip filter FORWARD  | eth0    | ufw route prepend allow from 10.42.0.0/16 to 10.42.0.0/16
             """)
     void adviceFitsTheLinkOfTheRoute(Owner owner, String base, String link, String advice) {
         BlockingRule rule =

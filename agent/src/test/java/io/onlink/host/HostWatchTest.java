@@ -29,6 +29,7 @@ import io.onlink.status.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -142,6 +143,46 @@ class HostWatchTest {
             assertThat(found).singleElement().asString().startsWith("packets to " + subnet + " leave through far");
             run(found.get(0).command());
             assertThat(check(true)).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ip filter, FORWARD", "inet fw, forward"})
+    void directRoutesWaitForThePrintedRule(String table, String chain) throws Exception {
+        Config config = new ConfigReader()
+                .read(List.of("--subnet=10.42.1.0/24", "--overlay-cidr=10.42.0.0/16", "--direct=auto"), Map.of());
+        Carriers carriers = Selection.of(config.carriers(), config.encrypt(), WITH_BRIDGE, false, Optional.empty());
+        Peer b = new Peer(
+                new NodeName("b"),
+                Ipv4.parse("172.16.165.244"),
+                List.of(Prefix.parse("10.42.2.0/24")),
+                0,
+                Set.of(Feature.DIRECT));
+        PathFacts paths = new PathFacts() {
+            @Override
+            public Optional<String> neighbourOn(Ipv4 nodeIp) {
+                return Optional.of("far");
+            }
+        };
+        onAHost(() -> {
+            Namespace.feed(
+                    "nft -f -",
+                    "table %s { chain %s { type filter hook forward priority 0; policy drop; iifname != far accept; }; }%n"
+                            .formatted(table, chain));
+            result = new Reconciler(kernel, WITH_BRIDGE, Integer.MAX_VALUE, List.of())
+                    .with(carriers)
+                    .reconcile(dump -> new PeerView(List.of(b), List.of()), dst -> true, paths, OptionalLong.empty());
+            watch = new HostWatch(kernel, WITH_BRIDGE, carriers, config);
+            List<Problem> found = watch.check(result.dump(), result.hops(), paths, true);
+            assertThat(found)
+                    .singleElement()
+                    .matches(Problem::isNote)
+                    .asString()
+                    .contains("drops packets from far to this node's subnet, so they take another carrier");
+            assertThat(watch.forwarding().carriers().values()).containsExactly(false);
+            run(found.get(0).command());
+            assertThat(check(true)).isEmpty();
+            assertThat(watch.forwarding().carriers().values()).containsExactly(true);
         });
     }
 

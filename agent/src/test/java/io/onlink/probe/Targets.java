@@ -12,6 +12,7 @@ import io.onlink.route.Hops;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerLinks;
+import io.onlink.route.SharedIpip;
 import io.onlink.route.Via;
 import io.onlink.route.Way;
 import java.util.List;
@@ -39,6 +40,18 @@ final class Targets {
                                 Way.of(new Numbered(link.getKey()), peer.endpoint(), Via.peerLink(link.getValue())))
                         .toList();
         return new Target(new Hop(peer.hop().peer(), ways.get(0), ways, false, 0), peer.addresses(), true, true, false);
+    }
+
+    /** The same peer on the tunnel, which has the format 1. The format 2 on eth0 ranks above it. */
+    static Target withDirectWay(Target peer) {
+        Way tunnel = Way.of(new SharedIpip(), peer.endpoint(), Via.peerLink("tunl0"));
+        Way direct = Way.of(new Numbered(2), peer.endpoint(), Via.peerLink("eth0"));
+        return new Target(
+                new Hop(peer.hop().peer(), tunnel, List.of(direct, tunnel), false, 0),
+                peer.addresses(),
+                true,
+                true,
+                false);
     }
 
     private record Numbered(int id) implements Carrier {

@@ -2,17 +2,22 @@ package io.onlink.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.host.Forwarding;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.Trial;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TrialsTest {
     private static final Map<Integer, String> BOTH = Map.of(1, "tunl0", 2, "eth0");
@@ -132,5 +137,33 @@ class TrialsTest {
         for (int second = 31; second <= 90; second++) {
             assertThat(atA.due(TimeUnit.SECONDS.toNanos(second))).hasSize(Trials.RATE);
         }
+    }
+
+    private void dropForwardedPacketsOnEth0(Trials host) {
+        atA.peers(List.of(Targets.withDirectWay(B)), 0);
+        atB.peers(List.of(Targets.withDirectWay(A)), 0);
+        host.forwarding(new Forwarding(Map.of(new Forwarding.Use(Family.IPV4, 2), false), Optional.empty(), false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void carrierFailsIfEitherHostDropsWorkloads(boolean here) {
+        dropForwardedPacketsOnEth0(here ? atA : atB);
+        assertThat(after(4, "eth0", "tunl0")).containsExactly(Trial.PASSES, Trial.FAILS);
+    }
+
+    @Test
+    void suchACarrierIsBetterThanNone() {
+        dropForwardedPacketsOnEth0(atA);
+        assertThat(after(8, "eth0")).containsExactly(Trial.FAILS, Trial.PASSES);
+    }
+
+    @Test
+    void betterCarrierWaitsForTheFirewallCheck() {
+        atA.peers(List.of(Targets.withDirectWay(B)), 0);
+        atA.forwarding(Forwarding.UNCHECKED);
+        assertThat(after(4, "eth0", "tunl0")).containsExactly(Trial.PASSES, Trial.UNKNOWN);
+        atA.forwarding(Forwarding.ASSUMED);
+        assertThat(after(3, "eth0", "tunl0")).containsExactly(Trial.PASSES, Trial.PASSES);
     }
 }

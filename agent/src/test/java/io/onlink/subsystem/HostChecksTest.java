@@ -7,6 +7,7 @@ import io.onlink.agent.PassReport;
 import io.onlink.agent.Reports;
 import io.onlink.agent.Status;
 import io.onlink.control.Statuses;
+import io.onlink.host.Forwarding;
 import io.onlink.log.LogLines;
 import io.onlink.mesh.PeerView;
 import io.onlink.observe.metrics.Scrapes;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class HostChecksTest {
@@ -30,6 +32,8 @@ class HostChecksTest {
             List.of());
     private static final Problem RULE = Code.FIREWALL_INPUT.error("a rule drops ESP");
 
+    private final AtomicReference<Forwarding> told = new AtomicReference<>();
+
     @Test
     void slowCheckDoesNotDelayTheLoop() {
         Semaphore slow = new Semaphore(0);
@@ -38,8 +42,9 @@ class HostChecksTest {
                 (result, paths) -> {
                     checks.incrementAndGet();
                     slow.acquireUninterruptibly();
-                    return List.of(RULE);
+                    return new HostChecks.Findings(List.of(RULE), Forwarding.UNCHECKED);
                 },
+                told::set,
                 () -> {},
                 Statuses.history())) {
             host.afterPass(PASS);
@@ -63,8 +68,9 @@ class HostChecksTest {
                             if (checks.incrementAndGet() > 1) {
                                 throw new IllegalStateException("thrown by the test");
                             }
-                            return List.of(RULE);
+                            return new HostChecks.Findings(List.of(RULE), Forwarding.UNCHECKED);
                         },
+                        told::set,
                         () -> {},
                         Statuses.history())) {
             await().atMost(Duration.ofSeconds(30)).until(() -> {
@@ -75,6 +81,7 @@ class HostChecksTest {
                     .map(Problem::text)
                     .containsExactly(RULE.text(), "the checks of this host fail: IllegalStateException");
             assertThat(log.taken()).hasSize(1);
+            assertThat(told).hasValue(Forwarding.ASSUMED);
         }
     }
 }
