@@ -2,6 +2,7 @@ package io.onlink.host.workload;
 
 import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
+import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.ForwardRules;
 import io.onlink.linux.nft.NatScope;
@@ -26,6 +27,7 @@ public final class NetworkRules implements AutoCloseable {
     private @Nullable NatTable nat;
     private @Nullable NatScope scope;
     private @Nullable ForwardRules forward;
+    private List<String> direct = List.of();
     private boolean natRemoved;
     private boolean forwardRemoved;
 
@@ -38,17 +40,23 @@ public final class NetworkRules implements AutoCloseable {
     /** What {@code masquerade} translates on a host with these links. */
     public NatScope scope(List<Link> all) {
         List<String> toPeers = new ArrayList<>(List.of(links.tunnel(), Device.PREFIX + "+"));
-        // Direct routes share their link with the default route. Only the destination tells them apart.
-        if (config.carriers().direct() == CarrierSettings.Direct.AUTO
-                && config.overlayUnreachable()
-                && config.overlay().stream().noneMatch(prefix -> prefix.contains(links.nodeIp()))) {
-            all.stream()
-                    .filter(link ->
-                            link.allAddresses().anyMatch(address -> address.ip().equals(links.nodeIp())))
-                    .forEach(link -> toPeers.add(link.name()));
-        }
+        toPeers.addAll(directLinks(all));
         return new NatScope(
                 links.subnets(), config.overlay(), config.lans(), config.acceptLans(), toPeers, links.bridge());
+    }
+
+    /** Direct routes share their link with the default route. So rules cover them only if the overlay's addresses tell their packets apart. */
+    private List<String> directLinks(List<Link> all) {
+        if (config.carriers().direct() != CarrierSettings.Direct.AUTO
+                || !config.overlayUnreachable()
+                || config.overlay().stream().anyMatch(prefix -> prefix.contains(links.nodeIp()))) {
+            return List.of();
+        }
+        return all.stream()
+                .filter(link ->
+                        link.allAddresses().anyMatch(address -> address.ip().equals(links.nodeIp())))
+                .map(Link::name)
+                .toList();
     }
 
     void masquerade(List<Link> all) throws KernelException {
@@ -89,7 +97,7 @@ public final class NetworkRules implements AutoCloseable {
         return nat != null && nat.seesPodman();
     }
 
-    void forward() throws KernelException {
+    void forward(List<Link> all) throws KernelException {
         if (!config.forwardRules()) {
             if (!forwardRemoved && ForwardRules.remove()) {
                 LOG.info("removed the forward rules of an earlier run");
@@ -97,8 +105,11 @@ public final class NetworkRules implements AutoCloseable {
             forwardRemoved = true;
             return;
         }
-        if (forward == null) {
-            forward = new ForwardRules(ownLinks(config));
+        List<String> now = config.encrypt() == Config.Encrypt.REQUIRE ? List.of() : directLinks(all);
+        if (forward == null || !now.equals(direct)) {
+            closeForward();
+            forward = new ForwardRules(ownLinks(config), now, Family.IPV4.among(config.overlay()));
+            direct = now;
         }
         if (forward.ensure(links.firstSubnets().stream().map(Prefix::family).toList())) {
             LOG.info("wrote the chain {} of iptables", ForwardRules.CHAIN);
@@ -121,6 +132,10 @@ public final class NetworkRules implements AutoCloseable {
     @Override
     public void close() {
         closeNat();
+        closeForward();
+    }
+
+    private void closeForward() {
         if (forward != null) {
             forward.close();
             forward = null;

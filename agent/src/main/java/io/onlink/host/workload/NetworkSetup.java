@@ -73,7 +73,7 @@ public final class NetworkSetup implements AutoCloseable {
             problems.add(Code.WORKLOAD.error("masquerade: " + e.text()));
         }
         try {
-            rules.forward();
+            rules.forward(links);
         } catch (KernelException e) {
             problems.add(Code.WORKLOAD
                     .error("forward-rules: " + e.text())

@@ -1,6 +1,7 @@
 package io.onlink.linux.nft;
 
 import io.onlink.inet.Family;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
@@ -40,6 +41,7 @@ public final class ForwardRules implements AutoCloseable {
 
     private final NetlinkConnection connection;
     private final List<String> links;
+    private final List<NftMatch> withoutTunnel = new ArrayList<>();
     /** The generation of nf_tables at which the rules were last found in place. */
     private OptionalInt intactAt = OptionalInt.empty();
 
@@ -49,13 +51,32 @@ public final class ForwardRules implements AutoCloseable {
      * @param links the links of the mesh and its workloads; a final {@code +} stands for any ending
      */
     public ForwardRules(List<String> links) throws KernelException {
+        this(links, List.of(), List.of());
+    }
+
+    /**
+     * The same for a host with direct routes.
+     *
+     * @param direct the links on which packets of peers arrive without a tunnel
+     * @param overlay the IPv4 prefixes between which those links may forward
+     */
+    public ForwardRules(List<String> links, List<String> direct, List<Prefix> overlay) throws KernelException {
+        for (String link : direct) {
+            for (Prefix from : overlay) {
+                NftMatch arriving = NftMatch.ANY
+                        .named(NftUapi.NFT_META_IIFNAME, link)
+                        .within(NftMatch.source(Family.IPV4, 0), from);
+                overlay.forEach(to -> withoutTunnel.add(arriving.within(NftMatch.destination(Family.IPV4), to)));
+            }
+        }
         connection = new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
         this.links = List.copyOf(links);
     }
 
-    private List<NftRule> rules(NftReader table) throws KernelException {
+    private List<NftRule> rules(NftReader table, Family family) throws KernelException {
         List<NftMatch> accepted = new ArrayList<>();
         links.forEach(link -> accepted.add(NftMatch.ANY.named(NftUapi.NFT_META_IIFNAME, link)));
+        accepted.addAll(family == Family.IPV4 ? withoutTunnel : List.of());
         boolean iptables = table.hasChainCounters(JUMP.chain()) || table.hasExtensionOutside(CHAIN);
         // A table that needs no match on the state stays readable for both programs.
         for (String link : iptables || table.mayDropAfter(JUMP) ? links : List.<String>of()) {
@@ -113,7 +134,7 @@ public final class ForwardRules implements AutoCloseable {
         if (!reader.hasChain(JUMP.chain())) {
             return false;
         }
-        List<NftRule> rules = rules(reader);
+        List<NftRule> rules = rules(reader, family);
         boolean jumps = !reader.handles(JUMP).isEmpty();
         if (jumps && reader.hasRules(CHAIN, rules)) {
             return false;
