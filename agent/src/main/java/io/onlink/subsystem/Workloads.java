@@ -7,7 +7,9 @@ import io.onlink.host.workload.NetworkFiles;
 import io.onlink.host.workload.NetworkSetup;
 import io.onlink.host.workload.Notes;
 import io.onlink.inet.Prefix;
+import io.onlink.linux.nft.NatTable;
 import io.onlink.observe.history.History;
+import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.TunnelSettings;
@@ -16,6 +18,7 @@ import io.onlink.thread.Job;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -51,8 +54,21 @@ public final class Workloads implements Subsystem {
     public Workloads(Config config, TunnelSettings links, Notes notes, History history) {
         this.config = config;
         this.subnets = links.subnets();
-        this.setup = new NetworkSetup(config, links, notes);
+        this.setup = new NetworkSetup(config, links, notes, () -> natRestored(history));
         this.problems = new ProblemLog(history);
+    }
+
+    /** No repair is fast enough: the host resets a connection whose packet arrives while the table is missing. */
+    private static void natRestored(History history) {
+        String text =
+                "another program deleted the masquerading, as 'nft flush ruleset' does; restored it. Busy connections from workloads"
+                        + " to the outside may have ended. Let your firewall replace only its own tables";
+        LOG.warn("{}", text);
+        history.add(
+                HistoryEvent.What.REPAIRED,
+                "",
+                text,
+                Map.of("repair", "nft add table inet " + NatTable.NAME, "kind", "missing"));
     }
 
     /** Waits for a pass that has found the tunnel. */

@@ -28,6 +28,7 @@ public final class NetworkRules implements AutoCloseable {
     private @Nullable NatScope scope;
     private @Nullable ForwardRules forward;
     private List<String> direct = List.of();
+    private boolean natWritten;
     private boolean natRemoved;
     private boolean forwardRemoved;
 
@@ -59,7 +60,8 @@ public final class NetworkRules implements AutoCloseable {
                 .toList();
     }
 
-    void masquerade(List<Link> all) throws KernelException {
+    /** {@code restored} is called if another program had deleted the rules. */
+    void masquerade(List<Link> all, Runnable restored) throws KernelException {
         if (!config.masquerade()) {
             if (!natRemoved && NatTable.remove()) {
                 LOG.info("removed the masquerading of an earlier run");
@@ -73,9 +75,14 @@ public final class NetworkRules implements AutoCloseable {
             nat = new NatTable(now);
             scope = now;
         }
+        boolean deleted = natWritten && !nat.exists();
         if (nat.ensure()) {
             LOG.info("wrote the rules that masquerade {} outside {}", links.subnets(), config.overlay());
             restartFlows(nat);
+        }
+        natWritten = true;
+        if (deleted) {
+            restored.run();
         }
     }
 

@@ -25,6 +25,7 @@ public final class NetworkSetup implements AutoCloseable {
     private final Optional<Path> cni;
     private final NetworkRules rules;
     private final LinkSysctls sysctls;
+    private final Runnable natRestored;
     private boolean bridgePinned;
 
     /** Whether new workloads may get addresses. */
@@ -46,8 +47,9 @@ public final class NetworkSetup implements AutoCloseable {
      */
     public record Result(boolean masquerading, boolean conflist, List<Problem> problems) {}
 
-    /** Changes nothing yet. */
-    public NetworkSetup(Config config, TunnelSettings links, Notes notes) {
+    /** Changes nothing yet. {@code natRestored} is called when another program had deleted the masquerading. */
+    public NetworkSetup(Config config, TunnelSettings links, Notes notes, Runnable natRestored) {
+        this.natRestored = natRestored;
         this.rules = new NetworkRules(config, links);
         this.sysctls = new LinkSysctls(notes);
         this.files = new NetworkFiles(config.runDir(), config.stateDir());
@@ -61,7 +63,7 @@ public final class NetworkSetup implements AutoCloseable {
         problems.addAll(sysctls.closeLoopback(network, links));
         boolean masquerading = false;
         try {
-            rules.masquerade(links);
+            rules.masquerade(links, natRestored);
             masquerading = network.masquerade();
             // Only behind the rule that keeps workloads from this host's loopback.
             if (masquerading

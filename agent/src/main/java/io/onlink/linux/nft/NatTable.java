@@ -240,7 +240,7 @@ public final class NatTable implements AutoCloseable {
     }
 
     /** False also if the kernel refuses to tell. The write that may follow has the better error. */
-    private boolean exists() throws KernelException {
+    public boolean exists() throws KernelException {
         try {
             return reader.exists();
         } catch (KernelException e) {

@@ -54,7 +54,8 @@ class NetworkSetupTest {
                 new ConfigReader().read(all, Map.of("ONLINK_CONFIG", "/dev/null", "ONLINK_CNI", cni.toString()));
         TunnelSettings links =
                 new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true);
-        try (NetworkSetup setup = new NetworkSetup(config, links, OriginalState.in(directory.resolve("notes")));
+        try (NetworkSetup setup =
+                        new NetworkSetup(config, links, OriginalState.in(directory.resolve("notes")), () -> {});
                 LinuxKernel kernel = LinuxKernel.open("tunl0")) {
             return setup.apply(
                     Network.of(config, config.subnets(), mtu), kernel.dump().links(), stage);
