@@ -138,8 +138,12 @@ public final class TunnelSocket implements AutoCloseable {
     }
 
     private int set(int level, int name, int value) {
+        return set(fd, level, name, value);
+    }
+
+    private int set(int socket, int level, int name, int value) {
         option.buffer.putInt(0, value);
-        return LibC.setsockopt(fd, level, name, option, Integer.BYTES);
+        return LibC.setsockopt(socket, level, name, option, Integer.BYTES);
     }
 
     private int bindToLink(int socket, String name) {
@@ -150,15 +154,18 @@ public final class TunnelSocket implements AutoCloseable {
     }
 
     /**
-     * Sends a datagram of at most {@value #HEAD_BYTES} bytes by the best route through a link, from this socket's address
-     * and any port. After any error it is lost.
+     * Sends a datagram of at most {@value #HEAD_BYTES} bytes by the best route through a link, from any port. An IPv6 source
+     * need not be on a link. After any error it is lost.
      */
-    public void sendThrough(String link, Ip to, int port, byte[] bytes) {
+    public void sendThrough(String link, Ip from, Ip to, int port, byte[] bytes) {
         int socket = LibC.socket(Uapi.af(address.family()), Uapi.SOCK_DGRAM | Uapi.SOCK_CLOEXEC, 0);
         if (socket < 0) {
             return;
         }
-        writeAddress(address, 0);
+        if (!from.equals(address)) {
+            set(socket, Uapi.IPPROTO_IP, Uapi.IP_FREEBIND, 1);
+        }
+        writeAddress(from, 0);
         if (bindToLink(socket, link) >= 0 && LibC.bind(socket, peerAddress, SOCKADDR_IN_BYTES) >= 0) {
             trySend(socket, to, port, bytes, bytes.length);
         }

@@ -40,7 +40,9 @@ public enum Feature {
     /** It is short-lived: when it loses its routes, others forget it as if it had left. */
     EPHEMERAL(14),
     /** It forgets short-lived hosts, and carries out the order of {@code onlink forget}. */
-    FORGETS(15);
+    FORGETS(15),
+    /** It accepts IPv6 trials from a separate address for each carrier. */
+    TRIAL_SOURCES(16);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

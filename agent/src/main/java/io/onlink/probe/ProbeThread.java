@@ -50,6 +50,7 @@ public final class ProbeThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeThread.class);
 
     private final TunnelSocket.Place place;
+    private final Prefix subnet;
     private final Callbacks callbacks;
     private final Prober prober = new Prober(new SecureRandom(), System.nanoTime());
     private final HostQuestions hostQuestions;
@@ -102,8 +103,9 @@ public final class ProbeThread implements AutoCloseable {
             Consumer<Ipv4> authenticated,
             Runnable verdicts) {}
 
-    private ProbeThread(TunnelSocket.Place place, Keyring keys, Callbacks callbacks) {
+    private ProbeThread(TunnelSocket.Place place, Prefix subnet, Keyring keys, Callbacks callbacks) {
         this.place = place;
+        this.subnet = subnet;
         this.mac = new ProbeMac(keys, MAC_PURPOSE);
         this.trialMac = new ProbeMac(keys, TRIAL_PURPOSE);
         this.callbacks = callbacks;
@@ -111,9 +113,9 @@ public final class ProbeThread implements AutoCloseable {
         this.trials = new Trials(new SecureRandom(), hostQuestions::isAsking, System.nanoTime());
     }
 
-    /** Starts in the calling thread's network namespace, without any peers. */
-    public static ProbeThread start(TunnelSocket.Place place, Keyring keys, Callbacks callbacks) {
-        ProbeThread probing = new ProbeThread(place, keys, callbacks);
+    /** Starts in the calling thread's network namespace, without any peers. The address of the place is the tunnel address of the subnet. */
+    public static ProbeThread start(TunnelSocket.Place place, Prefix subnet, Keyring keys, Callbacks callbacks) {
+        ProbeThread probing = new ProbeThread(place, subnet, keys, callbacks);
         probing.thread.start();
         return probing;
     }
@@ -403,11 +405,13 @@ public final class ProbeThread implements AutoCloseable {
         if (trial.link().isEmpty() || trial.link().startsWith(Device.PREFIX)) {
             count(trial.to());
         }
+        Ip from = trial.from(subnet);
         open.sendThrough(
                 trial.link().isEmpty() ? place.tunnel() : trial.link(),
+                from,
                 trial.to(),
                 place.port(),
-                trial.packet().encode(trialMac, new Packet.Addresses(place.address(), trial.to())));
+                trial.packet().encode(trialMac, new Packet.Addresses(from, trial.to())));
     }
 
     /** Passes what the socket receives to the prober; the caller holds the lock. */

@@ -3,9 +3,12 @@ package io.onlink.probe;
 import io.onlink.crypto.TokenBucket;
 import io.onlink.host.Forwarding;
 import io.onlink.inet.Ip;
+import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
+import io.onlink.mesh.Peer;
 import io.onlink.route.Hop;
 import io.onlink.route.Trial;
+import io.onlink.route.TrialSource;
 import io.onlink.route.Way;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,8 +46,20 @@ final class Trials {
     /** How long a refusal stops the trials. A silent host is asked every 2 s. */
     private static final long AFTER_REFUSAL = 4 * SECOND;
 
-    /** A packet to send through a link; that is empty for the tunnel. */
-    record Send(String link, Ip to, Packet packet) {}
+    /**
+     * A packet to send.
+     *
+     * @param link empty for the tunnel
+     * @param to the tunnel address of {@code peer}
+     */
+    record Send(String link, Peer peer, Ip to, Packet packet) {
+        /** The source address on a host with this subnet. */
+        Ip from(Prefix subnet) {
+            return TrialSource.of(subnet, packet.heard(), peer)
+                    .map(Prefix::base)
+                    .orElse(subnet.tunnelAddress());
+        }
+    }
 
     private record Key(NodeName peer, int carrier) {}
 
@@ -81,6 +96,10 @@ final class Trials {
     private final Map<Ip, Long> refusedAt = new HashMap<>();
     private final Map<Key, State> states = new LinkedHashMap<>();
     private final Map<Ip, Target> byAddress = new HashMap<>();
+
+    /** The tunnel addresses of the peers, by their {@link TrialSource}s. */
+    private final Map<Ip, Ip> senders = new HashMap<>();
+
     private final Set<NodeName> invitations = new HashSet<>();
     private boolean changed;
     private Forwarding forwarding = Forwarding.ASSUMED;
@@ -96,9 +115,11 @@ final class Trials {
         Map<Key, State> before = new HashMap<>(states);
         states.clear();
         byAddress.clear();
+        senders.clear();
         long dueAt = now;
         for (Target target : targets) {
             target.addresses().forEach(address -> byAddress.put(address, target));
+            addSources(target.hop());
             List<Way> ways = target.hop().ways();
             for (Way way : ways.size() > 1 ? ways : List.<Way>of()) {
                 Key key = new Key(target.name(), way.carrier().format().id());
@@ -113,6 +134,15 @@ final class Trials {
                 }
                 state.target = target;
                 states.put(key, state);
+            }
+        }
+    }
+
+    private void addSources(Hop hop) {
+        for (Prefix subnet : hop.peer().subnets()) {
+            for (Way way : hop.ways()) {
+                TrialSource.of(subnet, way.carrier().format().id(), hop.peer())
+                        .ifPresent(source -> senders.put(source.base(), subnet.tunnelAddress()));
             }
         }
     }
@@ -166,6 +196,7 @@ final class Trials {
                     : addresses.get(Math.floorMod(state.number, addresses.size()));
             due.add(new Send(
                     state.target.link(key.carrier).orElse(""),
+                    state.target.hop().peer(),
                     to,
                     new Packet(false, Packet.SMALL, key.carrier, 0, state.number)));
         });
@@ -173,7 +204,8 @@ final class Trials {
     }
 
     /** Handles an authenticated packet. Returns the reply to a trial, if this node has that carrier for the peer. */
-    Optional<Send> received(Ip from, Packet packet, long now) {
+    Optional<Send> received(Ip source, Packet packet, long now) {
+        Ip from = senders.getOrDefault(source, source);
         Target target = byAddress.get(from);
         if (target == null) {
             return Optional.empty();
@@ -198,8 +230,11 @@ final class Trials {
         }
         return packet.reply() || !offers(target, packet.heard()).orElse(false) || !replies.take(now)
                 ? Optional.empty()
-                : Optional.of(
-                        new Send(link, from, new Packet(true, packet.size(), packet.heard(), 0, packet.number())));
+                : Optional.of(new Send(
+                        link,
+                        target.hop().peer(),
+                        from,
+                        new Packet(true, packet.size(), packet.heard(), 0, packet.number())));
     }
 
     /** The kernel at this address has answered in place of its agent. While gossip hears the agent, that may be a firewall. */

@@ -41,6 +41,11 @@ final class DesiredTable {
                     routes.add(
                             new Route(subnet, way.endpoint(), 0, standby ? 0 : peer.mtu(), true, way.via(), standby));
                 }
+                for (Prefix subnet : standby ? peer.subnets() : List.<Prefix>of()) {
+                    TrialSource.of(subnet, way.carrier().format().id(), peer)
+                            .ifPresent(source ->
+                                    routes.add(new Route(source, way.endpoint(), 0, 0, true, way.via(), true)));
+                }
             }
         }
         List<Nexthop> objects = nexthops ? throughNexthops(tunnelled, dump, routes) : List.of();

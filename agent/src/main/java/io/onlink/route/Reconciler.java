@@ -236,6 +236,8 @@ public final class Reconciler {
         List<Route> others = new ArrayList<>(failures.isEmpty() ? desired.besides(before.routes()) : before.routes());
         others.addAll(failures.isEmpty() ? desired.besides(before.standby()) : before.standby());
         others.removeAll(deleted);
+        // The routes for the sources of trials have destinations of their own.
+        others.removeAll(failures.isEmpty() ? new HashSet<>(desired.standby()) : Set.of());
         return others;
     }
 

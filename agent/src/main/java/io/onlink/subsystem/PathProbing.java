@@ -126,7 +126,7 @@ public final class PathProbing implements Subsystem {
         for (Prefix subnet : config.probe() ? links.firstSubnets() : List.<Prefix>of()) {
             String link = subnet.family() == Family.IPV4 ? config.tunnel() : "";
             TunnelSocket.Place place = new TunnelSocket.Place(link, subnet.tunnelAddress(), ProbeThread.PORT);
-            ProbeThread prober = ProbeThread.start(place, others.keys.get(), callbacks);
+            ProbeThread prober = ProbeThread.start(place, subnet, others.keys.get(), callbacks);
             prober.overloadDelay(membership::overloadDelay);
             prober.forwarding(forwarding);
             started.put(subnet.family(), prober);

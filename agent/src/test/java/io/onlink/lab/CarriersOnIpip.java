@@ -4,7 +4,9 @@ import static io.onlink.linux.Namespace.inside;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.mesh.Feature;
 import io.onlink.route.CarrierHost;
+import io.onlink.route.Change;
 import io.onlink.route.Trial;
 
 /** The links and routes of each carrier on a kernel that has them. {@code lab/scenarios/packets} sends the packets. */
@@ -32,6 +34,9 @@ public final class CarriersOnIpip {
     private static void udpFallback(CarrierHost a) throws Exception {
         a.blocked = true;
         assertThat(a.start("").routes()).isEqualTo(TUNNEL + "\n10.42.2.0/24 dev ol-u-b metric 2000");
+        run("ip link set ol-u-b type ipip encap fou encap-sport auto encap-dport 5117");
+        assertThat(a.pass().applied()).map(Change::toString).first().asString().startsWith("ip link set ol-u-b");
+        assertThat(run("ip -d link show ol-u-b")).contains("encap-sport 55117");
         a.blocked = false;
         assertThat(a.probes("ipip", Trial.FAILS).probes("udp", Trial.PASSES).routes())
                 .startsWith("10.42.2.0/24 dev ol-u-b\n");
@@ -70,6 +75,8 @@ public final class CarriersOnIpip {
                         .probes("sit", Trial.PASSES)
                         .routes())
                 .contains(TUNNEL, "fd42:2::/64 dev ol-s-b metric 1024");
+        a.peerFeatures.add(Feature.TRIAL_SOURCES);
+        assertThat(a.routes()).containsPattern("fd42:2::ffff:ffff:ffff:ff84 .* dev ol-gre6 metric 2000");
         a.start(IPV6 + "--links per-peer --mode sit --encrypt require").probes("sit", Trial.PASSES);
         assertThat(a.routes()).contains("dev ol-gre6").doesNotContain("ol-s-b");
         a.encrypted = true;

@@ -18,7 +18,8 @@ class FeatureTest {
         "VTI, 5",
         "KEY_EXCHANGE, 6",
         "ENCRYPT, 7",
-        "ENCRYPT_REQUIRED, 8"
+        "ENCRYPT_REQUIRED, 8",
+        "TRIAL_SOURCES, 16"
     })
     void bitsNeverChange(Feature feature, int bit) {
         assertThat(Feature.encode(Set.of(feature))).isEqualTo(1 << bit);

@@ -7,6 +7,7 @@ import io.onlink.crypto.Keyring;
 import io.onlink.crypto.ProbeMac;
 import io.onlink.guard.DroppedSource;
 import io.onlink.inet.Ipv4;
+import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.mesh.NodeName;
@@ -39,7 +40,7 @@ class ProbeThreadTest {
     private static ProbeThread start(Supplier<Set<DroppedSource>> dropped) {
         ProbeThread.Callbacks callbacks =
                 new ProbeThread.Callbacks(() -> {}, dropped, peer -> {}, nodeIp -> {}, () -> {});
-        ProbeThread probing = ProbeThread.start(PLACE, Keyring.INSECURE, callbacks);
+        ProbeThread probing = ProbeThread.start(PLACE, Prefix.of(PLACE.address(), 24), Keyring.INSECURE, callbacks);
         probing.peers(List.of(H2), 1480);
         return probing;
     }
@@ -131,7 +132,8 @@ class ProbeThreadTest {
                             new ProbeMac(Keyring.INSECURE, "probe"),
                             new Packet.Addresses(H2.addresses().get(0), PLACE.address()));
             long before = InputFaults.PROBE.count();
-            try (ProbeThread probing = ProbeThread.start(PLACE, Keyring.INSECURE, callbacks);
+            try (ProbeThread probing =
+                            ProbeThread.start(PLACE, Prefix.of(PLACE.address(), 24), Keyring.INSECURE, callbacks);
                     DatagramChannel sender = DatagramChannel.open().bind(new InetSocketAddress("10.42.2.0", 0))) {
                 probing.peers(List.of(H2), 1480);
                 await().atMost(SOON).until(probing::isUp);
@@ -149,7 +151,8 @@ class ProbeThreadTest {
         Namespace.inside(() -> {
             ProbeThread.Callbacks callbacks =
                     new ProbeThread.Callbacks(() -> {}, Set::of, peer -> {}, nodeIp -> {}, () -> {});
-            try (ProbeThread probing = ProbeThread.start(PLACE, Keyring.INSECURE, callbacks)) {
+            try (ProbeThread probing =
+                    ProbeThread.start(PLACE, Prefix.of(PLACE.address(), 24), Keyring.INSECURE, callbacks)) {
                 awaitText(probing, "^$");
             }
         });

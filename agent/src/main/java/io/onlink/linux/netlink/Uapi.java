@@ -58,6 +58,7 @@ public final class Uapi {
     public static final int IP_PMTUDISC_DONT = 0;
     public static final int IP_PMTUDISC_PROBE = 3;
     public static final int IP_RECVERR = 11;
+    public static final int IP_FREEBIND = 15;
     public static final int IPPROTO_IPV6 = 41;
     public static final int IPV6_MTU_DISCOVER = 23;
     public static final int IPV6_RECVERR = 25;

@@ -3,6 +3,7 @@ package io.onlink.route.carrier;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
+import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
 import io.onlink.route.Device;
@@ -30,6 +31,11 @@ record SharedGre(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         return Optional.of(Way.of(this, peer.nodeIp(), new Via(DEVICE.name(), Via.Form.ENCAP, nodeIp, header)));
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return Set.of(Feature.TRIAL_SOURCES);
     }
 
     @Override
