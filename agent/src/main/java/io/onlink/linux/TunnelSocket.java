@@ -54,6 +54,7 @@ public final class TunnelSocket implements AutoCloseable {
     private final LibC.Block eventValue = new LibC.Block(Long.BYTES);
     private final LibC.Block option = new LibC.Block(Uapi.IFNAMSIZ);
     private boolean closed;
+    private int ecn;
 
     /** Receives datagrams and ICMP errors. */
     public interface Listener {
@@ -144,6 +145,18 @@ public final class TunnelSocket implements AutoCloseable {
     private int set(int socket, int level, int name, int value) {
         option.buffer.putInt(0, value);
         return LibC.setsockopt(socket, level, name, option, Integer.BYTES);
+    }
+
+    /** Sets the ECN field (RFC 3168 section 5) for the next calls of {@link #send}: 0 to 3. */
+    public void ecn(int codepoint) throws KernelException {
+        if (codepoint != ecn) {
+            check(
+                    "set the ECN field",
+                    address.family() == Family.IPV4
+                            ? set(Uapi.IPPROTO_IP, Uapi.IP_TOS, codepoint)
+                            : set(Uapi.IPPROTO_IPV6, Uapi.IPV6_TCLASS, codepoint));
+            ecn = codepoint;
+        }
     }
 
     private int bindToLink(int socket, String name) {

@@ -33,6 +33,9 @@ final class PathState {
     /** Whether it gets full-size probes without waiting until its MTU is known. */
     private final boolean eager;
 
+    /** Whether the peer drops the probes that arrive in fragments. Other packets may pass, so that is no black hole. */
+    private final boolean marked;
+
     /** Whether it waits for a full-size probe because of its traffic. */
     private boolean requested;
 
@@ -72,7 +75,8 @@ final class PathState {
     private int lastBlackHole;
     private int lastRouteMtu = -1;
 
-    PathState(Target target, int tunnelMtu, boolean eager, long firstAt) {
+    PathState(Target target, int tunnelMtu, boolean eager, boolean marked, long firstAt) {
+        this.marked = marked;
         this.eager = eager;
         this.fullSizeAt = firstAt - WAIT_FOR_RESULT;
         this.target = target;
@@ -86,6 +90,10 @@ final class PathState {
             mtuKnown = true;
             raiseTimer.expireAt(firstAt);
         }
+    }
+
+    boolean isMarked() {
+        return marked;
     }
 
     Target target() {
@@ -455,7 +463,7 @@ final class PathState {
         if (!answered || portClosed) {
             return PathVerdict.NOT_PROBED;
         }
-        if (mtuKnown && mtu < tunnelMtu && !mtuReported && !mtuInherited) {
+        if (mtuKnown && mtu < tunnelMtu && !mtuReported && !mtuInherited && !marked) {
             return PathVerdict.BLACK_HOLE;
         }
         return losses.isLossy() ? PathVerdict.LOSSY : PathVerdict.OK;

@@ -4,12 +4,14 @@ import io.onlink.crypto.Keyring;
 import io.onlink.crypto.ProbeMac;
 import io.onlink.guard.DroppedSource;
 import io.onlink.host.Forwarding;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.Device;
+import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Trial;
 import io.onlink.status.PathStatus;
@@ -123,6 +125,11 @@ public final class ProbeThread implements AutoCloseable {
     /** Sets the source of the least time between two probes, in nanoseconds. It is 0 unless this host is overloaded. */
     public synchronized void overloadDelay(LongSupplier nanos) {
         overloadDelay = nanos;
+    }
+
+    /** See {@link Prober#avoidFragments}. */
+    public synchronized void avoidFragments(boolean avoid) {
+        prober.avoidFragments(avoid);
     }
 
     /** Replaces the keys. */
@@ -394,6 +401,8 @@ public final class ProbeThread implements AutoCloseable {
         if (!prober.isDirect(to)) {
             count(to);
         }
+        boolean large = !packet.reply() && packet.size() > Family.IPV6.minMtu();
+        open.ecn(large && prober.marksProbes(to) ? Hop.PROBE_ECN : 0);
         open.send(to, port, packet.encode(mac, new Packet.Addresses(place.address(), to)), packet.length(to.family()));
     }
 

@@ -6,6 +6,7 @@ import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
+import io.onlink.route.Hop;
 import io.onlink.route.Trial;
 import io.onlink.route.Via;
 import io.onlink.status.PathStatus;
@@ -104,6 +105,7 @@ public final class Prober {
     private long answeredCount;
     private long servedCount;
     private long revision;
+    private boolean avoidsFragments;
 
     /** Without any peers. */
     public Prober(RandomGenerator random, long now) {
@@ -151,7 +153,12 @@ public final class Prober {
                 routeMtus.remove(target.name());
             }
             long firstAt = now + START_DELAY + (long) (START_DELAY * random.nextDouble());
-            add(new PathState(target, newMtu, added++ < MAX_EAGER, firstAt));
+            add(new PathState(
+                    target,
+                    newMtu,
+                    added++ < MAX_EAGER,
+                    avoidsFragments && target.hop().mayFragment(),
+                    firstAt));
         }
         if (kept < before.size()) {
             Set<PathState> staying = new HashSet<>(all);
@@ -467,6 +474,19 @@ public final class Prober {
     boolean isDirect(Ip address) {
         PathState path = byAddress.get(address);
         return path != null && path.target().hop().way().via().form() == Via.Form.GATEWAY;
+    }
+
+    /**
+     * Sets whether a size counts only if it passes unfragmented. That is of use only if the routes get the measured MTU. Before the first peers.
+     */
+    void avoidFragments(boolean avoid) {
+        avoidsFragments = avoid;
+    }
+
+    /** Whether large probes to this address get {@link Hop#PROBE_ECN}. */
+    boolean marksProbes(Ip address) {
+        PathState path = byAddress.get(address);
+        return path != null && path.isMarked();
     }
 
     Trial inUse(NodeName peer) {

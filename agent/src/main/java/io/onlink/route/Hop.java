@@ -15,8 +15,20 @@ import java.util.Optional;
  * @param maxMtu the largest packet in bytes that the way takes if the underlay passes full packets
  */
 public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int maxMtu) {
+    /** The codepoint ECT(1) of RFC 3168. Every carrier copies it to the outer header, and almost no other traffic has it. */
+    public static final int PROBE_ECN = 1;
+
     public Family family() {
         return peer.subnets().get(0).family();
+    }
+
+    /**
+     * Whether routers may fragment the outer packets: WireGuard never forbids that, and IPv6 has no flag that a tunnel could copy. Large
+     * probes then have {@link #PROBE_ECN}, by which the peer's packet guard recognizes and drops their fragments. This host cannot set Don't
+     * Fragment instead, because newer kernels do not let nftables write that flag.
+     */
+    public boolean mayFragment() {
+        return way.wireGuard().isPresent() || family() == Family.IPV6;
     }
 
     /** The best way that needs no trial. */

@@ -129,6 +129,7 @@ public final class PathProbing implements Subsystem {
             ProbeThread prober = ProbeThread.start(place, subnet, others.keys.get(), callbacks);
             prober.overloadDelay(membership::overloadDelay);
             prober.forwarding(forwarding);
+            prober.avoidFragments(config.pathMtu());
             started.put(subnet.family(), prober);
         }
         probers = started;

@@ -54,6 +54,7 @@ public final class Uapi {
 
     // in.h, errqueue.h
     public static final int IPPROTO_IP = 0;
+    public static final int IP_TOS = 1;
     public static final int IP_MTU_DISCOVER = 10;
     public static final int IP_PMTUDISC_DONT = 0;
     public static final int IP_PMTUDISC_PROBE = 3;
@@ -63,6 +64,7 @@ public final class Uapi {
     public static final int IPV6_MTU_DISCOVER = 23;
     public static final int IPV6_RECVERR = 25;
     public static final int IPV6_DONTFRAG = 62;
+    public static final int IPV6_TCLASS = 67;
     public static final int SO_EE_ORIGIN_ICMP6 = 3;
     public static final int SO_EE_ORIGIN_ICMP = 2;
 

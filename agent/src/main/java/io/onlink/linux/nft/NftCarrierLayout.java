@@ -31,10 +31,12 @@ import io.onlink.route.Device;
 import io.onlink.route.GuardRule;
 import io.onlink.route.GuardRule.PeerLink;
 import io.onlink.route.GuardRule.Shared;
+import io.onlink.route.Hop;
 import io.onlink.route.Outer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +68,7 @@ final class NftCarrierLayout {
     private static final Chain DIRECT_SENT =
             new Chain("direct-sent", NftUapi.NF_INET_POST_ROUTING, NftLayout.PRIORITY_LAST);
     private static final String CHECK_SOURCE = "check-source";
+    private static final String CHECK_FRAGMENT = "check-fragment";
     private static final String CHECK_TAG = "check-tag";
     private static final String CHECK_DESTINATION = "check-destination";
 
@@ -81,6 +84,19 @@ final class NftCarrierLayout {
     /** Kernels send router solicitations and multicast reports on every link. They are dropped, but not counted. */
     private static final List<Prefix> UNCOUNTED_DESTINATIONS =
             List.of(Prefix.parse("224.0.0.0/24"), Prefix.parse("ff02::/16"), Prefix.parse("fe80::/10"));
+
+    // Offsets in the headers of IPv4 (RFC 791 section 3.1) and UDP (RFC 768).
+    private static final int TOS_AT = 1;
+    private static final int LENGTH_AT = 2;
+    private static final int FRAGMENT_AT = 6;
+    private static final int UDP_LENGTH_AT = 4;
+
+    /** The flag More Fragments, and the offset 0. */
+    private static final String FIRST_FRAGMENT = "2000";
+
+    // Bytes around an inner packet.
+    private static final int UDP_AND_WIREGUARD = 40;
+    private static final int GRE_IN_ESP = 64;
 
     private final String tunnel;
     private final Map<Ipv4, List<Prefix>> subnets;
@@ -111,6 +127,8 @@ final class NftCarrierLayout {
                 .map(GuardRule.Authenticated::link)
                 .toList();
         if (!peerLinks.isEmpty() || !shared.isEmpty() || !authenticated.isEmpty()) {
+            layout.dropFragmentedProbes(
+                    !authenticated.isEmpty(), shared.stream().anyMatch(rule -> rule.inner() == Family.IPV6));
             layout.checkDestination(content.addresses().own());
             layout.checkTag();
             layout.checkSource(peerLinks, shared, authenticated);
@@ -123,6 +141,50 @@ final class NftCarrierLayout {
         }
         layout.requireTunnel(content.tunnelOnly());
         return new NftTable(layout.baseChains, layout.chains, layout.sets, layout.rules, List.of(DropReason.values()));
+    }
+
+    /**
+     * A large probe must not count if it arrives in fragments; see {@link Hop#mayFragment}. A packet that carries no more than the
+     * smallest MTU of IPv6 passes, because that needs fragments on such a path.
+     */
+    private void dropFragmentedProbes(boolean wireGuard, boolean ipv6) {
+        if (!wireGuard && !ipv6) {
+            return;
+        }
+        addChain(CHECK_FRAGMENT);
+        add(
+                INNER.name(),
+                family(Family.IPV4)
+                        .then(
+                                load(FRAGMENT_AT, Short.BYTES),
+                                NftExpression.mask("3fff"),
+                                compare(Comparison.EQ, FIRST_FRAGMENT))
+                        .then(
+                                load(TOS_AT, 1),
+                                NftExpression.mask("03"),
+                                compareU8(Comparison.EQ, Hop.PROBE_ECN),
+                                jump(CHECK_FRAGMENT)));
+        for (int port : wireGuard ? List.of(Outer.WIREGUARD.port(), Device.RELAY_PORT) : List.<Integer>of()) {
+            add(
+                    CHECK_FRAGMENT,
+                    outer(new Outer(Outer.WIREGUARD.protocol(), port))
+                            .then(
+                                    NftExpression.loadTransport(UDP_LENGTH_AT, Short.BYTES),
+                                    aboveSmallestMtu(UDP_AND_WIREGUARD),
+                                    NftLayout.DROP));
+        }
+        // These headers do not tell the whole length, but a first fragment is as long as the path allows.
+        for (Outer outer : ipv6 ? List.of(Outer.SIT, Outer.GRE, Outer.ESP) : List.<Outer>of()) {
+            add(
+                    CHECK_FRAGMENT,
+                    outer(outer)
+                            .in(NftLayout.SOURCE, NftLayout.PEERS)
+                            .then(load(LENGTH_AT, Short.BYTES), aboveSmallestMtu(GRE_IN_ESP), NftLayout.DROP));
+        }
+    }
+
+    private static NftExpression aboveSmallestMtu(int headers) {
+        return compare(Comparison.GTE, HexFormat.of().toHexDigits((short) (Family.IPV6.minMtu() + headers + 1)));
     }
 
     private void checkOuter(Shared rule) {
