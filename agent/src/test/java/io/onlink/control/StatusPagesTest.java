@@ -15,6 +15,7 @@ import io.onlink.status.PathStatus;
 import io.onlink.status.PathVerdict;
 import io.onlink.status.PeerStatus;
 import io.onlink.status.Problem;
+import io.onlink.status.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,15 @@ class StatusPagesTest {
         peer("b", "ipip", PathVerdict.OK);
         assertThat(StatusPage.joined(build()))
                 .isEqualTo("connected to 1 other host; this host has the subnet 10.50.25.0/24, fd42:0:0:1900::/64");
+    }
+
+    @Test
+    void joinIsNotConnectedWhileAVpnTakesPackets() {
+        peer("b", "ipip", PathVerdict.OK);
+        assertThat(ProgressPage.of(build(), List.of(), false).stage()).isEqualTo(Progress.Stage.WORKING);
+        assertThat(ProgressPage.of(build(), List.of(), true).stage()).isEqualTo(Progress.Stage.CONNECTED);
+        status.problem(Code.SHADOWED.error("packets leave through tailscale0"));
+        assertThat(ProgressPage.of(build(), List.of(), true).stage()).isEqualTo(Progress.Stage.UNANSWERED);
     }
 
     @Test

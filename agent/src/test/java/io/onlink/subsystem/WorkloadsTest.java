@@ -16,6 +16,8 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.mesh.PeerView;
 import io.onlink.mesh.Rejection;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.HistoryEvent;
 import io.onlink.route.Dump;
 import io.onlink.route.Plan;
 import io.onlink.route.ReconcileResult;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("netns")
 class WorkloadsTest {
+    private final History history = Statuses.history();
+    private boolean masquerade;
     private Workloads workloads;
 
     @TempDir
@@ -44,6 +48,8 @@ class WorkloadsTest {
                                 "--node-name=a",
                                 "--subnet=10.42.1.0/24",
                                 "--bridge=mybr0",
+                                "--overlay-cidr=10.42.0.0/16",
+                                "--masquerade=" + masquerade,
                                 "--cni=" + directory,
                                 "--run-dir=" + directory,
                                 "--state-dir=" + directory),
@@ -56,7 +62,7 @@ class WorkloadsTest {
                     config(),
                     new TunnelSettings("tunl0", config().subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true),
                     OriginalState.in(directory),
-                    Statuses.history())) {
+                    history)) {
                 workloads = started;
                 body.run();
             }
@@ -114,6 +120,21 @@ class WorkloadsTest {
                     .isEqualTo(409);
             assertThat(Statuses.text(workloads)).contains("workload  peers do not route 10.42.1.0/24");
             assertThat(directory.resolve("10-onlink.conflist")).doesNotExist();
+        });
+    }
+
+    @Test
+    void historyExplainsAFlushedRuleset() throws Exception {
+        masquerade = true;
+        running(() -> {
+            pass(1480, true);
+            Namespace.run("nft flush ruleset");
+            pass(1446, true);
+            assertThat(history.entries())
+                    .filteredOn(event -> event.what() == HistoryEvent.What.REPAIRED)
+                    .singleElement()
+                    .asString()
+                    .contains("nft flush ruleset", "connections from workloads to the outside may have ended");
         });
     }
 }

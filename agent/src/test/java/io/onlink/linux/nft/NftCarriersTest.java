@@ -89,6 +89,7 @@ class NftCarriersTest {
     void savedRulesetLoadsAgain() throws Exception {
         inside(guard -> {
             Set<GuardRule> rules = new HashSet<>(RULES);
+            rules.add(new GuardRule.Authenticated("ol-wg"));
             rules.add(new GuardRule.PeerLink("ol-g-long~1", Ipv4.parse("10.99.0.2")));
             for (GuardRule rule : rules) {
                 for (GuardTable addresses : List.of(ALL.addresses(), GuardTable.EMPTY)) {
