@@ -35,6 +35,13 @@ record Firewalld(String zone) implements HostFirewall {
         return "firewalld";
     }
 
+    @Override
+    public String onlyFromOneAddress(int port) {
+        return "firewall-cmd --permanent --zone=" + Problem.word(zone)
+                + " --add-rich-rule='rule family=ipv4 source not address=ADDRESS port port=" + port
+                + " protocol=tcp reject'; firewall-cmd --reload";
+    }
+
     /** The names for our zone. firewalld refuses a link that has another zone already, and would then not start. */
     private static Stream<String> links(Openings needed) {
         return needed.forwarded().stream()

@@ -14,6 +14,9 @@ interface HostFirewall {
     /** Replaces our rules by these, and notes how to take them back. */
     void open(Openings needed) throws StartupException;
 
+    /** The command that closes an opened TCP port to all but one address. It has the word {@code ADDRESS} in its place. */
+    String onlyFromOneAddress(int port);
+
     /**
      * Opens the firewall for these settings, if the flag or the person at the terminal says so.
      *
@@ -32,6 +35,11 @@ interface HostFirewall {
         }
         firewall.open(needed);
         out.println(firewall.name() + " accepts " + needed);
+        config.sharedHttp()
+                .ifPresent(http -> out.println("warning: port " + http.port()
+                        + " shows the names and addresses of all hosts to everyone who reaches this host."
+                        + " To admit only the ADDRESS of Prometheus, run: "
+                        + firewall.onlyFromOneAddress(http.port())));
         return true;
     }
 }

@@ -36,6 +36,11 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
         return "ufw";
     }
 
+    @Override
+    public String onlyFromOneAddress(int port) {
+        return "ufw prepend deny " + port + "/tcp; ufw prepend allow from ADDRESS to any port " + port + " proto tcp";
+    }
+
     private static Path rules(Family family) {
         return Path.of(family == Family.IPV4 ? "/etc/ufw/after.rules" : "/etc/ufw/after6.rules");
     }
