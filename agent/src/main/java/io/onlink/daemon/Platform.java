@@ -14,6 +14,7 @@ import io.onlink.route.KernelException;
 import io.onlink.route.PathFacts;
 import io.onlink.route.Protection;
 import io.onlink.route.TunnelSettings;
+import io.onlink.subsystem.CarrierReport;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.FallbackPaths;
 import io.onlink.subsystem.HostChecks;
@@ -79,6 +80,7 @@ public interface Platform {
         probing.onTrouble(fallbacks::wake);
         list.add(new Workloads(config, links, startup.original(), history));
         list.add(new LanReport(config, history));
+        list.add(new CarrierReport(carriers, System::nanoTime, history));
         if (startup.host().waitsForUdp(links, guard.coversCarriers())) {
             list.add(new UdpModule(LinuxKernel::hasUdpPortsNow, shared.restart()));
         }

@@ -38,6 +38,11 @@ public interface Carrier {
         return 0;
     }
 
+    /** The setting that asks for it wherever it can be used, such as {@code udp: always}; empty if none does. */
+    default String setting() {
+        return "";
+    }
+
     /** Whether it serves only while another carrier is blocked. */
     default boolean isFallback() {
         return false;

@@ -73,6 +73,7 @@ public enum Code {
             SHADOWED,
             GUARD_DROPS,
             NOT_ENCRYPTED),
+    NOT_IN_EFFECT("", "a setting asks for a carrier that some peer or family does not use", FIREWALL_INPUT),
     LOSSY("", "many probes are lost", CONNTRACK),
     BLACK_HOLE("", "large packets are lost without an ICMP error");
 

@@ -388,6 +388,10 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
                     .note("IPv6 uses gre, because a sit link would accept unencrypted packets")
                     .advise("remove mode"));
         }
+        if (config.carriers().direct() == CarrierSettings.Direct.AUTO && encrypted > 0) {
+            to.problem(Code.NOT_IN_EFFECT.note(
+                    "'direct: auto' is not in effect for encrypted peers: encryption needs a tunnel"));
+        }
         if (config.insecure()) {
             to.problem(Code.ENCRYPT
                     .note("without a mesh key, any host can join and get keys")

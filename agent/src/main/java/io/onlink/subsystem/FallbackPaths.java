@@ -217,6 +217,11 @@ public final class FallbackPaths implements Subsystem {
                     .note("this host has refused to relay, because it has reached its limit")
                     .advise("raise relay-limit"));
         }
+        if (!config.probe() && config.carriers().usesWireGuard()) {
+            to.problem(Code.NOT_IN_EFFECT
+                    .note("the settings wireguard and relay are not in effect: they need probes")
+                    .advise("set probe to true"));
+        }
         if (lacksModule) {
             to.problem(Code.NO_WIREGUARD
                     .note(

@@ -40,6 +40,11 @@ record Direct(Ipv4 source, boolean encrypts) implements Carrier {
     }
 
     @Override
+    public String setting() {
+        return "direct: auto";
+    }
+
+    @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         if (!isOffered(peer)) {
             return Optional.empty();

@@ -44,6 +44,11 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, bo
     }
 
     @Override
+    public String setting() {
+        return always && !fallback ? "udp: always" : "";
+    }
+
+    @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         if (!peer.features().contains(Feature.UDP)) {
             return Optional.empty();

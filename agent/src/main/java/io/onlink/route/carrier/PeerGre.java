@@ -32,6 +32,11 @@ record PeerGre(Ipv4 nodeIp, long key, OuterHeader header) implements Carrier {
     }
 
     @Override
+    public String setting() {
+        return "mode: gre";
+    }
+
+    @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         Device device =
                 new Device(links.name(key == 0 ? 'g' : 'k', peer), "gre", nodeIp, peer.nodeIp(), key, 0, header);

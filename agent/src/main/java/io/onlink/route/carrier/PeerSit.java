@@ -29,6 +29,11 @@ record PeerSit(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     }
 
     @Override
+    public String setting() {
+        return "mode: sit";
+    }
+
+    @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         Device device = new Device(links.name('s', peer), "sit", nodeIp, peer.nodeIp(), 0, 0, header);
         return peer.features().contains(Feature.SIT) ? Optional.of(Way.through(this, device)) : Optional.empty();

@@ -29,6 +29,11 @@ record PeerVti(Ipv4 nodeIp) implements Carrier {
     }
 
     @Override
+    public String setting() {
+        return "mode: vti";
+    }
+
+    @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         Device device = new Device(
                 links.name('v', peer),

@@ -49,6 +49,11 @@ record WireGuardDirect(Ipv4 nodeIp, WireGuardKeyPair keys, boolean first, boolea
     }
 
     @Override
+    public String setting() {
+        return first && always ? "wireguard: always" : "";
+    }
+
+    @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         if (!peer.features().contains(Feature.WIREGUARD)) {
             return Optional.empty();

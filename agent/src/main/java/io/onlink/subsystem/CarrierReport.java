@@ -1,0 +1,142 @@
+package io.onlink.subsystem;
+
+import io.onlink.agent.PassReport;
+import io.onlink.inet.Family;
+import io.onlink.mesh.NodeName;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import io.onlink.route.Carrier;
+import io.onlink.route.Carriers;
+import io.onlink.route.Hop;
+import io.onlink.route.Outer;
+import io.onlink.route.ReconcileResult;
+import io.onlink.route.Trial;
+import io.onlink.status.Code;
+import io.onlink.status.NodeStatus;
+import io.onlink.status.Problem;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Says for which peers and families the setting for a carrier is not in effect. Any thread. */
+public final class CarrierReport implements Subsystem {
+    /** Enough for the offers, a repeated handshake of WireGuard and three trials. */
+    private static final long SETTLE = TimeUnit.SECONDS.toNanos(20);
+
+    private final List<Carrier> carriers;
+    private final LongSupplier clock;
+    private final ProblemLog log;
+
+    /** For each gap the peers, and since when they have it. */
+    private volatile Map<Gap, Map<NodeName, Long>> gaps = Map.of();
+
+    private enum Cause {
+        FAMILY,
+        PEER,
+        TRIALS
+    }
+
+    /** {@code exposed} means that the wanted carrier encrypts, and the one in use does not. */
+    private record Gap(Carrier wanted, Family family, String inUse, boolean exposed, Cause cause) {}
+
+    /** The clock is monotonic and counts nanoseconds. */
+    public CarrierReport(Carriers carriers, LongSupplier clock, History history) {
+        this.carriers = carriers.list();
+        this.clock = clock;
+        this.log = new ProblemLog(history);
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        ReconcileResult result = report.result();
+        if (result == null) {
+            return;
+        }
+        long time = clock.getAsLong();
+        Map<Gap, Map<NodeName, Long>> now = new LinkedHashMap<>();
+        for (Carrier wanted : carriers) {
+            for (Hop hop : wanted.setting().isEmpty() ? List.<Hop>of() : result.hops()) {
+                NodeName peer = hop.peer().name();
+                // A path that is down has a problem of its own.
+                if (!isServed(wanted, hop) && report.paths().inUse(peer, hop.family()) != Trial.FAILS) {
+                    Gap gap = new Gap(
+                            wanted,
+                            hop.family(),
+                            hop.carrier(),
+                            wanted.wireGuard().isPresent() && !hop.encrypted(),
+                            cause(wanted, hop));
+                    now.computeIfAbsent(gap, any -> new TreeMap<>())
+                            .put(peer, gaps.getOrDefault(gap, Map.of()).getOrDefault(peer, time));
+                }
+            }
+        }
+        gaps = now;
+        log.update(problems());
+    }
+
+    /** A better carrier counts too. A relay has a note of its own, and only neighbours can have direct routes. */
+    private boolean isServed(Carrier wanted, Hop hop) {
+        Carrier used = hop.way().carrier();
+        return used.format().equals(wanted.format())
+                || carriers.indexOf(used) < carriers.indexOf(wanted)
+                || hop.way().isRelayed()
+                || (wanted.needsNeighbour()
+                        && hop.ways().stream().noneMatch(way -> way.carrier().equals(wanted)));
+    }
+
+    private static Cause cause(Carrier wanted, Hop hop) {
+        if (!wanted.format().families().contains(hop.family())) {
+            return Cause.FAMILY;
+        }
+        return !wanted.features().isEmpty()
+                        && Collections.disjoint(wanted.features(), hop.peer().features())
+                ? Cause.PEER
+                : Cause.TRIALS;
+    }
+
+    private List<Problem> problems() {
+        long time = clock.getAsLong();
+        List<Problem> problems = new ArrayList<>();
+        gaps.forEach((gap, since) -> {
+            List<NodeName> peers = since.entrySet().stream()
+                    .filter(peer -> time - peer.getValue() >= SETTLE)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            if (!peers.isEmpty()) {
+                problems.add(problem(gap, peers));
+            }
+        });
+        return problems;
+    }
+
+    private static Problem problem(Gap gap, List<NodeName> peers) {
+        String text = "'" + gap.wanted.setting() + "' is not in effect for " + gap.family
+                + (gap.cause == Cause.FAMILY ? "" : " to " + Problem.some(peers)) + ", which uses " + gap.inUse
+                + (gap.exposed ? " and is not encrypted" : "") + ": ";
+        String packets = gap.wanted.format().outer().map(Outer::toString).orElse("the addresses of the subnets");
+        return switch (gap.cause) {
+            case FAMILY -> Code.NOT_IN_EFFECT.note(text + "that carrier is for the other family only");
+            case PEER ->
+                Code.NOT_IN_EFFECT
+                        .note(text + "the other host does not offer that carrier")
+                        .advise("compare settings and versions with 'onlink members'");
+            case TRIALS -> {
+                Problem problem = Code.NOT_IN_EFFECT
+                        .error(text + "no trial of that carrier passes")
+                        .advise("the network must allow " + packets
+                                + "; 'onlink doctor' on both hosts checks their own firewalls");
+                yield gap.exposed ? problem : problem.asNote();
+            }
+        };
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        problems().forEach(to::problem);
+    }
+}
