@@ -273,7 +273,7 @@ final class DoctorChecks {
             }
         };
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
-                .hops(links, facts, dump);
+                .hops(carriers, links, facts, dump);
         for (Problem problem : new HostWatch(kernel, links, carriers, config).check(dump, hops, facts, true)) {
             // The agent enables forwarding itself if it may.
             if (problem.code() != Code.FORWARDING || !config.ipForward() || !ProcFiles.isWritable()) {

@@ -17,10 +17,12 @@ import java.util.Optional;
  * present one and pass through that one. In all other cases it stays where the installed routes have it.
  */
 final class CarrierChoice {
+    private final Carriers carriers;
     private final TunnelSettings settings;
     private final PathFacts facts;
 
-    CarrierChoice(TunnelSettings settings, PathFacts facts) {
+    CarrierChoice(Carriers carriers, TunnelSettings settings, PathFacts facts) {
+        this.carriers = carriers;
         this.settings = settings;
         this.facts = facts;
     }
@@ -50,7 +52,13 @@ final class CarrierChoice {
         int linkMtu = link == null ? 0 : link.mtu();
         // A larger IPv6 packet would arrive in fragments of the outer one, and the peer could not forward it.
         int common = family == Family.IPV6 && peer.tunnelMtu() > 0 ? Math.min(tunnelMtu, peer.tunnelMtu()) : tunnelMtu;
-        int max = Math.min(linkMtu, Math.max(family.minMtu(), Carriers.mtu(way.carrier(), common, encrypted)));
+        int carried = Carriers.mtu(way.carrier(), common, encrypted);
+        // With br_netfilter, this host joins a workload's IPv6 fragments and cuts them to the route's MTU. They must
+        // fit the peer's bridge.
+        int fitting = family == Family.IPV6 && !settings.bridge().isEmpty()
+                ? Math.min(carried, carriers.smallestMtu(common))
+                : carried;
+        int max = Math.min(linkMtu, Math.max(family.minMtu(), fitting));
         int measured = facts.mtu(peer, family, way.via().link())
                 .orElseGet(() ->
                         installed.map(route -> inheritedMtu(route, way, ways)).orElse(0));

@@ -84,8 +84,8 @@ public record Plan(
     }
 
     /** Chooses among the ways whose links are ready; see {@link CarrierChoice}. */
-    public List<Hop> hops(TunnelSettings settings, PathFacts facts, Dump dump) {
-        return new CarrierChoice(settings, facts)
+    public List<Hop> hops(Carriers carriers, TunnelSettings settings, PathFacts facts, Dump dump) {
+        return new CarrierChoice(carriers, settings, facts)
                 .hops(this, dump, dump.link(settings.tunnel()).map(Link::mtu).orElse(0));
     }
 

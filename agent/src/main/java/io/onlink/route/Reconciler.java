@@ -108,7 +108,7 @@ public final class Reconciler {
             apply(wireGuard, applied, failures);
             dump = wireGuard.isEmpty() ? dump : dump();
         }
-        List<Hop> chosen = plan.hops(settings, facts, dump);
+        List<Hop> chosen = plan.hops(carriers, settings, facts, dump);
         // Those who compare this pass with the last one then need not read every hop.
         hops = chosen.equals(hops) ? hops : chosen;
         // Never back to plain routes in the same run: a mesh near the limit would rewrite all its routes repeatedly.

@@ -58,6 +58,8 @@ public final class CarriersOnIpip {
         a.encrypted = true;
         assertThat(a.routes()).endsWith(route + " mtu lock 1442 advmss 1382");
         a.encrypted = false;
+        assertThat(a.start(IPV6 + "--ttl 64 --udp always --bridge mybr0").routes())
+                .endsWith(route + " mtu lock 1472 advmss 1412");
     }
 
     private static void linkForEachPeer(CarrierHost a) throws Exception {

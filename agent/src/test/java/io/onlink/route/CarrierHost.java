@@ -55,7 +55,13 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
                                 .strip()
                                 .split(" ")),
                         Map.of());
-        TunnelSettings links = new TunnelSettings(tunnel, config.subnets(), Ipv4.parse("172.16.165.33"), 0, "", true);
+        TunnelSettings links = new TunnelSettings(
+                tunnel,
+                config.subnets(),
+                Ipv4.parse("172.16.165.33"),
+                0,
+                config.bridge().orElse(""),
+                true);
         carriers = Selection.of(config.carriers(), config.encrypt(), links, true, Optional.empty());
         reconciler = new Reconciler(kernel, links, Integer.MAX_VALUE, List.of()).with(carriers);
         trials.clear();

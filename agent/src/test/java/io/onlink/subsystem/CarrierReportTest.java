@@ -87,7 +87,7 @@ class CarrierReportTest implements PathFacts {
                         List.of(),
                         new Link.Tunnel(device.header(), Optional.of(device), true)))
                 .toList();
-        List<Hop> hops = plan.hops(links, this, new Dump(created, Table.EMPTY, Set.of(), false, true));
+        List<Hop> hops = plan.hops(carriers, links, this, new Dump(created, Table.EMPTY, Set.of(), false, true));
         ReconcileResult result =
                 new ReconcileResult(view, plan, empty, Table.EMPTY, List.of(), List.of(), true, hops, 1400);
         CarrierReport report = new CarrierReport(carriers, () -> now, Statuses.history());
