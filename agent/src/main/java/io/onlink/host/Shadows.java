@@ -10,6 +10,7 @@ import io.onlink.route.Link;
 import io.onlink.route.Route;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.Via;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,6 @@ import java.util.OptionalInt;
 
 /** Finds routes and rules of other programs that take packets away from the mesh. It asks the kernel, because all tables count. For one check. */
 final class Shadows {
-    /** A look-up that has ended at a route or rule of the type unreachable, prohibit or blackhole. */
-    private static final LinuxKernel.Exit REFUSED = new LinuxKernel.Exit("", false);
 
     private final LinuxKernel kernel;
     private final TunnelSettings settings;
@@ -49,18 +48,37 @@ final class Shadows {
                     .flatMap(Link::allAddresses)
                     .anyMatch(address -> address.prefix().equals(subnet));
             if (onBridge && subnet.contains(workload(subnet))) {
-                kernel.exit(workload(subnet), names)
-                        .filter(exit -> exit.byRule() && !exit.link().equals(settings.bridge()))
-                        .ifPresent(exit -> found.put(subnet, new Shadow(true, exit)));
+                toWorkloads(subnet, hops).ifPresent(exit -> found.put(subnet, new Shadow(true, exit)));
             }
         }
         return found;
     }
 
+    /** The packets of one peer stand for all. */
+    private Optional<LinuxKernel.Exit> toWorkloads(Prefix subnet, List<Hop> hops) throws KernelException {
+        List<LinuxKernel.Exit> exits = new ArrayList<>();
+        kernel.exit(workload(subnet), names).ifPresent(exits::add);
+        Hop from = hops.stream()
+                .filter(hop -> hop.family() == subnet.family())
+                .findFirst()
+                .orElse(null);
+        OptionalInt link = from == null
+                ? OptionalInt.empty()
+                : kernel.index(from.way().via().linkOr(settings.tunnel()));
+        if (from != null && link.isPresent() && !exits.isEmpty()) {
+            kernel.exit(workload(subnet), from.peer().subnets().get(0).firstHost(), link.getAsInt(), names)
+                    .ifPresent(exits::add);
+        }
+        return exits.stream()
+                .filter(exit -> exit.equals(LinuxKernel.Exit.REFUSED)
+                        || (exit.byRule() && !exit.link().equals(settings.bridge())))
+                .findFirst();
+    }
+
     private Map<Prefix, Shadow> ofPeers(List<Hop> hops) throws KernelException {
         Map<Prefix, LinuxKernel.Exit> suspects = new HashMap<>();
         for (Hop hop : hops) {
-            for (Prefix subnet : hop.peer().subnets()) {
+            for (Prefix subnet : hop.peer().destinations()) {
                 otherExit(subnet, hop.way().via()).ifPresent(exit -> suspects.put(subnet, exit));
             }
         }
@@ -81,7 +99,7 @@ final class Shadows {
     /** A rule may select packets by their source or link, so those of workloads get a look-up of their own. */
     private Optional<LinuxKernel.Exit> otherExit(Prefix subnet, Via via) throws KernelException {
         String link = via.linkOr(settings.tunnel());
-        LinuxKernel.Exit exit = kernel.exit(subnet.base(), names).orElse(REFUSED);
+        LinuxKernel.Exit exit = kernel.exit(subnet.base(), names).orElse(LinuxKernel.Exit.REFUSED);
         Optional<Prefix> own = settings.subnet(subnet.family());
         if (exit.link().equals(link) && bridge.isPresent() && own.isPresent()) {
             exit = kernel.exit(subnet.base(), workload(own.get()), bridge.getAsInt(), names)

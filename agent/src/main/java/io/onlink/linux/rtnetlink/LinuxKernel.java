@@ -178,21 +178,25 @@ public final class LinuxKernel implements Kernel, Links {
     }
 
     /** Where a look-up has ended, and whether a rule of policy routing has chosen the table. */
-    public record Exit(String link, boolean byRule) {}
+    public record Exit(String link, boolean byRule) {
+        /** At a route or rule of the type unreachable, prohibit or blackhole. */
+        public static final Exit REFUSED = new Exit("", false);
+    }
 
     /** The same with the kind of table. */
     public Optional<Exit> exit(Ip dst, Map<Integer, String> names) throws KernelException {
         return exitOf(route(dst).orElse(null), names);
     }
 
-    /** The same for a packet that arrives from this source on the link with the index {@code iif}. Empty if the kernel would not forward it. */
+    /** The same for a packet that arrives from this source on the link with the index {@code iif}. Empty if it is dropped for another reason, such as its source. */
     public Optional<Exit> exit(Ip dst, Ip source, int iif, Map<Integer, String> names) throws KernelException {
         RouteMessage.requestLookup(connection.request(), dst, source, iif);
-        return exitOf(
-                connection.ask(RouteMessage::decode, error -> true).values().stream()
-                        .findFirst()
-                        .orElse(null),
-                names);
+        NetlinkConnection.Answer<RouteMessage> answer = connection.ask(
+                RouteMessage::decode, error -> error.errno() != Errno.EACCES && error.errno() != Errno.ENETUNREACH);
+        if (answer.error() != null) {
+            return Optional.of(Exit.REFUSED);
+        }
+        return exitOf(answer.values().stream().findFirst().orElse(null), names);
     }
 
     private Optional<Exit> exitOf(@Nullable RouteMessage route, Map<Integer, String> names) throws KernelException {
