@@ -199,16 +199,14 @@ public final class ControlApi implements AutoCloseable {
 
     /** The run that is ending must not answer for the next one. */
     private Progress progress(NodeStatus status) {
-        boolean hostChecked = subsystems
-                .find(HostChecks.class)
-                .map(HostChecks::hasCheckedPeers)
-                .orElse(true);
+        Optional<Boolean> forwards =
+                subsystems.find(HostChecks.class).map(HostChecks::forwards).orElse(Optional.of(true));
         return restarting
                 ? new Progress(Progress.Stage.WORKING, "", List.of())
                 : ProgressPage.of(
                         status,
                         subsystems.find(SeedReport.class).map(SeedReport::seeds).orElse(List.of()),
-                        hostChecked);
+                        forwards);
     }
 
     /** The status is 409 if this host is out of the mesh, and 503 if it is too early to say. */

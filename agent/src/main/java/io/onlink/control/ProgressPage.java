@@ -9,6 +9,7 @@ import io.onlink.status.Problem;
 import io.onlink.status.Progress;
 import io.onlink.subsystem.SeedReport;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -18,7 +19,8 @@ final class ProgressPage {
 
     private ProgressPage() {}
 
-    static Progress of(NodeStatus status, List<Seed> seeds, boolean hostChecked) {
+    /** Probes end at the host, so {@code forwards} has to say whether the packets of workloads pass too. It is empty until that is known. */
+    static Progress of(NodeStatus status, List<Seed> seeds, Optional<Boolean> forwards) {
         Set<Code> codes = status.problems().stream()
                 .filter(problem -> !problem.isNote())
                 .map(Problem::code)
@@ -39,10 +41,10 @@ final class ProgressPage {
         if (status.peers().isEmpty()) {
             return progress(Progress.Stage.ALONE, joined);
         }
-        if (!hostChecked) {
+        if (forwards.isEmpty()) {
             return progress(Progress.Stage.WORKING, "");
         }
-        if (status.problems().stream().anyMatch(ProgressPage::stopsWorkloads)) {
+        if (!forwards.get()) {
             return progress(Progress.Stage.UNANSWERED, "waiting until this host forwards the packets of the mesh");
         }
         if (status.peers().stream().anyMatch(PeerStatus::isReachable)) {
@@ -59,15 +61,6 @@ final class ProgressPage {
                         .map(Prefix::tunnelAddress)
                         .limit(MAX_PINGED)
                         .toList());
-    }
-
-    /** Probes end at the host, so they pass in spite of these. A firewall without a known cure may only be one that the agent cannot read. */
-    private static boolean stopsWorkloads(Problem problem) {
-        return !problem.isNote()
-                && (problem.code() == Code.SHADOWED
-                        || problem.code() == Code.FORWARDING
-                        || (problem.code() == Code.FIREWALL_FORWARD
-                                && !problem.command().isEmpty()));
     }
 
     private static Progress progress(Progress.Stage stage, String text) {

@@ -10,13 +10,14 @@ import java.util.Optional;
  * @param carriers for those that rank above the tunnel: whether this host forwards through them what it forwards through the tunnel
  * @param others the same for all other carriers; empty until the next check
  * @param shadowed whether another program's route or rule takes packets away from the mesh
+ * @param cutOff whether that, the firewall or a sysctl stops all workloads from reaching a peer
  */
-public record Forwarding(Map<Use, Boolean> carriers, Optional<Boolean> others, boolean shadowed) {
+public record Forwarding(Map<Use, Boolean> carriers, Optional<Boolean> others, boolean shadowed, boolean cutOff) {
     /** Before the first check. */
-    public static final Forwarding UNCHECKED = new Forwarding(Map.of(), Optional.empty(), false);
+    public static final Forwarding UNCHECKED = new Forwarding(Map.of(), Optional.empty(), false, false);
 
     /** If the host cannot be checked, probes alone decide. */
-    public static final Forwarding ASSUMED = new Forwarding(Map.of(), Optional.of(true), false);
+    public static final Forwarding ASSUMED = new Forwarding(Map.of(), Optional.of(true), false, false);
 
     /** The packets of one family on one carrier, by the id of its format. */
     public record Use(Family family, int carrier) {}

@@ -47,4 +47,11 @@ record HostFacts(
         Set<Ipv4> fixed) {
     /** The one switch for all links. */
     static final String IPV6_FORWARDING = "../ipv6/conf/all/forwarding";
+
+    /** A rule for single addresses may be intended, and a host without workloads forwards nothing. */
+    boolean cutsOffWorkloads() {
+        return !shadowed.isEmpty()
+                || (!workloads.isEmpty()
+                        && (!notForwarding.isEmpty() || firewall.stream().anyMatch(BlockingRule::dropsAllWorkloads)));
+    }
 }

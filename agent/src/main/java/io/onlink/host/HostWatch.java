@@ -87,10 +87,13 @@ public final class HostWatch {
         Set<Integer> withProblems = new HashSet<>();
         Map<Forwarding.Use, Boolean> forwarded = new HashMap<>();
         List<BlockingRule> avoided = checkPreferred(hops, rules, forwarded);
+        boolean cutOff = false;
         for (int group = 0; group < groups; group++) {
             if (all || group == turn || troubled.contains(group)) {
                 List<Hop> some = hops.subList(group * GROUP, Math.min(hops.size(), (group + 1) * GROUP));
-                for (Problem problem : HostCheck.problems(facts(dump, some, paths, rules, avoided))) {
+                HostFacts facts = facts(dump, some, paths, rules, avoided);
+                cutOff |= facts.cutsOffWorkloads();
+                for (Problem problem : HostCheck.problems(facts)) {
                     // These name the first peer that they affect.
                     boolean once =
                             Set.of(Code.SHADOWED, Code.SOURCE, Code.RP_FILTER).contains(problem.code());
@@ -101,7 +104,7 @@ public final class HostWatch {
             }
         }
         troubled = withProblems;
-        forwarding = new Forwarding(forwarded, Optional.empty(), found.containsKey(Code.SHADOWED));
+        forwarding = new Forwarding(forwarded, Optional.empty(), found.containsKey(Code.SHADOWED), cutOff);
         return Stream.concat(found.values().stream(), rules.unjudged().stream().map(Code.UNJUDGED::note))
                 .toList();
     }
@@ -149,8 +152,7 @@ public final class HostWatch {
                 settings.firstSubnets(),
                 List.of(peer));
         return rules.blocking(traffic).stream()
-                .filter(rule -> rule.way() == BlockingRule.Way.TO_SUBNET || rule.way() == BlockingRule.Way.FROM_SUBNET)
-                .filter(rule -> rule.destination().isEmpty() && counts(rule))
+                .filter(rule -> rule.dropsAllWorkloads() && counts(rule))
                 .toList();
     }
 

@@ -132,6 +132,9 @@ final class Trials {
                     long delay = way.wireGuard().isPresent() ? random.nextLong(SECOND / 2) : 0;
                     state = new State(target, dueAt + delay, random.nextLong());
                 }
+                if (target.alive() && !state.target.alive() && state.result() == Trial.FAILS) {
+                    state.dueAt = now;
+                }
                 state.target = target;
                 states.put(key, state);
             }
@@ -187,7 +190,7 @@ final class Trials {
             }
             state.waiting = true;
             state.number++;
-            state.dueAt = now + (state.result() == Trial.FAILS ? interval() : SECOND);
+            state.dueAt = now + (state.result() == Trial.FAILS ? afterFailure(state.target, key.carrier) : SECOND);
             if (!offered.get() || addresses.stream().anyMatch(refusedAt::containsKey)) {
                 return;
             }
@@ -252,6 +255,15 @@ final class Trials {
                 state.dueAt = now;
             }
         });
+    }
+
+    /** The loop renews a WireGuard peer whose trials fail, so that result must not be outdated while traffic uses the peer. */
+    private long afterFailure(Target target, int carrier) {
+        Way way = target.hop().way();
+        boolean urgent = target.alive()
+                && way.wireGuard().isPresent()
+                && way.carrier().format().id() == carrier;
+        return urgent ? Math.min(interval(), 10 * SECOND) : interval();
     }
 
     private long interval() {

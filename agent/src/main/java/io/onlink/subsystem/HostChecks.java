@@ -18,6 +18,7 @@ import io.onlink.thread.Job;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -104,14 +105,15 @@ public final class HostChecks implements Subsystem {
         job.runWithin(PERIOD.plus(overload));
     }
 
-    /** Whether the routes to a peer have been checked in this run. Any thread. */
-    public boolean hasCheckedPeers() {
-        return checkedPeers;
+    /** Whether this host lets its workloads reach the peers; empty until the routes to a peer have been checked. Any thread. */
+    public Optional<Boolean> forwards() {
+        return checkedPeers ? Optional.of(!forwarding.cutOff()) : Optional.empty();
     }
 
     /** The earlier findings count until the host can be checked again. Returns whether the reason is new. */
     private boolean failed(Problem reason) {
-        forwarding = new Forwarding(forwarding.carriers(), Forwarding.ASSUMED.others(), forwarding.shadowed());
+        forwarding = new Forwarding(
+                forwarding.carriers(), Forwarding.ASSUMED.others(), forwarding.shadowed(), forwarding.cutOff());
         List<Problem> before = problems.current();
         problems.update(Stream.concat(before.stream().filter(one -> one.code() != Code.UNJUDGED), Stream.of(reason))
                 .toList());

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** One status in a pipe, on a terminal and as JSON. The JSON is documented: fields may be added, but not changed. */
@@ -113,10 +114,10 @@ class StatusPagesTest {
     @Test
     void joinIsNotConnectedWhileAVpnTakesPackets() {
         peer("b", "ipip", PathVerdict.OK);
-        assertThat(ProgressPage.of(build(), List.of(), false).stage()).isEqualTo(Progress.Stage.WORKING);
-        assertThat(ProgressPage.of(build(), List.of(), true).stage()).isEqualTo(Progress.Stage.CONNECTED);
-        status.problem(Code.SHADOWED.error("packets leave through tailscale0"));
-        assertThat(ProgressPage.of(build(), List.of(), true).stage()).isEqualTo(Progress.Stage.UNANSWERED);
+        assertThat(Stream.of(Optional.<Boolean>empty(), Optional.of(false), Optional.of(true))
+                        .map(forwards ->
+                                ProgressPage.of(build(), List.of(), forwards).stage()))
+                .containsExactly(Progress.Stage.WORKING, Progress.Stage.UNANSWERED, Progress.Stage.CONNECTED);
     }
 
     @Test

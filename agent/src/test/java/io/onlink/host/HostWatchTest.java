@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("netns")
 class HostWatchTest {
@@ -131,6 +132,7 @@ class HostWatchTest {
             value = {
                 "from all, this host's subnet 10.42.1.0/24",
                 "to 10.42.1.0/24, this host's subnet 10.42.1.0/24",
+                "iif " + Namespace.TUNNEL + ", this host's subnet 10.42.1.0/24",
                 "iif mybr0, the peer's subnet 10.42.2.0/24",
                 "from 10.42.1.0/24, the peer's subnet 10.42.2.0/24"
             })
@@ -186,12 +188,24 @@ class HostWatchTest {
         });
     }
 
-    @Test
-    void killSwitchOfAVpnIsNamed() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"to 10.42.0.0/16 prohibit", "iif mybr0 prohibit", "iif mybr0 unreachable"})
+    void killSwitchOfAVpnIsNamed(String rule) throws Exception {
         onAHost(() -> {
             pass(WITH_BRIDGE, B_AND_C);
-            run("ip rule add to 10.42.0.0/16 prohibit");
+            run("ip rule add " + rule);
             assertThat(check(true)).singleElement().asString().contains("10.42.2.0/24 are refused");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-P FORWARD DROP, true", "-A FORWARD -d 10.42.1.5 -j DROP, false"})
+    void ruleForOneContainerDoesNotCutOffTheHost(String rule, boolean cutOff) throws Exception {
+        onAHost(() -> {
+            pass(WITH_BRIDGE, B_AND_C);
+            run("iptables-nft " + rule);
+            assertThat(check(true)).isNotEmpty();
+            assertThat(watch.forwarding().cutOff()).isEqualTo(cutOff);
         });
     }
 

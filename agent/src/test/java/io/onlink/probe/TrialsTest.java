@@ -8,6 +8,7 @@ import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.Trial;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,6 +132,18 @@ class TrialsTest {
     }
 
     @Test
+    void returningAgentIsTriedAtOnce() {
+        List<Target> peers = new ArrayList<>(
+                IntStream.range(3, 203).mapToObj(n -> target(n, BOTH)).toList());
+        peers.add(0, new Target(B.hop(), B.addresses(), false, true, false));
+        atA.peers(peers, 0);
+        assertThat(after(5)).containsOnly(Trial.FAILS);
+        peers.set(0, B);
+        atA.peers(peers, now);
+        assertThat(after(3, "eth0", "tunl0")).containsOnly(Trial.PASSES);
+    }
+
+    @Test
     void largeMeshKeepsTheRate() {
         atA.peers(IntStream.range(3, 203).mapToObj(n -> target(n, BOTH)).toList(), 0);
         after(30);
@@ -142,7 +155,8 @@ class TrialsTest {
     private void dropForwardedPacketsOnEth0(Trials host) {
         atA.peers(List.of(Targets.withDirectWay(B)), 0);
         atB.peers(List.of(Targets.withDirectWay(A)), 0);
-        host.forwarding(new Forwarding(Map.of(new Forwarding.Use(Family.IPV4, 2), false), Optional.empty(), false));
+        host.forwarding(
+                new Forwarding(Map.of(new Forwarding.Use(Family.IPV4, 2), false), Optional.empty(), false, false));
     }
 
     @ParameterizedTest

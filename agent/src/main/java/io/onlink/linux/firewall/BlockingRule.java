@@ -33,6 +33,11 @@ public record BlockingRule(
         return handle == 0 && base.matches("ip6? filter FORWARD");
     }
 
+    /** Whether it drops the forwarded packets of the whole subnet. */
+    public boolean dropsAllWorkloads() {
+        return (way == Way.TO_SUBNET || way == Way.FROM_SUBNET) && destination.isEmpty();
+    }
+
     /** How the packets pass this host. */
     public enum Way {
         /** Gossip from other hosts. */
