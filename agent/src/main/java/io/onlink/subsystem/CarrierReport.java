@@ -9,6 +9,7 @@ import io.onlink.route.Carrier;
 import io.onlink.route.Carriers;
 import io.onlink.route.Hop;
 import io.onlink.route.Outer;
+import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
 import io.onlink.status.Code;
@@ -38,6 +39,7 @@ public final class CarrierReport implements Subsystem {
     private enum Cause {
         FAMILY,
         PEER,
+        UNTRIED,
         TRIALS
     }
 
@@ -69,7 +71,7 @@ public final class CarrierReport implements Subsystem {
                             hop.family(),
                             hop.carrier(),
                             wanted.wireGuard().isPresent() && !hop.encrypted(),
-                            cause(wanted, hop));
+                            cause(wanted, hop, report.paths()));
                     now.computeIfAbsent(gap, any -> new TreeMap<>())
                             .put(peer, gaps.getOrDefault(gap, Map.of()).getOrDefault(peer, time));
                 }
@@ -89,14 +91,16 @@ public final class CarrierReport implements Subsystem {
                         && hop.ways().stream().noneMatch(way -> way.carrier().equals(wanted)));
     }
 
-    private static Cause cause(Carrier wanted, Hop hop) {
+    private static Cause cause(Carrier wanted, Hop hop, PathFacts paths) {
         if (!wanted.format().families().contains(hop.family())) {
             return Cause.FAMILY;
         }
-        return !wanted.features().isEmpty()
-                        && Collections.disjoint(wanted.features(), hop.peer().features())
-                ? Cause.PEER
-                : Cause.TRIALS;
+        if (Collections.disjoint(wanted.features(), hop.peer().features())) {
+            return Cause.PEER;
+        }
+        return paths.trial(hop.peer().name(), hop.family(), wanted.format().id()) == Trial.FAILS
+                ? Cause.TRIALS
+                : Cause.UNTRIED;
     }
 
     private List<Problem> problems() {
@@ -125,11 +129,13 @@ public final class CarrierReport implements Subsystem {
                 Code.NOT_IN_EFFECT
                         .note(text + "the other host does not offer that carrier")
                         .advise("compare settings and versions with 'onlink members'");
+            case UNTRIED -> Code.NOT_IN_EFFECT.note(text + "the trials of that carrier have no result yet");
             case TRIALS -> {
                 Problem problem = Code.NOT_IN_EFFECT
                         .error(text + "no trial of that carrier passes")
-                        .advise("the network must allow " + packets
-                                + "; 'onlink doctor' on both hosts checks their own firewalls");
+                        .advise(
+                                "the network must allow " + packets
+                                        + ", and both hosts must forward on its link; 'onlink status' on each names the rules that are in the way");
                 yield gap.exposed ? problem : problem.asNote();
             }
         };

@@ -3,7 +3,6 @@ package io.onlink.subsystem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.PassReport;
-import io.onlink.agent.Reports;
 import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
@@ -91,8 +90,17 @@ class CarrierReportTest implements PathFacts {
         ReconcileResult result =
                 new ReconcileResult(view, plan, empty, Table.EMPTY, List.of(), List.of(), true, hops, 1400);
         CarrierReport report = new CarrierReport(carriers, () -> now, Statuses.history());
-        report.afterPass(
-                Reports.of("event", 0, result, Status.STARTING, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+        report.afterPass(new PassReport(
+                "event",
+                0,
+                result,
+                Status.STARTING,
+                new PassReport.Members(0, 0, 0, 0),
+                false,
+                List.of(),
+                Optional.empty(),
+                null,
+                this));
         assertThat(Statuses.of(report).problems())
                 .as("while the pair may still move")
                 .isEmpty();

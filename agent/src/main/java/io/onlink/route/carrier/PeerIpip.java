@@ -19,11 +19,6 @@ record PeerIpip(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     }
 
     @Override
-    public String setting() {
-        return "mode: ipip";
-    }
-
-    @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         return Optional.of(
                 Way.through(this, new Device(links.name('i', peer), "ipip", nodeIp, peer.nodeIp(), 0, 0, header)));
