@@ -1,5 +1,6 @@
 package io.onlink.probe;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.route.Trial;
 import io.onlink.status.PathStatus;
@@ -463,7 +464,7 @@ final class PathState {
         if (!answered || portClosed) {
             return PathVerdict.NOT_PROBED;
         }
-        if (mtuKnown && mtu < tunnelMtu && !mtuReported && !mtuInherited && !marked) {
+        if (mtuKnown && mtu < tunnelMtu && !mtuReported && !mtuInherited && !(marked && mtu >= Family.IPV6.minMtu())) {
             return PathVerdict.BLACK_HOLE;
         }
         return losses.isLossy() ? PathVerdict.LOSSY : PathVerdict.OK;

@@ -55,13 +55,14 @@ final class CarrierChoice {
         int carried = Carriers.mtu(way.carrier(), common, encrypted);
         // With br_netfilter, this host joins a workload's IPv6 fragments and cuts them to the route's MTU. They must
         // fit the peer's bridge.
-        int fitting = family == Family.IPV6 && !settings.bridge().isEmpty()
-                ? Math.min(carried, carriers.smallestMtu(common))
-                : carried;
+        boolean bridged = family == Family.IPV6 && !settings.bridge().isEmpty();
+        int fitting = bridged ? Math.min(carried, carriers.smallestMtu(common)) : carried;
         int max = Math.min(linkMtu, Math.max(family.minMtu(), fitting));
         int measured = facts.mtu(peer, family, way.via().link())
-                .orElseGet(() ->
-                        installed.map(route -> inheritedMtu(route, way, ways)).orElse(0));
+                .orElseGet(() -> installed
+                        .filter(route -> !bridged || route.mtu() != carriers.smallestMtu(common))
+                        .map(route -> inheritedMtu(route, way, ways))
+                        .orElse(0));
         int mtu = measured == 0 ? max : Math.min(max, Math.max(family.minMtu(), measured));
         return new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max);
     }
