@@ -53,7 +53,7 @@ public final class MeshPage {
     /**
      * Without the contents of the files: the command reads them.
      *
-     * @param publicIps by node IP, for this host and the others in its private network
+     * @param publicIps by node IP, for hosts whose gossip is reached at another address
      */
     public static String text(Config config, NodeStatus status, Map<Ipv4, Ipv4> publicIps) {
         List<String> lines = new ArrayList<>();
@@ -82,6 +82,10 @@ public final class MeshPage {
 
     /** Live, lasting hosts, this one first; then the DNS names among its seeds, which outlast those hosts. */
     private static Stream<String> seeds(Config config, NodeStatus status, Map<Ipv4, Ipv4> publicIps) {
+        Map<Ipv4, Ipv4> gossipIps = new HashMap<>(publicIps);
+        config.bind()
+                .filter(Ipv4::isUnicast)
+                .ifPresent(own -> gossipIps.putIfAbsent(status.self().nodeIp(), own));
         Map<Ipv4, Seed> configured = new HashMap<>();
         config.seeds().forEach(seed -> seed.address().ifPresent(address -> configured.put(address, seed)));
         // A host inside a LAN of the mesh reaches only its gateways at first.
@@ -99,7 +103,7 @@ public final class MeshPage {
                         Stream.of(status.self().nodeIp()).filter(own -> noneLasts || !config.ephemeral()),
                         (noneLasts ? live : lasting).stream().map(Peer::nodeIp))
                 .limit(MAX_SEEDS)
-                .flatMap(address -> Stream.of(publicIps.getOrDefault(address, address), address))
+                .flatMap(address -> Stream.of(gossipIps.getOrDefault(address, address), address))
                 .map(address -> configured.getOrDefault(address, new Seed(address.toString(), config.gossipPort())));
         Stream<Seed> named = config.seeds().stream()
                 .filter(seed -> seed.address().isEmpty() && !seed.host().equals("localhost"))

@@ -67,7 +67,7 @@ final class RejoinPlaces {
 
     /** The address of a node for hosts outside its private network. */
     static Contact of(Advertisement node) {
-        return new Contact(node.publicIp(), node.gossipPort(), 0);
+        return new Contact(node.publicGossipIp(), node.gossipPort(), 0);
     }
 
     void lostEphemeral(Contact member) {

@@ -247,6 +247,11 @@ public record Advertisement(
                 .orElse(nodeIp);
     }
 
+    /** The same for hosts outside its private network. */
+    public Ipv4 publicGossipIp() {
+        return attachment.site().nat().isPresent() ? publicIp() : gossipIp();
+    }
+
     /** Whether it neither claims nor wants a subnet, as a host whose name another one has. */
     boolean hasGivenUp() {
         return subnets.isEmpty() && reservations.wanted().isEmpty();

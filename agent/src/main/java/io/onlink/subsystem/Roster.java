@@ -156,11 +156,12 @@ public final class Roster implements Subsystem {
                 : Stream.concat(outside.stream(), inside).distinct().toList();
     }
 
-    /** The public addresses of this host and of the others in its private network, by node IP. Any thread. */
+    /** Where gossip is reached if that is not the node IP: a public address, or that of {@code bind}. By node IP. Any thread. */
     public Map<Ipv4, Ipv4> publicIps() {
         return Stream.concat(Stream.of(claim), known.news.known().stream())
-                .filter(node -> !node.publicIp().equals(node.nodeIp()))
-                .collect(Collectors.toMap(Advertisement::nodeIp, Advertisement::publicIp, (first, second) -> first));
+                .filter(node -> !node.publicGossipIp().equals(node.nodeIp()))
+                .collect(Collectors.toMap(
+                        Advertisement::nodeIp, Advertisement::publicGossipIp, (first, second) -> first));
     }
 
     /** Whether this host knows the whole mesh. If so, {@link #members} has it from now on. Any thread. */

@@ -58,6 +58,11 @@ class MeshPageTest {
     }
 
     @Test
+    void addressOfBindIsASeed() throws Exception {
+        assertThat(page(0, "--bind=172.16.9.1")).startsWith("seed=172.16.9.1\n");
+    }
+
+    @Test
     void httpIsSharedIfItFitsAllHosts() throws Exception {
         assertThat(page(0, "--http=node-ip:9115")).contains("\nhttp=node-ip:9115\n");
         assertThat(page(0, "--http=172.16.0.1:5115") + page(0, "--http=0.0.0.0:5115"))
