@@ -103,7 +103,7 @@ final class AttackedMesh implements AutoCloseable {
                     .isEmpty();
             assertThat(net.routes(host)).isEqualTo(net.routesTo(3 - host));
             assertThat(agents[host].isAlive()).isTrue();
-            assertThat(net.log(host)).doesNotContain("bug in Onlink").doesNotContain("membership failed");
+            assertThat(net.log(host)).doesNotContain("bug in Onlink", " ERROR ");
         }
     }
 

@@ -82,7 +82,7 @@ class BadAdvertisementsTest {
                     Seeded.only((long) flags.hashCode() + round, random -> runAndRestart(config, random));
                 }
             });
-            assertThat(log.taken()).noneMatch(line -> line.startsWith("WARN cannot read metrics"));
+            assertThat(log.taken()).noneMatch(line -> line.startsWith("WARN some metrics keep their last values"));
         }
         assertThat(InputFaults.GOSSIP.count()).isEqualTo(faults);
     }

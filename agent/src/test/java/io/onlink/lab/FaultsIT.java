@@ -204,6 +204,6 @@ class FaultsIT extends OnHosts {
         net.ip(1, "route replace 172.31.7.0/24 dev eth0 proto kernel scope link src 172.31.7.101");
         net.ip(1, "link set tunl0 mtu 1400");
         await().atMost(Netns.SOON)
-                .untilAsserted(() -> assertThat(net.onlink(1, "status")).doesNotContain("what tunl0 sends"));
+                .untilAsserted(() -> assertThat(net.onlink(1, "status")).doesNotContain(said));
     }
 }
