@@ -107,11 +107,14 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     void start(GossipSockets sockets) {
         ownBoot = sockets.keys().orElseThrow().boot();
         gossip = sockets;
-        sockets.handle(FrameType.KEYS, this::receive);
+        sockets.handle(
+                FrameType.KEYS, (from, boot, payload) -> receive(protection, ownBoot, this::wake, from, boot, payload));
         thread.start();
     }
 
-    private boolean receive(Ipv4 from, long boot, byte[] payload) {
+    /** Returns false if the message is malformed or forged. Static, so that its test needs no kernel. */
+    static boolean receive(
+            EspProtection protection, long ownBoot, Runnable wake, Ipv4 from, long boot, byte[] payload) {
         Optional<KeyMessage> message = KeyMessage.decode(payload);
         // The peer repeats a message that comes before its claim.
         Advertisement sender = protection.agentAt(from, boot).orElse(null);
@@ -121,7 +124,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         message = message.filter(any -> KeyMessage.isFrom(sender, ownBoot, payload));
         if (message.isPresent()
                 && protection.receive(sender.nodeIp(), new EspReconciler.Received(boot, message.get()))) {
-            wake();
+            wake.run();
         }
         return message.isPresent();
     }
