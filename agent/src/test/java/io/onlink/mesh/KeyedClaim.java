@@ -1,0 +1,67 @@
+package io.onlink.mesh;
+
+import io.onlink.gossip.AdvertisementCodec;
+import io.onlink.inet.Ipv4;
+import io.onlink.mesh.grant.GrantToken;
+import io.onlink.mesh.key.NodeKeyPair;
+import java.util.Set;
+
+/** Builds a claim with a node key, as gossip delivers it. */
+public final class KeyedClaim {
+    private final Advertisement plain;
+    private final NodeKeyPair keys;
+    private long boot;
+    private long generation = 1;
+    private GrantToken grant = GrantToken.NONE;
+    private Set<Feature> features = Set.of();
+
+    private KeyedClaim(Advertisement plain, NodeKeyPair keys) {
+        this.plain = plain;
+        this.keys = keys;
+        this.boot = plain.boot();
+    }
+
+    /** The line is as for {@link Claims}. */
+    public static KeyedClaim of(String line, NodeKeyPair keys) {
+        return new KeyedClaim(Claims.one(line), keys);
+    }
+
+    public KeyedClaim run(long boot, long generation) {
+        this.boot = boot;
+        this.generation = generation;
+        return this;
+    }
+
+    public KeyedClaim grant(GrantToken grant) {
+        this.grant = grant;
+        return this;
+    }
+
+    public KeyedClaim features(Set<Feature> features) {
+        this.features = features;
+        return this;
+    }
+
+    public Advertisement signed() {
+        return signedBy(keys);
+    }
+
+    /** The claim still shows its own key. */
+    public Advertisement signedBy(NodeKeyPair signer) {
+        Advertisement claim = new Advertisement(
+                        plain.name(),
+                        boot,
+                        generation,
+                        plain.nodeIp(),
+                        plain.gossipPort(),
+                        plain.subnets(),
+                        plain.seniority(),
+                        plain.version(),
+                        grant,
+                        true,
+                        Reservations.NONE,
+                        features)
+                .identified(new Identity(keys.key(), 0, Ipv4.ANY));
+        return AdvertisementCodec.decode(AdvertisementCodec.sign(AdvertisementCodec.encode(claim), signer));
+    }
+}
