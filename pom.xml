@@ -63,6 +63,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <picocli.version>4.7.7</picocli.version>
+    <pitest.version>1.22.1</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <prometheus.version>1.7.0</prometheus.version>
     <protobuf.version>4.36.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
