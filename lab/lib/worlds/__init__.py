@@ -1,0 +1,15 @@
+"""The tester behind lab/worlds.
+
+world      the dimensions; a new one is a field of World
+model      the mesh as the documentation describes it, without a kernel
+events     what can happen; a new event is a class
+choice     from a seed or words to a plan
+system     namespaces, commands and waits
+network    the underlay and its taps
+firewalls  the hosts' own rules
+host       one host with its agent and its container
+traffic    pings and TCP connections
+mesh       all of these together
+checks     the promises; a new one is a function with @check
+trial      runs the events and applies the checks
+"""

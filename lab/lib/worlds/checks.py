@@ -1,0 +1,257 @@
+"""The promises of the documentation. Each check yields what contradicts one, in words that do not change over time."""
+
+import re
+import socket
+import time
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import closing
+from dataclasses import dataclass, field
+from functools import cache
+
+from .events import VERDICT_SECONDS, Event
+from .host import Host
+from .mesh import Mesh
+from .network import FIRST_FRAGMENTS, UNENCRYPTED, Packet, Tap
+from .system import Namespace, read, within
+from .traffic import MARK, Flow, full_size_failures, tcp_failures
+
+SETTLE_SECONDS = 60
+LONGEST_TCP_PAUSE = 125
+INNER_FLOWS = 60
+
+
+@dataclass
+class Step:
+    """One event, as the checks see it."""
+
+    event: Event
+    began: float
+    spared: list[Flow]  # These may lose nothing.
+    busy: list[Flow]  # Their long connections must not stall.
+    acted: float = 0  # when all agents were up again
+    unnoticed: set[str] = field(default_factory=set)
+
+
+Finder = Callable[[Mesh, Step], Iterator[str]]
+
+
+@dataclass
+class Check:
+    name: str
+    find: Finder
+    patience: int
+
+
+CHECKS: list[Check] = []
+
+
+def check(patience: int = 0) -> Callable[[Finder], Finder]:
+    """Checks run in the order of this file. Each is repeated until it finds nothing, for `patience` seconds at most."""
+
+    def register(find: Finder) -> Finder:
+        CHECKS.append(Check(find.__name__, find, patience))
+        return find
+
+    return register
+
+
+def judged_packets(mesh: Mesh, packets: Iterable[Packet]) -> list[Packet]:
+    """Leaves out the packets of earlier releases, and those of the LAN's machine, which has no agent."""
+    others = {mesh.network.lan_machine}
+    for name, node in mesh.model.nodes.items():
+        if node.release:
+            others |= {mesh.network.address(name), mesh.network.public(name)}
+    return [packet for packet in packets if others.isdisjoint(packet.ends)]
+
+
+def unsteady(mesh: Mesh, step: Step) -> list[Flow]:
+    now = time.monotonic()
+    silent = mesh.traffic.silent(max(step.acted, now - 1.5))
+    if silent or mesh.world.loss:
+        return silent
+    return [flow for flow in mesh.traffic.pingers if mesh.traffic.lost(flow, now - 2)]
+
+
+@check(SETTLE_SECONDS)
+def traffic(mesh: Mesh, step: Step) -> Iterator[str]:
+    """containers, hosts and the LAN pass small packets, full-size packets and TCP, in each family"""
+    if (long_ago := time.monotonic() - VERDICT_SECONDS) > step.acted:
+        for flow in mesh.traffic.silent(long_ago):
+            if all(host.is_ok() for host in mesh.live() if host.name in flow.ends):
+                step.unnoticed.add(flow.name)
+    if failing := unsteady(mesh, step):
+        yield from (flow.name for flow in failing)
+        return
+    for host in mesh.live():
+        if host.box:  # A new container would not know the path's MTU either.
+            host.box.sysctl({"ipv4/route/flush": 1})
+    flows = mesh.flows(every=True)
+    if failing := full_size_failures(flows):
+        yield from (f"{flow.name} with {flow.mtu} bytes" for flow in failing)
+    else:
+        one_way = [flow for flow in flows if flow.to_lan or flow.ends[0] < flow.ends[1]]
+        yield from (f"{flow.name} with TCP" for flow in tcp_failures(one_way))
+
+
+@check()
+def alarm(mesh: Mesh, step: Step) -> Iterator[str]:
+    """while packets fail, `status --check` does not stay ok on both ends"""
+    yield from (f"{name} failed for {VERDICT_SECONDS} s, and both ends said ok" for name in step.unnoticed)
+
+
+@check(SETTLE_SECONDS)
+def routes(mesh: Mesh, step: Step) -> Iterator[str]:
+    """routes to a host that is gone end within 15 s and do not return; a pair with a path leaves its relay"""
+    taken = {subnet for host in mesh.live() for subnet in host.subnets}
+    for gone in mesh.hosts.values():
+        if taken.isdisjoint(gone.subnets):
+            yield from (f"{name} routes to {gone.name}" for name in mesh.routes_to(gone))
+    for way, links in mesh.links().items():
+        if "ol-relay" in links and mesh.model.adjacent(way[0], way[1]):
+            yield f"{way[0]} reaches {way[1]} by a relay"
+
+
+@check(SETTLE_SECONDS)
+def status(mesh: Mesh, step: Step) -> Iterator[str]:
+    """while all packets pass, `status --check` is ok"""
+    if any(host.node.stopped for host in mesh.live()):
+        return
+    for host in mesh.judged():
+        if not host.is_ok():
+            problems = re.findall(r"(?m)^problem +(.*)", host.ask("/v1/status")[1]) or ["not ok"]
+            yield from (f"{host.name}: {one}" for one in problems if not (mesh.world.loss and "probes are lost" in one))
+
+
+@check(30)
+def forgotten(mesh: Mesh, step: Step) -> Iterator[str]:
+    """no host misses one that was short-lived, has left or was forgotten"""
+    absent = [node for node in mesh.model.nodes.values() if not node.live]
+    if absent and not mesh.world.release and not any(node.missed for node in absent):
+        for host in mesh.judged():
+            if "onlink forget" in host.ask("/v1/status")[1]:
+                yield f"{host.name} advises onlink forget"
+
+
+@check(30)
+def wireguard(mesh: Mesh, step: Step) -> Iterator[str]:
+    """with wireguard=always, the underlay sees no payload of either family"""
+    if mesh.world.settings().get("wireguard") == "always":
+        with closing(Tap(mesh.network.router, UNENCRYPTED)) as tap:
+            began = time.monotonic()
+            within(5, lambda: not mesh.traffic.silent(began), 0.2)
+            yield from (str(packet) for packet in judged_packets(mesh, tap.take()) if MARK in packet.data)
+
+
+@check(SETTLE_SECONDS)
+def fragments(mesh: Mesh, step: Step) -> Iterator[str]:
+    """full-size packets cause no fragments of outer packets"""
+    with closing(Tap(mesh.network.router, FIRST_FRAGMENTS)) as tap:
+        judged = {host.name for host in mesh.judged()}
+        full_size_failures([flow for flow in mesh.flows(every=True) if set(flow.ends[:2]) <= judged])
+        # On a direct route, the pings themselves are visible. Their sender may fragment them.
+        yield from (str(packet) for packet in judged_packets(mesh, tap.take()) if packet.kind != "ICMP")
+
+
+def tracked(host: Host) -> set[str]:
+    listing = host.net.run("conntrack", "-L", "-p", "udp", "--dport", "5117")
+    return set(re.findall(r"src=\S+ dst=\S+ sport=\d+ dport=5117", listing))
+
+
+@check()
+def conntrack(mesh: Mesh, step: Step) -> Iterator[str]:
+    """inner flows add no tracked connections for UDP 5117"""
+    judged = {host.name for host in mesh.judged()}
+    ways = [way for way, links in mesh.links().items() if links[0].startswith("ol-u") and set(way) <= judged]
+    if not ways:
+        return
+    a, b = (mesh.hosts[name] for name in ways[mesh.step % len(ways)])
+    assert a.box and b.box
+    before = {host: tracked(host) for host in (a, b)}
+    with b.box.open(socket.AF_INET, socket.SOCK_DGRAM) as sink:
+        sink.bind((str(b.subnets[0][2]), 0))
+        for _ in range(INNER_FLOWS):
+            with a.box.open(socket.AF_INET, socket.SOCK_DGRAM) as sender:
+                sender.sendto(MARK, sink.getsockname())
+        if any(len(tracked(host) - entries) > INNER_FLOWS // 3 for host, entries in before.items()):
+            yield f"{INNER_FLOWS} inner flows add more than {INNER_FLOWS // 3} entries"
+
+
+def ruleset(net: Namespace, extensions: bool = True) -> str:
+    text = net.run("nft", "list", "ruleset", env={} if extensions else {"XTABLES_LIBDIR": "/nonexistent"})
+    return re.sub(r"packets \d+ bytes \d+", "packets 0 bytes 0", re.sub(r" expires \w+", "", text))
+
+
+def statements(listing: str) -> set[str]:
+    """The lines of a ruleset. The elements of a set come in any order."""
+    listing = re.sub(r"\{ ([^{}]*) \}", lambda found: str(sorted(re.split(r",\s+", found[1]))), listing)
+    return {line.strip() for line in listing.splitlines() if not line.strip().startswith("#")}
+
+
+@cache
+def reload_fault(scratch: Namespace, saved: str, meant: str) -> str:
+    """Loads a saved ruleset where no link of the mesh exists, as at a boot."""
+    done = scratch.attempt("nft", "-f", "-", text="flush ruleset\n" + saved)
+    if done.returncode:
+        return "does not load: " + " ".join(done.stderr.partition("Error:")[2].partition("^")[0].split())
+    before, after = statements(meant), statements(ruleset(scratch))
+    return "" if before == after else f"loads {sorted(after - before)} in place of {sorted(before - after)}"
+
+
+@check(5)
+def firewall(mesh: Mesh, step: Step) -> Iterator[str]:
+    """`nft list ruleset` loads again as the same rules, also on a host without the extensions of iptables"""
+    for host in mesh.judged():
+        meant = ruleset(host.net)
+        if fault := reload_fault(mesh.scratch, meant, meant):
+            yield f"the saved ruleset of {host.name} {fault}"
+        if mesh.world.firewall == "iptables":
+            listing = host.net.attempt("iptables-nft", "-S")
+            if listing.returncode or "-P FORWARD DROP" not in listing.stdout:
+                yield f"iptables on {host.name} cannot read its table"
+        elif fault := reload_fault(mesh.scratch, ruleset(host.net, extensions=False), meant):
+            yield f"without iptables, the saved ruleset of {host.name} {fault}"
+
+
+@check()
+def connections(mesh: Mesh, step: Step) -> Iterator[str]:
+    """long TCP connections live as long as their containers; those to a LAN, as long as the way to its gateway"""
+    streams = mesh.traffic.streams
+    busy = [streams[flow] for flow in step.busy if flow in streams]
+    since = max(step.acted, time.monotonic() - 3)
+    within(LONGEST_TCP_PAUSE, lambda: all(stream.error or stream.moved > since for stream in busy))
+    broken = [stream for stream in streams.values() if stream.error or (stream in busy and stream.moved <= since)]
+    yield from (f"{stream.flow.name} at {step.event}: {stream.error or 'stalled'}" for stream in broken)
+    mesh.traffic.disconnect(stream.flow for stream in broken)
+
+
+@check()
+def loss(mesh: Mesh, step: Step) -> Iterator[str]:
+    """without random loss, pairs that the event does not concern lose no ping"""
+    now = time.monotonic()
+    within(SETTLE_SECONDS, lambda: not mesh.traffic.silent(now), 0.1)
+    for flow in step.spared:
+        if not mesh.world.loss and flow in mesh.traffic.pingers and (lost := mesh.traffic.lost(flow, step.began)):
+            yield f"{flow.name} lost {len(lost)} from +{min(lost) - step.began:.1f} to +{max(lost) - step.began:.1f} s"
+
+
+@check()
+def plain(mesh: Mesh, step: Step) -> Iterator[str]:
+    """with encrypt=require, the underlay never sees payload or a plain tunnel packet"""
+    for packet in judged_packets(mesh, mesh.plain_tap.take() if mesh.plain_tap else []):
+        if MARK in packet.data or packet.kind in ("IPIP", "GRE", "sit", "UDP 5117"):
+            content = f" ({Packet(packet.data[20:])})" if packet.kind == "IPIP" else ""
+            yield f"{packet}{content}{' with payload' if MARK in packet.data else ''} at {step.event}"
+
+
+@check()
+def agents(mesh: Mesh, step: Step) -> Iterator[str]:
+    """no agent ends unasked or logs a stack trace"""
+    for host in mesh.hosts.values():
+        while host.exits:
+            code = host.exits.pop()
+            if host.name != step.event.a or code not in step.event.exits:
+                yield f"{host.name} ended with {code} at {step.event}"
+        log = read(host.log)
+        news, host.log_judged = log[host.log_judged :], len(log)
+        if not host.node.release and (trace := re.search(r"\sat [\w.$/@<>-]+\(.*\)\n|Exception in thread .*", news)):
+            yield f"{host.name} logged {trace[0].strip()}"

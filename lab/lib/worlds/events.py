@@ -1,0 +1,668 @@
+"""What can happen to a mesh. A new event is one class here; its name in lower case is its word."""
+
+import re
+import shutil
+import signal
+import time
+from collections.abc import Iterator
+from itertools import product
+from string import ascii_lowercase
+
+from . import firewalls
+from .mesh import Mesh
+from .model import Model
+from .system import Stop, within
+from .traffic import Flow
+from .world import FILTER_FORM, FILTERS
+
+EVENTS: dict[str, type["Event"]] = {}
+HOLD_SECONDS = 60
+# A path with traffic has its verdict within 15 s, and the host's own routes are read every 30 s.
+VERDICT_SECONDS = 40
+
+
+class Event:
+    """`fits` and `change` see only the model, so a plan needs no run. `run` comes after `change`."""
+
+    form = "HOST"
+    weight = 1.0  # how often a seed picks it where it fits
+    harmless = False  # True: it may cost no packet, not even of its own hosts
+    exits: tuple[int, ...] = ()  # statuses with which the agent of its host may end
+
+    def __init_subclass__(cls, listed: bool = True) -> None:
+        if listed:
+            EVENTS[cls.__name__.lower()] = cls
+
+    def __init__(self, *arguments: str) -> None:
+        self.arguments = arguments
+        self.a, self.b, *_ = (*arguments, "", "")
+
+    def __str__(self) -> str:
+        return ":".join([type(self).__name__.lower(), *self.arguments])
+
+    @classmethod
+    def usage(cls) -> str:
+        return str(cls(*cls.form.split()))
+
+    @classmethod
+    def candidates(cls, model: Model) -> Iterator["Event"]:
+        values = {"HOST": list(model.nodes), "BY": list(model.nodes), "FILTER": list(FILTERS)}
+        events = (cls(*words) for words in product(*(values.get(part, []) for part in cls.form.split())))
+        return (event for event in events if event.well_formed(model))
+
+    def well_formed(self, model: Model) -> bool:
+        host = f"[{''.join(model.nodes)}]"
+        forms = {"HOST": host, "BY": host, "FILTER": FILTER_FORM, "SECONDS": r"\d+"}
+        form = " ".join(forms.get(part, r"\S+") for part in self.form.split())
+        return bool(re.fullmatch(form, " ".join(self.arguments))) and not (self.a and self.a == self.b)
+
+    def fits(self, model: Model) -> bool:
+        nodes = [model.nodes[word] for word in self.arguments if word in model.nodes]
+        return all(node.live and not node.stopped for node in nodes) and bool(self.needs(model))
+
+    def needs(self, model: Model) -> object:
+        """What must be true besides that the agents of its hosts run."""
+        return True
+
+    def change(self, model: Model) -> None:
+        """Its lasting effect."""
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.network.update()
+
+    def disturbs(self, flow: Flow) -> bool:
+        """Whether the flow may lose packets."""
+        return not self.harmless and (self.a in flow.hosts or not self.form.startswith("HOST"))
+
+    def observation(self) -> int:
+        """For how many seconds to watch before the checks begin."""
+        return 3 if self.harmless else 1
+
+
+class Setup(Event, listed=False):
+    form = ""
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.network.update()
+        mesh.init(mesh.add_host())
+        for name, node in list(mesh.model.nodes.items())[1:]:
+            inviter = mesh.hosts[mesh.model.inviters(name)[0]]
+            inviter.attach()
+            for mate in mesh.live():
+                if mate is not inviter and mate.node.site == node.site and node.site in mesh.world.nat:
+                    self.await_known(mesh, mate.name, inviter.name)
+            mesh.join(mesh.add_host())
+
+    @staticmethod
+    def await_known(mesh: Mesh, name: str, inviter: str) -> None:
+        """An invitation names only the private networks that the inviter knows."""
+        mesh.hosts[name].attach()
+        within(60, lambda: inviter in mesh.routes_to(mesh.hosts[name]))
+
+
+class Wait(Event):
+    """nothing happens"""
+
+    form, weight, harmless = "SECONDS", 0, True
+
+    def observation(self) -> int:
+        return int(self.a)
+
+
+# ---- The network
+
+
+class Oneway(Event):
+    """packets from the first host to the second are cut off"""
+
+    form = "HOST HOST"
+
+    def needs(self, model: Model) -> object:
+        return model.adjacent(self.a, self.b)
+
+    def change(self, model: Model) -> None:
+        model.cuts.add(self.a + self.b)
+
+    def disturbs(self, flow: Flow) -> bool:
+        return {self.a, self.b} <= flow.hosts
+
+
+class Cut(Oneway):
+    """the same in both directions"""
+
+    weight = 4
+
+    def change(self, model: Model) -> None:
+        model.cuts |= {self.a + self.b, self.b + self.a}
+
+
+class Heal(Event):
+    """the cut ends"""
+
+    form, weight, harmless = "HOST HOST", 2, True
+
+    def needs(self, model: Model) -> object:
+        return self.a + self.b in model.cuts
+
+    def change(self, model: Model) -> None:
+        model.cuts -= {self.a + self.b, self.b + self.a}
+
+
+class Net(Event):
+    """the router drops other protocols; see the dimension"""
+
+    form, weight = "FILTER", 1.5
+
+    def needs(self, model: Model) -> object:
+        return self.a != model.filter
+
+    def change(self, model: Model) -> None:
+        model.filter = self.a
+
+    def disturbs(self, flow: Flow) -> bool:
+        return self.a != "open"
+
+    def observation(self) -> int:
+        return 12  # ESP is tested again every 10 s.
+
+
+class Flap(Event):
+    """its uplink is down for 8 s"""
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].net.ip("link set eth0 down")
+        time.sleep(8)
+        mesh.hosts[self.a].net.ip(*mesh.network.uplink(self.a))
+
+
+class Readdress(Event):
+    """it gets another node IP"""
+
+    exits = (69,)
+
+    def needs(self, model: Model) -> object:
+        return not (model.world.grants or model.nodes[self.a].legacy or model.in_lan(self.a))
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].address_changes += 1
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].net.ip("addr flush dev eth0 scope global")
+        mesh.network.update()
+        mesh.network.forget_translations(self.a)
+        mesh.hosts[self.a].net.ip(*mesh.network.uplink(self.a))
+
+
+def expect_alarm(mesh: Mesh, name: str, cause: str) -> None:
+    """While the packets of this host's container fail, its status must not stay ok."""
+
+    def agrees() -> bool:
+        now = time.monotonic()
+        failing = any(name in flow.ends for flow in mesh.traffic.silent(now - 2))
+        return not mesh.hosts[name].is_ok() if failing else now > began + 4
+
+    began = time.monotonic()
+    if not within(VERDICT_SECONDS, agrees, 1):
+        mesh.fault("status", f"{name} says ok, although its packets have failed for {VERDICT_SECONDS} s: {cause}")
+
+
+class Block(Event):
+    """only gossip reaches its network, until its status says so"""
+
+    weight = 0.7
+
+    def needs(self, model: Model) -> object:
+        alone = [model.nodes[name].site for name in model.live()].count(model.nodes[self.a].site) == 1
+        return alone and not model.mixed()
+
+    def run(self, mesh: Mesh) -> None:
+        gossip = [f"meta l4proto {{ tcp, udp }} th {port} 5114 accept" for port in ("sport", "dport")]
+        site = mesh.model.nodes[self.a].site
+        mesh.network.update(*gossip, f"iifname site{site} drop", f"oifname site{site} drop")
+        expect_alarm(mesh, self.a, "only gossip passes")
+        mesh.network.update()
+
+
+# ---- Other programs on a host
+
+
+class Vpn(Event):
+    """a VPN's default route takes the host's own subnet, until its status says so"""
+
+    weight = 0.5
+
+    def needs(self, model: Model) -> object:
+        return not model.nodes[self.a].release
+
+    def run(self, mesh: Mesh) -> None:
+        host = mesh.hosts[self.a]
+        exempt = ["128.0.0.0/1", *(str(peer.subnets[0]) for peer in mesh.live() if peer is not host)]
+        host.net.ip(
+            "link add vpn up type dummy",
+            "route add default dev vpn table 52",
+            *(f"route add throw {prefix} table 52" for prefix in exempt),
+            "rule add pref 5270 table 52",
+        )
+        expect_alarm(mesh, self.a, "table 52 leads its subnet into a VPN")
+        host.net.ip("rule del pref 5270", "link del vpn", *(f"route del throw {one} table 52" for one in exempt))
+
+
+class NftFlush(Event):
+    """its firewall is flushed and loaded again"""
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].net.nft("flush ruleset")
+        firewalls.load(mesh.world.firewall, mesh.hosts[self.a].net)
+
+
+class XfrmFlush(Event):
+    """its IPsec keys are flushed"""
+
+    def needs(self, model: Model) -> object:
+        return model.world.encrypt != "off"
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].net.ip("xfrm state flush")
+
+
+class DelLink(Event):
+    """the agent's links are deleted, and tunl0 goes down"""
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].net.attempt("ip", "link", "del", "group", "114")
+        mesh.hosts[self.a].net.ip("link set tunl0 down")
+
+
+class Ports(Event):
+    """five containers come and go, which makes its agent reconcile"""
+
+    harmless = True
+
+    def run(self, mesh: Mesh) -> None:
+        host = mesh.hosts[self.a]
+        for _ in range(5):
+            host.net.ip(f"link add guest up mtu {host.mtu} master mybr0 type veth")
+            time.sleep(0.5)
+            host.net.ip("link del guest")
+
+
+class Clock(Event):
+    """all clocks go back an hour; it takes three minutes until the sessions of WireGuard have expired"""
+
+    form, weight = "", 0
+
+    def run(self, mesh: Mesh) -> None:
+        # WireGuard remembers a peer's clock only from a handshake which that peer has begun.
+        for host in mesh.live():
+            if "ol-wg" in host.routes().values():
+                host.net.ip("link set ol-wg down", "link set ol-wg up")
+                time.sleep(4)
+                within(60, lambda: not mesh.traffic.silent(time.monotonic() - 1))
+        time.clock_settime(time.CLOCK_REALTIME, time.time() - 3600)
+
+    def observation(self) -> int:
+        return 185
+
+
+# ---- Agents
+
+
+class Restart(Event):
+    """its agent restarts"""
+
+    harmless = True
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].stop()
+        mesh.hosts[self.a].start()
+
+
+class Kill(Event):
+    """its agent is killed, and starts 5 s later"""
+
+    harmless, seconds = True, 5
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].stop(signal.SIGKILL)
+        time.sleep(self.seconds)
+        mesh.hosts[self.a].start()
+
+
+class LongStop(Kill):
+    """the agent of a LAN's first gateway is down for longer than `hold`"""
+
+    # A shorter `hold` is no way to save time: once it is set, it also ends the routes to such a host.
+    weight, seconds = 2, HOLD_SECONDS + 10
+
+    def needs(self, model: Model) -> object:
+        return len(model.world.lan) > 1 and self.a == min(model.world.lan) and not model.mixed()
+
+
+class Down(Event):
+    """its agent stops"""
+
+    weight, harmless = 0, True
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].stopped = True
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].stop()
+
+
+class Up(Event):
+    """its stopped agent starts"""
+
+    weight, harmless = 0, True
+
+    def fits(self, model: Model) -> bool:
+        return model.nodes[self.a].stopped
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].stopped = False
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].start()
+
+
+class Set(Restart):
+    """its agent restarts with another setting; the checks still follow the dimensions"""
+
+    form, weight = "HOST KEY VALUE", 0
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].configure({self.b: self.arguments[2]})
+        super().run(mesh)
+
+
+class Upgrade(Restart):
+    """it gets the version under test, with the settings of docs/upgrades.md"""
+
+    weight = 4
+
+    def needs(self, model: Model) -> object:
+        return model.nodes[self.a].release
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].release = ""
+
+    def run(self, mesh: Mesh) -> None:
+        host = mesh.hosts[self.a]
+        host.configure({"accept-keys": "true", "wireguard": "auto", "relay": "auto"} | mesh.world.settings())
+        shutil.rmtree(host.backup)
+        super().run(mesh)
+
+
+class Wipe(Event):
+    """its agent restarts without its state directory"""
+
+    def needs(self, model: Model) -> object:
+        return not (model.rotations or model.world.grants)
+
+    def run(self, mesh: Mesh) -> None:
+        host = mesh.hosts[self.a]
+        host.stop()
+        shutil.rmtree(host.disk / "state")
+        host.wiped = True
+        host.start()
+
+    def observation(self) -> int:
+        return 8  # Packets keep passing until the peers have taken its new node key.
+
+
+# ---- Keys
+
+
+class Rekey(Event):
+    """it replaces its IPsec keys"""
+
+    harmless = True
+
+    def needs(self, model: Model) -> object:
+        return model.world.encrypt != "off" and not model.nodes[self.a].release
+
+    def run(self, mesh: Mesh) -> None:
+        if not mesh.hosts[self.a].ask("/v1/rekey", "POST")[0]:
+            raise Stop(f"the agent of {self.a} does not answer")
+
+
+def can_rotate(model: Model, by: str) -> bool:
+    return not model.nodes[by].release and not any(node.legacy or node.stopped for node in model.nodes.values())
+
+
+class Rotate(Event):
+    """onlink key rotate"""
+
+    form, weight, harmless = "BY", 1.5, True
+
+    def needs(self, model: Model) -> object:
+        return can_rotate(model, self.a)
+
+    def change(self, model: Model) -> None:
+        model.rotations += 1
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.change_key(mesh.hosts[self.a], "key", "rotate")
+
+
+# ---- Hosts that go and return
+
+
+def can_join(model: Model, name: str) -> bool:
+    """Earlier releases have known faults in returning to a mesh."""
+    return bool(model.inviters(name)) and not model.nodes[name].release
+
+
+class Reboot(Event):
+    """it loses power and boots"""
+
+    weight = 1.5
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].power_off()
+        self.while_off(mesh)
+        mesh.boot(mesh.hosts[self.a])
+
+    def while_off(self, mesh: Mesh) -> None:
+        pass
+
+
+class Reinstall(Reboot):
+    """it boots with an empty disk, and is invited"""
+
+    weight = 1
+
+    def needs(self, model: Model) -> object:
+        return can_join(model, self.a)
+
+    def while_off(self, mesh: Mesh) -> None:
+        shutil.rmtree(mesh.hosts[self.a].disk)
+
+
+class Restore(Reinstall):
+    """it boots from its oldest backup, and is invited if that has a retired key"""
+
+    def while_off(self, mesh: Mesh) -> None:
+        super().while_off(mesh)
+        host = mesh.hosts[self.a]
+        shutil.copytree(host.backup, host.disk)
+        host.key = host.backup_key
+
+
+class NewPublic(Reboot):
+    """it boots with another public address"""
+
+    weight = 3
+
+    def needs(self, model: Model) -> object:
+        node = model.nodes[self.a]
+        witness = any(model.nodes[name].site != node.site for name in model.inviters(self.a))
+        return model.has_public_ip(self.a) and node.follows_public_ip and witness and not model.world.grants
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].public_changes += 1
+
+    def while_off(self, mesh: Mesh) -> None:
+        mesh.network.update()
+        mesh.network.forget_translations(self.a)
+
+
+class Blackout(Event):
+    """all hosts lose power and boot"""
+
+    form, weight = "", 0.5
+
+    def needs(self, model: Model) -> object:
+        return not any(node.stopped for node in model.nodes.values())
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.traffic.follow([])
+        for host in mesh.live():
+            host.stop(signal.SIGKILL)
+        for host in mesh.live():
+            host.power_off()
+        for host in mesh.live():
+            mesh.boot(host)
+
+
+class Off(Event):
+    """a lasting host dies"""
+
+    weight = 2
+
+    def needs(self, model: Model) -> object:
+        return not model.nodes[self.a].ephemeral
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].on, model.nodes[self.a].missed = False, True
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.kill(mesh.hosts[self.a])
+
+
+class On(Event):
+    """a dead host boots, and is invited if it has missed a rotation"""
+
+    weight = 14
+
+    def fits(self, model: Model) -> bool:
+        node = model.nodes[self.a]
+        return not (node.on or node.scrapped) and (not model.rotations or can_join(model, self.a))
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].on, model.nodes[self.a].missed = True, False
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.boot(mesh.hosts[self.a])
+
+
+class Forget(Event):
+    """onlink forget"""
+
+    form, weight, harmless = "BY", 6, True
+
+    def needs(self, model: Model) -> object:
+        return any(node.missed for node in model.nodes.values()) and not model.mixed()
+
+    def change(self, model: Model) -> None:
+        for node in model.nodes.values():
+            node.missed = False
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].onlink("forget", "--yes", *mesh.signed)
+
+
+class Leave(Event):
+    """onlink leave, and cleanup"""
+
+    def needs(self, model: Model) -> object:
+        return can_join(model, self.a)
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].member = False
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.retire(mesh.hosts[self.a], lambda: mesh.hosts[self.a].onlink("leave"))
+
+
+class Remove(Leave):
+    """onlink remove, and cleanup"""
+
+    form = "HOST BY"
+
+    def needs(self, model: Model) -> object:
+        return can_join(model, self.a) and can_rotate(model, self.b)
+
+    def change(self, model: Model) -> None:
+        super().change(model)
+        model.rotations += 1
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.retire(mesh.hosts[self.a], lambda: mesh.change_key(mesh.hosts[self.b], "remove", self.a, "--yes"))
+
+
+class Rejoin(Event):
+    """a host that has left or was removed is invited"""
+
+    weight = 14
+
+    def fits(self, model: Model) -> bool:
+        return not model.nodes[self.a].member and can_join(model, self.a)
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].member = True
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].subnets = []
+        mesh.join(mesh.hosts[self.a])
+
+
+class ScaleOut(Event):
+    """a short-lived host with the next free letter joins in the network of this one"""
+
+    harmless = True
+
+    def needs(self, model: Model) -> object:
+        room = len(model.live()) <= len(model.world.sites) and len(model.nodes) < len(ascii_lowercase)
+        node = model.nodes[self.a]
+        return room and not (node.release or node.ephemeral or model.in_lan(self.a) or self.a in model.world.private)
+
+    def change(self, model: Model) -> None:
+        model.add(model.nodes[self.a].site, ephemeral=True)
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.network.update()
+        mesh.join(mesh.add_host())
+
+
+class ScaleIn(Off):
+    """a short-lived host dies"""
+
+    weight = 12
+
+    def needs(self, model: Model) -> object:
+        return model.nodes[self.a].ephemeral
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].on, model.nodes[self.a].scrapped = False, True
+
+
+class Replace(ScaleOut):
+    """the oldest host, which is a seed, dies for good; one with the next free letter joins in its network"""
+
+    harmless = False
+
+    def needs(self, model: Model) -> object:
+        # The others must hold together until the new host is there.
+        rest = [name for name in model.live() if name != self.a]
+        needed = any(model.relays(a, b) == [self.a] for a, b in product(rest, rest) if a != b)
+        return super().needs(model) and self.a == model.live()[0] and can_join(model, self.a) and not needed
+
+    def change(self, model: Model) -> None:
+        node = model.nodes[self.a]
+        node.on, node.missed, node.scrapped = False, True, True
+        model.add(node.site, ephemeral=False)
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.kill(mesh.hosts[self.a])
+        super().run(mesh)

@@ -1,0 +1,179 @@
+"""The running world, and what an operator does in it."""
+
+import shutil
+import time
+from collections.abc import Callable
+from itertools import combinations, permutations
+from pathlib import Path
+
+from .host import Host, flags
+from .model import Model
+from .network import UNENCRYPTED, Network, Tap
+from .system import Namespace, Stop, say, within
+from .traffic import Flow, Traffic
+from .world import World
+
+OVERLAY, OVERLAY6 = "10.50.0.0/16", "fd50::/48"
+# docs/failures.md: 5 s, and up to 8 s more on an agent that is short of CPU time. The rest is for the tester.
+REMOVAL_SECONDS = 15
+
+
+class Mesh:
+    def __init__(self, world: World, work: Path, out: Path) -> None:
+        self.world, self.work, self.out = world, work, out
+        self.model = Model(world)
+        self.network = Network(self.model)
+        self.traffic = Traffic()
+        self.hosts: dict[str, Host] = {}
+        self.faults: list[str] = []
+        self.step = 0
+        self.rotated_at = float("-inf")
+        self.authority = work / "authority"
+        self.signed = [f"--authority={self.authority}"] if world.grants else []
+        self.overlay = f"{OVERLAY},{OVERLAY6}" if world.ipv6 else OVERLAY
+        self.plain_tap = Tap(self.network.router, UNENCRYPTED) if world.encrypt == "require" else None
+        self.scratch = Namespace()
+        self.invitations: dict[tuple[object, ...], str] = {}
+
+    def fault(self, kind: str, text: str) -> None:
+        self.faults.append(kind)
+        say(f"  FAULT {kind}: {text}")
+        state = self.out / f"state-{self.step}.txt"
+        if not state.exists():
+            state.write_text("\n".join(self.hosts[name].describe() for name in sorted(self.network.plugged)))
+
+    def live(self) -> list[Host]:
+        return [host for host in self.hosts.values() if host.node.live]
+
+    def judged(self) -> list[Host]:
+        """The hosts whose faults count: those that run the version under test."""
+        return [host for host in self.live() if host.agent and not host.node.release]
+
+    def add_host(self) -> Host:
+        """Boots the next host of the model."""
+        node = list(self.model.nodes.values())[len(self.hosts)]
+        host = self.hosts[node.name] = Host(node, self.network, self.work, self.out)
+        host.power_on()
+        return host
+
+    def common_settings(self) -> dict[str, object]:
+        return {"overlay-cidr": self.overlay, "encrypt": self.world.encrypt, "direct": self.world.direct and "auto"}
+
+    def init(self, host: Host) -> None:
+        public = self.network.public(host.name)
+        settings = host.own_settings() | self.common_settings() | self.world.settings()
+        settings |= {"public-ip": public, "accept-lans": self.world.lan and self.network.lan_prefix}
+        if self.world.grants:
+            host.onlink("authority", "init", str(self.authority))
+            claims = [f"--node-ip={address}" for address in (self.network.address(host.name), public) if address]
+            claims += [f"--subnet={prefix}" for prefix in (*self.overlay.split(","), settings["lan"]) if prefix]
+            grant = host.onlink("authority", "sign", str(self.authority), f"--name={host.name}", *claims)
+            (host.disk / "grant").write_text(grant)
+            settings["grant"] = host.disk / "grant"
+            settings["authority"] = shutil.copy(self.authority / "authority.pub", host.disk)
+        host.onlink("init", *flags(settings))
+        host.start()
+
+    def invitation(self, inviter: Host, host: Host) -> str:
+        words = ["invite"]
+        if self.world.grants:
+            addresses = {"node-ip": self.network.address(host.name), "public-ip": self.network.public(host.name)}
+            words += self.signed + flags({"node-name": host.name, "lan": host.own_settings()["lan"], **addresses})
+        # Hosts that join together share one, which saves starts of Java. It must know their private network, though.
+        key = (self.step, inviter.name, host.node.site in self.world.nat and host.name, *words)
+        if key not in self.invitations:
+            self.invitations[key] = inviter.onlink(*words)
+        return self.invitations[key]
+
+    def join(self, host: Host) -> None:
+        inviter = self.hosts[self.model.inviters(host.name)[0]]
+        if host.node.legacy:
+            shutil.copy(inviter.disk / "key", host.disk)
+            host.configure({"seed": self.network.address(inviter.name), "bridge": "mybr0", **host.own_settings()})
+            host.configure({"overlay-cidr": OVERLAY} if host.node.release == "0.1.0" else self.common_settings())
+        else:
+            settings = {} if host.config.exists() else host.own_settings() | self.world.settings()
+            host.onlink("join", *flags(settings), text=self.invitation(inviter, host))
+        host.key = self.model.rotations
+        shutil.rmtree(host.backup, ignore_errors=True)
+        host.start()
+
+    def boot(self, host: Host) -> None:
+        """Turns a host on, and invites it unless it has the mesh key."""
+        host.power_on()
+        if host.config.exists() and host.key == self.model.rotations:
+            host.start()
+        else:
+            host.subnets = []
+            self.join(host)
+
+    def back_up(self) -> None:
+        """Keeps the oldest disk of each host since it was invited or upgraded."""
+        for host in self.live():
+            if not host.backup.exists():
+                host.net.attempt("cp", "-a", str(host.disk), str(host.backup))
+                host.backup_key = host.key
+
+    def change_key(self, host: Host, *command: str) -> None:
+        nodes = self.model.nodes.values()
+        # docs/upgrades.md: 0.3.0 forgets no host.
+        force = any(node.missed or (self.world.release and not node.live) for node in nodes)
+        host.onlink(*command, *self.signed, *(["--force"] if force else []))
+        self.rotated_at = time.monotonic()
+        for member in self.live():
+            member.key = self.model.rotations
+
+    def routes_to(self, gone: Host) -> list[str]:
+        return [host.name for host in self.judged() if set(gone.subnets) & set(host.routes())]
+
+    def await_removal(self, gone: Host) -> None:
+        if not within(REMOVAL_SECONDS, lambda: not self.routes_to(gone)):
+            self.fault(
+                "routes", f"{' '.join(self.routes_to(gone))} still route to {gone.name} after {REMOVAL_SECONDS} s"
+            )
+            within(90, lambda: not self.routes_to(gone))
+
+    def kill(self, host: Host) -> None:
+        host.power_off()
+        self.await_removal(host)
+
+    def retire(self, host: Host, command: Callable[[], object]) -> None:
+        """Runs a command that takes the host out. Its workloads end first, since nothing protects them afterwards."""
+        self.traffic.follow(self.flows())
+        command()
+        self.await_removal(host)
+        if not within(30, lambda: not host.agent):
+            raise Stop(f"the agent of {host.name} still runs")
+        host.exits.remove(0)
+        self.clean_up(host)
+
+    def clean_up(self, host: Host) -> None:
+        if changes := host.clean_up():
+            self.fault("cleanup", f"on {host.name} it {'; '.join(changes)}")
+
+    def flows(self, every: bool = False) -> list[Flow]:
+        """One for each pair of containers and family, and those to the LAN. `every` adds the ways back and the hosts."""
+        flows = []
+        for a, b in (permutations if every else combinations)(self.live(), 2):
+            way = (a.mtu, a.name + b.name, "".join(self.model.relays(a.name, b.name)))
+            for subnet in b.subnets[: len(a.subnets)]:
+                name = f"{a.name}>{b.name}{subnet.version}"
+                if a.box and b.box:
+                    flows.append(Flow(name, a.box, b.box, str(subnet[2]), *way))
+                if every and a.name < b.name:
+                    flows.append(Flow(f"host-{name}", a.net, b.net, str(subnet[1]), *way))
+        gateways = [name for name in self.model.live() if name in self.world.lan]
+        for a in self.live():
+            if gateways and a.box and a.name not in gateways:
+                relays = "".join(relay for gateway in gateways for relay in self.model.relays(a.name, gateway))
+                way = (a.mtu, a.name + self.world.lan, relays)
+                flows.append(Flow(f"{a.name}>lan", a.box, self.network.lan, self.network.lan_machine, *way))
+        return flows
+
+    def links(self) -> dict[str, list[str]]:
+        """For each direction, such as "ab", the link of each family."""
+        routes = {host: host.routes() for host in self.live()}
+        return {
+            a.name + b.name: [routes[a].get(subnet, "none") for subnet in b.subnets[: len(a.subnets)]]
+            for a, b in permutations(self.live(), 2)
+        }

@@ -1,0 +1,98 @@
+"""The mesh as the documentation describes it. Nothing here depends on the result of a run."""
+
+from dataclasses import dataclass
+from itertools import combinations
+from string import ascii_lowercase
+
+from .world import LEGACY, World
+
+
+@dataclass
+class Node:
+    name: str
+    site: str
+    release: str = ""  # empty for the version under test
+    ephemeral: bool = False
+    on: bool = True
+    member: bool = True
+    missed: bool = False  # dead, and not forgotten
+    scrapped: bool = False  # never returns
+    stopped: bool = False  # its agent
+    follows_public_ip: bool = True
+    address_changes: int = 0
+    public_changes: int = 0
+
+    @property
+    def number(self) -> int:
+        return ascii_lowercase.index(self.name) + 2
+
+    @property
+    def live(self) -> bool:
+        return self.on and self.member
+
+    @property
+    def legacy(self) -> bool:
+        """Whether its release lacks node keys, WireGuard and relays."""
+        return self.release in LEGACY
+
+
+class Model:
+    def __init__(self, world: World) -> None:
+        self.world = world
+        self.nodes: dict[str, Node] = {}
+        for name, site in world.hosts().items():
+            release = world.release if name in world.old else ""
+            self.nodes[name] = Node(name, site, release, follows_public_ip=name != "a" and not release)
+        self.cuts = {way for pair in world.cuts.split(",") if pair for way in (pair, pair[::-1])}
+        self.filter = world.net
+        self.rotations = 0
+
+    def add(self, site: str, ephemeral: bool) -> None:
+        name = ascii_lowercase[len(self.nodes)]
+        self.nodes[name] = Node(name, site, ephemeral=ephemeral)
+
+    def live(self) -> list[str]:
+        return [name for name, node in self.nodes.items() if node.live]
+
+    def mixed(self) -> bool:
+        return any(node.release and not node.scrapped for node in self.nodes.values())
+
+    def has_public_ip(self, name: str) -> bool:
+        return self.nodes[name].site in self.world.nat and name not in self.world.private
+
+    def in_lan(self, name: str) -> bool:
+        """Whether the node IP is in the offered LAN."""
+        return bool(self.world.onecard) and self.nodes[name].site == self.nodes[self.world.lan[0]].site
+
+    def adjacent(self, a: str, b: str) -> bool:
+        if a == b or {a + b, b + a} & self.cuts:
+            return False
+        return self.nodes[a].site == self.nodes[b].site or not {a, b} & set(self.world.private)
+
+    def neighbours(self, name: str) -> list[str]:
+        return [other for other in self.live() if self.adjacent(name, other)]
+
+    def inviters(self, name: str) -> list[str]:
+        nodes = [self.nodes[other] for other in self.neighbours(name) if other not in self.world.private]
+        return [node.name for node in nodes if not (node.release or node.stopped or node.ephemeral)]
+
+    def relays(self, a: str, b: str) -> list[str]:
+        """The hosts that may carry the traffic of this pair."""
+        if self.adjacent(a, b) or self.nodes[a].legacy or self.nodes[b].legacy:
+            return []
+        return [name for name in self.neighbours(a) if self.adjacent(name, b) and not self.nodes[name].legacy]
+
+    def has_carrier(self, name: str) -> bool:
+        node, dropped = self.nodes[name], self.filter.partition("@")[0]
+        if node.release == "0.1.0":
+            return dropped in ("open", "noesp")
+        return not node.legacy or dropped in ("open", "noipip") or (self.world.encrypt == "off" and not self.world.ipv6)
+
+    def whole(self) -> bool:
+        """Whether all live hosts must reach each other."""
+        live = self.live()
+        connected = all(self.adjacent(a, b) or self.relays(a, b) for a, b in combinations(live, 2))
+        return len(live) > 1 and connected and all(map(self.has_carrier, live))
+
+    def can_form(self) -> bool:
+        return self.whole() and all(any(by < name for by in self.inviters(name)) for name in self.live()[1:])

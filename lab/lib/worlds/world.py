@@ -1,0 +1,96 @@
+"""The dimensions of a world. All values are text, and an empty one means "no"."""
+
+import re
+from dataclasses import dataclass, field, fields
+from string import ascii_lowercase
+
+FILTERS = {
+    "open": "",
+    "noipip": "ip protocol 4",
+    "noesp": "ip protocol { 47, 50 }",
+    "tcpudp": "ip protocol != { 6, 17 }",
+}
+FILTER_FORM = f"({'|'.join(FILTERS)})(@[1-9])?"
+LEGACY = ("0.1.0", "0.2.0")
+
+
+def dimension(text: str, share: float, values: str = "1", default: str = "", form: str = "") -> str:
+    """A seed picks one of the values in that share of the worlds. By hand, all that matches `form` is valid too."""
+    return field(default=default, metadata={"text": text, "share": share, "values": values.split(), "form": form})
+
+
+@dataclass(frozen=True)
+class World:
+    """A seed picks in this order, and leaves out a value that does not fit the earlier ones."""
+
+    sites: str = dimension("the network of each host a, b, ...", 0.7, "1123 1223 1122", "1234", "[1-9]{2,6}")
+    release: str = dimension("an earlier release on the hosts in `old`", 0.3, "0.1.0 0.2.0 0.3.0")
+    old: str = dimension("the hosts with that release", 0.5, "c d", "b", "[b-f]+")
+    nat: str = dimension("the networks behind 1:1 NAT", 0.5, "1 2 12 23", form="[1-9]+")
+    private: str = dimension("hosts there that share the address of a NAT gateway", 0.9, "b c d", form="[b-f]+")
+    mtu: str = dimension(
+        "of the networks 1, 2, ...", 0.45, "9000,9000 1500,1450,9000 1460,9001,1400", form=r"\d{4}(,\d{4})*"
+    )
+    transit: str = dimension("the MTU between the networks", 0.2, "1500 1420", form=r"\d{4}")
+    icmp: str = dimension("whether the router sends ICMP errors", 0.25, "0", "1")
+    loss: str = dimension("the percentage of packets that the router loses", 0.15, "1 3 5", form=r"\d\d?")
+    encrypt: str = dimension("the setting", 0.6, "prefer require require", "off")
+    ipv6: str = dimension("hosts have IPv6 subnets too", 0.6)
+    net: str = dimension(
+        "what the router drops, or only @NETWORK", 0.55, "noipip noesp tcpudp tcpudp@2", "open", FILTER_FORM
+    )
+    cuts: str = dimension("pairs without a path from the start", 0.25, "bc bd cd bd,cd", form="[a-f]{2}(,[a-f]{2})*")
+    cutby: str = dimension("how the router cuts a path", 0.5, "reject", "drop")
+    lan: str = dimension("the hosts that offer a LAN", 0.4, "c bd bd", form="[a-f]+")
+    onecard: str = dimension("the LAN is the network of the gateway's only card", 0.5)
+    direct: str = dimension("direct: auto", 0.5)
+    firewall: str = dimension("the rules on each host; see firewalls.py", 0.75, "iptables nft firewalld stateful")
+    strict: str = dimension("rp_filter 1", 0.4)
+    grants: str = dimension("the mesh has an authority", 0.2)
+    subnets: str = dimension("who chooses the subnets", 0.35, "auto", "fixed")
+    flags: str = dimension(
+        "more settings for all hosts",
+        0.45,
+        "wireguard=always wireguard=always udp=always links=per-peer links=per-peer,mode=gre",
+        form="[a-z-]+=[^,]+(,[a-z-]+=[^,]+)*",
+    )
+
+    def hosts(self) -> dict[str, str]:
+        """The site of each host."""
+        return dict(zip(ascii_lowercase, self.sites, strict=False))
+
+    def settings(self) -> dict[str, str]:
+        return dict(flag.split("=", 1) for flag in self.flags.split(",") if flag)
+
+    def site_mtu(self, site: str) -> int:
+        return int(dict(enumerate(self.mtu.split(","), 1)).get(int(site)) or 1500)
+
+    def words(self) -> list[str]:
+        return [
+            f"{one.name}={getattr(self, one.name)}" for one in fields(self) if getattr(self, one.name) != one.default
+        ]
+
+    def objection(self) -> str | None:
+        """Why the documentation promises nothing for this world."""
+        for one in fields(self):
+            value = getattr(self, one.name)
+            known = value in (one.default, *one.metadata["values"])
+            if not known and not (value and re.fullmatch(one.metadata["form"], value)):
+                return f"{one.name} cannot be '{value}'"
+        sites = self.hosts()
+        if set(self.old + self.private + self.lan + self.cuts) - {",", *sites}:
+            return "a dimension names a host that `sites` lacks"
+        rules = {
+            "old needs release": self.old != "b" and not self.release,
+            "a private host needs nat": any(sites[name] not in self.nat for name in self.private),
+            "accept-lans excludes direct": self.lan and self.direct,
+            "onecard needs gateways in one network without NAT": self.onecard
+            and (len({sites[name] for name in self.lan}) != 1 or sites[self.lan[0]] in self.nat),
+            "0.1.0 cannot encrypt": self.release == "0.1.0" and self.encrypt == "require",
+            "this release is set up with fixed subnets": self.release in LEGACY and self.subnets == "auto",
+            "this release lacks a feature": self.release in LEGACY
+            and (self.nat or self.lan or self.grants or self.firewall in ("iptables", "nft") or self.flags),
+            "this release has a known fault there": self.release
+            and (self.private or (self.direct and self.firewall) or (self.ipv6 and self.firewall == "firewalld")),
+        }
+        return next((text for text, broken in rules.items() if broken), None)
