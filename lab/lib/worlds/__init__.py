@@ -7,6 +7,7 @@ choice     from a seed or words to a plan
 system     namespaces, commands and waits
 network    the underlay and its taps
 firewalls  the hosts' own rules
+saved      a firewall that is saved and loaded again
 host       one host with its agent and its container
 traffic    pings and TCP connections
 mesh       all of these together

@@ -6,13 +6,13 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
 from dataclasses import dataclass, field
-from functools import cache
 
+from . import saved
 from .events import VERDICT_SECONDS, Event
 from .host import Host
 from .mesh import Mesh
 from .network import FIRST_FRAGMENTS, UNENCRYPTED, Packet, Tap
-from .system import Namespace, read, within
+from .system import read, within
 from .traffic import MARK, Flow, full_size_failures, tcp_failures
 
 SETTLE_SECONDS = 60
@@ -176,40 +176,15 @@ def conntrack(mesh: Mesh, step: Step) -> Iterator[str]:
             yield f"{INNER_FLOWS} inner flows add more than {INNER_FLOWS // 3} entries"
 
 
-def ruleset(net: Namespace, extensions: bool = True) -> str:
-    text = net.run("nft", "list", "ruleset", env={} if extensions else {"XTABLES_LIBDIR": "/nonexistent"})
-    return re.sub(r"packets \d+ bytes \d+", "packets 0 bytes 0", re.sub(r" expires \w+", "", text))
-
-
-def statements(listing: str) -> set[str]:
-    """The lines of a ruleset. The elements of a set come in any order."""
-    listing = re.sub(r"\{ ([^{}]*) \}", lambda found: str(sorted(re.split(r",\s+", found[1]))), listing)
-    return {line.strip() for line in listing.splitlines() if not line.strip().startswith("#")}
-
-
-@cache
-def reload_fault(scratch: Namespace, saved: str, meant: str) -> str:
-    """Loads a saved ruleset where no link of the mesh exists, as at a boot."""
-    done = scratch.attempt("nft", "-f", "-", text="flush ruleset\n" + saved)
-    if done.returncode:
-        return "does not load: " + " ".join(done.stderr.partition("Error:")[2].partition("^")[0].split())
-    before, after = statements(meant), statements(ruleset(scratch))
-    return "" if before == after else f"loads {sorted(after - before)} in place of {sorted(before - after)}"
-
-
-@check(5)
+@check()
 def firewall(mesh: Mesh, step: Step) -> Iterator[str]:
     """`nft list ruleset` loads again as the same rules, also on a host without the extensions of iptables"""
-    for host in mesh.judged():
-        meant = ruleset(host.net)
-        if fault := reload_fault(mesh.scratch, meant, meant):
-            yield f"the saved ruleset of {host.name} {fault}"
-        if mesh.world.firewall == "iptables":
-            listing = host.net.attempt("iptables-nft", "-S")
-            if listing.returncode or "-P FORWARD DROP" not in listing.stdout:
-                yield f"iptables on {host.name} cannot read its table"
-        elif fault := reload_fault(mesh.scratch, ruleset(host.net, extensions=False), meant):
-            yield f"without iptables, the saved ruleset of {host.name} {fault}"
+    hosts = mesh.judged()
+    for number, host in enumerate(hosts):
+        # nft needs seconds for a host, so those that the event does not name take turns.
+        due = host.name == step.event.a or number == mesh.step % len(hosts)
+        if due and (fault := saved.fault(host.net, mesh.scratch, mesh.world.firewall == "iptables")):
+            yield f"on {host.name}, {fault}"
 
 
 @check()

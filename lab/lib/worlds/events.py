@@ -320,22 +320,32 @@ class Restart(Event):
 class Kill(Event):
     """its agent is killed, and starts 5 s later"""
 
-    harmless, seconds = True, 5
+    harmless = True
 
     def run(self, mesh: Mesh) -> None:
         mesh.hosts[self.a].stop(signal.SIGKILL)
-        time.sleep(self.seconds)
+        time.sleep(5)
         mesh.hosts[self.a].start()
 
 
-class LongStop(Kill):
-    """the agent of a LAN's first gateway is down for longer than `hold`"""
+class LongStop(Event):
+    """the agent of a LAN's gateway is down for longer than `hold`, while a standby waits"""
 
-    # A shorter `hold` is no way to save time: once it is set, it also ends the routes to such a host.
-    weight, seconds = 2, HOLD_SECONDS + 10
+    form, weight, harmless = "", 2, True
 
     def needs(self, model: Model) -> object:
-        return len(model.world.lan) > 1 and self.a == min(model.world.lan) and not model.mixed()
+        running = {name for name in model.live() if not model.nodes[name].stopped}
+        return len(model.world.lan) > 1 and set(model.world.lan) < running and not model.mixed()
+
+    def run(self, mesh: Mesh) -> None:
+        user = next(host for host in mesh.judged() if host.name not in mesh.world.lan)
+        named = re.search(r"(?m)^lan .*gateway (\w)\b", user.ask("/v1/status")[1])
+        if not named:
+            raise Stop(f"the status of {user.name} names no gateway")
+        mesh.hosts[named[1]].stop(signal.SIGKILL)
+        # A shorter `hold` cannot save time: once it is set, it also ends the routes to such a host.
+        time.sleep(HOLD_SECONDS + 10)
+        mesh.hosts[named[1]].start()
 
 
 class Down(Event):
@@ -389,6 +399,7 @@ class Upgrade(Restart):
     def run(self, mesh: Mesh) -> None:
         host = mesh.hosts[self.a]
         host.configure({"accept-keys": "true", "wireguard": "auto", "relay": "auto"} | mesh.world.settings())
+        host.configure({"overlay-cidr": mesh.overlay})  # 0.1.0 knows no IPv6.
         shutil.rmtree(host.backup)
         super().run(mesh)
 

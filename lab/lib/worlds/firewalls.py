@@ -13,7 +13,7 @@ def from_mesh(rule: str) -> str:
 def openings(states: str) -> str:
     return f"""
         ct state established,related accept
-        ct state invalid drop
+        ct state invalid counter drop
         iifname "lo" accept
         meta l4proto {{ icmp, ipv6-icmp }} accept
         iifname "eth0" tcp dport 5114 ct state {states} accept
@@ -43,20 +43,20 @@ RULES = {
             chain filter_PREROUTING {{
                 type filter hook prerouting priority 10;
                 icmpv6 type {{ nd-router-advert, nd-neighbor-solicit }} accept
-                meta nfproto ipv6 fib saddr . mark . iif oif missing drop
+                meta nfproto ipv6 fib saddr . mark . iif oif missing counter drop
             }}
             chain filter_INPUT {{
                 type filter hook input priority 10;
                 {openings("new,untracked")}
-                reject with icmpx admin-prohibited
+                counter reject with icmpx admin-prohibited
             }}
             chain filter_FORWARD {{
                 type filter hook forward priority 10;
                 ct state established,related accept
                 ct status dnat accept
-                ct state invalid drop
+                ct state invalid counter drop
                 {from_mesh("accept")}
-                reject with icmpx admin-prohibited
+                counter reject with icmpx admin-prohibited
             }}
         }}""",
 }

@@ -60,6 +60,7 @@ class Host:
     def power_on(self) -> None:
         self.net, self.wiped = Namespace(), False
         self.net.sysctl({f"ipv4/conf/{link}/rp_filter": self.world.strict or 0 for link in ("all", "default")})
+        self.net.sysctl({f"bridge/bridge-nf-call-{ip}tables": self.world.brnetfilter or 0 for ip in ("ip", "ip6")})
         self.network.plug(self.name, self.net)
         firewalls.load(self.world.firewall, self.net)
         self.disk.mkdir(exist_ok=True)
@@ -221,4 +222,5 @@ class Host:
         parts = [self.ask(f"/v1/{page}")[1] for page in ("status", "paths", "history")]
         parts += [read(self.config), self.net.ip("addr show up", "route show table all", "rule", "xfrm policy")]
         parts.append(self.net.attempt("nft", "list", "ruleset").stdout)
+        parts.append(self.net.attempt("nstat", "--ignore", "--noupdate").stdout)
         return "\n".join([f"==== {self.name}", *parts])

@@ -38,6 +38,14 @@ def within(seconds: float, condition: Callable[[], object], interval: float = 0.
     return True
 
 
+def hide_programs(directory: Path, *names: str) -> None:
+    """Makes these commands fail at once for all later child processes."""
+    directory.mkdir()
+    for name in names:
+        (directory / name).symlink_to("/bin/false")
+    os.environ["PATH"] = f"{directory}:/usr/sbin:/usr/bin:{os.environ['PATH']}"
+
+
 def call_libc(name: str, *arguments: int) -> None:
     if getattr(LIBC, name)(*arguments):
         raise Stop(f"{name}: {os.strerror(ctypes.get_errno())}")

@@ -11,7 +11,7 @@ from .checks import CHECKS, Check, Step
 from .choice import Plan
 from .events import Event, Setup, Wait
 from .mesh import Mesh
-from .system import Stop, say, within
+from .system import Stop, hide_programs, say, within
 
 # docs/security.md: for this long after a rotation, a new host needs a direct path to be believed.
 DISTRUST_SECONDS = 60
@@ -21,6 +21,8 @@ class Trial:
     def __init__(self, plan: Plan) -> None:
         self.plan = plan
         self.mesh = Mesh(plan.world, Path(tempfile.mkdtemp()), Path(os.environ["LAB_OUT"]))
+        # init and join ask these if this machine has them. That is slow, and they are no part of the world.
+        hide_programs(self.mesh.work / "bin", "ufw", "firewall-cmd", "docker", "nmcli")
         self.failing: set[str] = set()  # checks that found something after the previous event
         self.reported: set[tuple[str, str]] = set()
 

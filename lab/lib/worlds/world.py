@@ -46,6 +46,7 @@ class World:
     direct: str = dimension("direct: auto", 0.5)
     firewall: str = dimension("the rules on each host; see firewalls.py", 0.75, "iptables nft firewalld stateful")
     strict: str = dimension("rp_filter 1", 0.4)
+    brnetfilter: str = dimension("bridged packets pass the firewall, as with Docker and Kubernetes", 0.4)
     grants: str = dimension("the mesh has an authority", 0.2)
     subnets: str = dimension("who chooses the subnets", 0.35, "auto", "fixed")
     flags: str = dimension(
