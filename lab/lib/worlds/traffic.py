@@ -16,6 +16,7 @@ MARK = b"overlay-payload."
 PORTS = range(10000, 20000)
 NEXT_PORT = itertools.cycle(PORTS)
 PINGS_PER_SECOND = 5
+BULK_BYTES = 20000
 
 
 @dataclass(frozen=True)
@@ -75,12 +76,13 @@ def collect(pingers: list[Pinger]) -> None:
 
 
 class Stream:
-    """A TCP connection whose ends take turns in sending a message."""
+    """A TCP connection. Neither end waits for the other, since a silent end would provoke no reset."""
 
-    def __init__(self, flow: Flow, message: bytes = MARK) -> None:
-        self.flow, self.message = flow, message
-        self.turns, self.sent, self.received = 0, 0, b""
-        self.moved = 0.0  # when the last turn ended
+    def __init__(self, flow: Flow, size: int = 0) -> None:
+        self.flow = flow
+        self.unsent = [(MARK * size)[:size]] * 2
+        self.received = [0, 0]
+        self.heard = [0.0, 0.0]
         self.error = ""
         port = next(NEXT_PORT)
         self.listener = flow.target.open(flow.family, socket.SOCK_STREAM)
@@ -89,22 +91,27 @@ class Stream:
         self.ends = [flow.source.open(flow.family, socket.SOCK_STREAM)]
         self.ends[0].connect_ex((flow.address, port))
 
-    def advance(self, now: float) -> None:
+    @property
+    def moved(self) -> float:
+        """Both ends have received data since then."""
+        return min(self.heard)
+
+    def advance(self, now: float, more: bytes = b"") -> None:
         try:
             if len(self.ends) == 1:
                 self.ends.append(self.listener.accept()[0])
                 self.ends[1].setblocking(False)
-            with suppress(BlockingIOError):
-                # With nothing left to send, this still reports a reset.
-                self.sent += self.ends[0].send(self.message[self.sent :])
-            self.received += self.ends[1].recv(65536)
+            for side, end in enumerate(self.ends):
+                with suppress(BlockingIOError):
+                    if data := self.unsent[side] + more:
+                        self.unsent[side] = data[end.send(data) :]
+                with suppress(BlockingIOError):
+                    self.received[side] += len(self.ends[1 - side].recv(65536))
+                    self.heard[side] = now
         except BlockingIOError:
             return
         except OSError as error:
             self.error = self.error or str(error)
-        if self.received == self.message:
-            self.turns, self.sent, self.received, self.moved = self.turns + 1, 0, b"", now
-            self.ends.reverse()
 
     def close(self) -> None:
         """Leaves nothing that the kernel would send again later."""
@@ -138,11 +145,11 @@ def tcp_failures(flows: list[Flow]) -> list[Flow]:
         now = time.monotonic()
         for stream in waiting:
             stream.advance(now)
-        waiting[:] = [stream for stream in waiting if stream.turns < 2]
+        waiting[:] = [stream for stream in waiting if min(stream.received) < BULK_BYTES]
         return not waiting
 
     with ExitStack() as stack:
-        waiting = [stack.enter_context(closing(Stream(flow, MARK * 1250))) for flow in flows]
+        waiting = [stack.enter_context(closing(Stream(flow, BULK_BYTES))) for flow in flows]
         within(8, all_done, 0.1)
     return [stream.flow for stream in waiting]
 
@@ -165,7 +172,7 @@ class Traffic:
                     pinger.send(now)
                 if tick % PINGS_PER_SECOND == 0:
                     for stream in self.streams.values():
-                        stream.advance(now)
+                        stream.advance(now, MARK)
             time.sleep(1 / PINGS_PER_SECOND)
 
     def follow(self, flows: list[Flow]) -> None:
@@ -182,9 +189,9 @@ class Traffic:
             for flow in self.pingers:
                 if flow not in self.streams:
                     self.streams[flow] = Stream(flow)
-                if not self.streams[flow].turns:
-                    self.streams[flow].advance(time.monotonic())
-            return all(stream.turns for stream in self.streams.values())
+                if not self.streams[flow].moved:
+                    self.streams[flow].advance(time.monotonic(), MARK)
+            return all(stream.moved for stream in self.streams.values())
 
     def disconnect(self, flows: Iterable[Flow]) -> None:
         with self.lock:
