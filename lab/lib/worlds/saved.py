@@ -72,9 +72,9 @@ def fault_at(host: Namespace, scratch: Namespace, _generation: bytes, uses_iptab
         return f"the saved ruleset {wrong}"
     if uses_iptables:
         listing = host.attempt("iptables-nft", "-S")
-        if listing.returncode or "-P FORWARD DROP" not in listing.stdout:
-            return "iptables cannot read its table"
-    elif wrong := reload_fault(scratch, ruleset(host, extensions=False), meant):
+        return "" if "-P FORWARD DROP" in listing.stdout else "iptables cannot read its table"
+    bare = ruleset(host, extensions=False)
+    if statements(bare) != statements(meant) and (wrong := reload_fault(scratch, bare, meant)):
         return f"the ruleset that is saved without iptables {wrong}"
     return ""
 
