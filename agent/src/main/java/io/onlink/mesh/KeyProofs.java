@@ -122,7 +122,7 @@ public final class KeyProofs {
 
     /** When the last key was deleted, if the peer has given no proof since. */
     synchronized OptionalLong unprovenSince(Advertisement peer) {
-        if (bootsHeard.remove(peer.gossipIp(), peer.boot())) {
+        if (bootsHeard.remove(peer.nodeIp(), peer.boot())) {
             proven.add(peer.nodeIp());
         }
         return proven.contains(peer.nodeIp()) ? OptionalLong.empty() : deletedAt;
@@ -144,9 +144,7 @@ public final class KeyProofs {
         }
         Set<Ipv4> addresses = peers.stream().map(Advertisement::nodeIp).collect(Collectors.toSet());
         proven.retainAll(addresses);
-        bootsHeard
-                .keySet()
-                .retainAll(peers.stream().map(Advertisement::gossipIp).collect(Collectors.toSet()));
+        bootsHeard.keySet().retainAll(addresses);
         long unproven =
                 peers.stream().filter(peer -> unprovenSince(peer).isPresent()).count();
         if (!applied || unproven > 0) {
