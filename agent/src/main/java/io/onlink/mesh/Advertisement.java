@@ -257,9 +257,10 @@ public record Advertisement(
         return subnets.isEmpty() && reservations.wanted().isEmpty();
     }
 
-    /** Whether this is a later advertisement of the same run, or one of a later run. */
+    /** Whether this is the same or a later advertisement of the same run, or one of a later run. The same one can differ: an earlier release stores
+     * it without the parts that it does not know. */
     boolean follows(Advertisement other) {
-        return boot == other.boot ? revision() > other.revision() : supersedes(other);
+        return boot == other.boot ? revision() >= other.revision() : supersedes(other);
     }
 
     private long revision() {

@@ -86,6 +86,19 @@ class NodeKeyCheckTest {
         assertThat(hear(b, earlier)).containsExactly(b, earlier);
     }
 
+    /** That release has dropped the features that it does not know. A relayed peer could not confirm them. */
+    @Test
+    void peerStoredByAnEarlierReleaseNeedsNoConfirmation() {
+        members.restore(List.of(b), Duration.ofHours(1), now);
+        Advertisement complete = KeyedClaim.of(B, keyOfB)
+                .run(50, 5)
+                .features(Set.of(Feature.FORGETS))
+                .signed();
+
+        assertThat(hear(complete)).containsExactly(complete);
+        assertThat(asked).isEmpty();
+    }
+
     @Test
     void formerNameOfAHostDoesNotReturn() {
         hear(b);
