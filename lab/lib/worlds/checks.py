@@ -18,6 +18,7 @@ from .traffic import MARK, Flow, full_size_failures, tcp_failures
 SETTLE_SECONDS = 60
 LONGEST_TCP_PAUSE = 125
 INNER_FLOWS = 60
+MOVE_SECONDS = 2
 
 
 @dataclass
@@ -28,6 +29,7 @@ class Step:
     began: float
     spared: list[Flow]  # These may lose nothing.
     busy: list[Flow]  # Their long connections must not stall.
+    links: dict[str, list[str]]  # before the event
     acted: float = 0  # when all agents were up again
     unnoticed: set[str] = field(default_factory=set)
 
@@ -199,13 +201,21 @@ def connections(mesh: Mesh, step: Step) -> Iterator[str]:
     mesh.traffic.disconnect(stream.flow for stream in broken)
 
 
+def is_filtered_move(mesh: Mesh, step: Step, flow: Flow, lost: list[float]) -> bool:
+    """docs/tunnels.md: firewalld drops IPv6 while only one end of a pair has changed its carrier."""
+    if mesh.world.firewall != "firewalld" or flow.family != socket.AF_INET6:
+        return False
+    return step.links[flow.ends][-1] != mesh.links()[flow.ends][-1] and max(lost) - min(lost) < MOVE_SECONDS
+
+
 @check()
 def loss(mesh: Mesh, step: Step) -> Iterator[str]:
     """without random loss, pairs that the event does not concern lose no ping"""
     now = time.monotonic()
     within(SETTLE_SECONDS, lambda: not mesh.traffic.silent(now), 0.1)
     for flow in step.spared:
-        if not mesh.world.loss and flow in mesh.traffic.pingers and (lost := mesh.traffic.lost(flow, step.began)):
+        lost = mesh.traffic.lost(flow, step.began) if flow in mesh.traffic.pingers else []
+        if lost and not mesh.world.loss and not is_filtered_move(mesh, step, flow, lost):
             yield f"{flow.name} lost {len(lost)} from +{min(lost) - step.began:.1f} to +{max(lost) - step.began:.1f} s"
 
 

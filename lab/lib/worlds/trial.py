@@ -61,7 +61,8 @@ class Trial:
         faults, began, flows = len(mesh.faults), time.monotonic(), mesh.flows()
         spared = [flow for flow in flows if not event.disturbs(flow)]
         # After an earlier outage, TCP may still be waiting to send again. Such a connection is judged later.
-        step = Step(event, began, spared, [flow for flow in spared if traffic.streams[flow].moved > began - 3])
+        busy = [flow for flow in spared if traffic.streams[flow].moved > began - 3]
+        step = Step(event, began, spared, busy, mesh.links())
         # docs/lans.md: open connections end at each change of the gateway.
         traffic.disconnect(flow for flow in flows if flow.to_lan and flow not in spared)
 
@@ -90,7 +91,7 @@ class Trial:
     def finish(self) -> None:
         mesh, now = self.mesh, time.monotonic()
         say("cleanup")
-        step = Step(Wait("0"), now, [], mesh.flows())
+        step = Step(Wait("0"), now, [], mesh.flows(), mesh.links())
         self.apply_only(step, checks.connections)
         mesh.traffic.follow([])
         for host in mesh.live():
