@@ -89,13 +89,13 @@ class Setup(Event, listed=False):
             inviter = mesh.hosts[mesh.model.inviters(name)[0]]
             inviter.attach()
             for mate in mesh.live():
-                if mate is not inviter and mate.node.site == node.site and node.site in mesh.world.nat:
+                if mate is not inviter and mate.node.site == node.site and mesh.model.needs_fresh_invitation(name):
                     self.await_known(mesh, mate.name, inviter.name)
             mesh.join(mesh.add_host())
 
     @staticmethod
     def await_known(mesh: Mesh, name: str, inviter: str) -> None:
-        """An invitation names only the private networks that the inviter knows."""
+        """An invitation names only the private networks and gateways that the inviter knows."""
         mesh.hosts[name].attach()
         within(60, lambda: inviter in mesh.routes_to(mesh.hosts[name]))
 

@@ -79,8 +79,8 @@ class Mesh:
         if self.world.grants:
             addresses = {"node-ip": self.network.address(host.name), "public-ip": self.network.public(host.name)}
             words += self.signed + flags({"node-name": host.name, "lan": host.own_settings()["lan"], **addresses})
-        # Hosts that join together share one, which saves starts of Java. It must know their private network, though.
-        key = (self.step, inviter.name, host.node.site in self.world.nat and host.name, *words)
+        # Hosts that join together share one, which saves starts of Java.
+        key = (self.step, inviter.name, self.model.needs_fresh_invitation(host.name) and host.name, *words)
         if key not in self.invitations:
             self.invitations[key] = inviter.onlink(*words)
         return self.invitations[key]

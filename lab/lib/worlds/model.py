@@ -64,6 +64,10 @@ class Model:
         """Whether the node IP is in the offered LAN."""
         return bool(self.world.onecard) and self.nodes[name].site == self.nodes[self.world.lan[0]].site
 
+    def needs_fresh_invitation(self, name: str) -> bool:
+        """It must name the host's private network, or the gateway of the LAN that the host is in."""
+        return self.nodes[name].site in self.world.nat or self.in_lan(name)
+
     def adjacent(self, a: str, b: str) -> bool:
         if a == b or {a + b, b + a} & self.cuts:
             return False
