@@ -51,6 +51,7 @@ def statements(listing: str) -> set[str]:
     """Leaves out the elements that packets add to sets, since they come and go."""
     listing = re.sub(r"elements = \{[^{}]* (expires|timeout) [^{}]*\}", "", listing)
     listing = re.sub(r"\{ ([^{}]*) \}", lambda found: canonical(found[1]), listing)
+    listing = listing.replace("related,established", "established,related")  # the order of iptables, and of nft
     return {line.strip() for line in listing.splitlines() if not line.strip().startswith("#")}
 
 
