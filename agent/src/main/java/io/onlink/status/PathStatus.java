@@ -38,9 +38,19 @@ public record PathStatus(
         return new PathStatus(peer, address, other, words, up, roundTripNanos, loss, mtu, carrier);
     }
 
-    /** This path, unless it is ok and the other one is not. */
+    /** The path with the more serious verdict; this one if they are alike. */
     public PathStatus worse(PathStatus other) {
-        return verdict == PathVerdict.OK && other.verdict != PathVerdict.OK ? other : this;
+        return other.severity() > severity() ? other : this;
+    }
+
+    private int severity() {
+        return switch (verdict) {
+            case OK -> 0;
+            case NOT_PROBED -> 1;
+            case BLACK_HOLE -> 2;
+            case LOSSY -> 3;
+            default -> 4;
+        };
     }
 
     /** Whether probes have shown that no packet passes. */

@@ -59,7 +59,7 @@ public record PeerStatus(
                 : routes.stream().map(Route::carrier).distinct().collect(Collectors.joining(","));
     }
 
-    /** The path of IPv4, unless it is ok and that of IPv6 is not. */
+    /** The path of IPv4, unless that of IPv6 is worse. */
     public Optional<PathStatus> worstPath() {
         return paths.stream().reduce(PathStatus::worse);
     }
