@@ -19,6 +19,7 @@ SETTLE_SECONDS = 60
 LONGEST_TCP_PAUSE = 125
 INNER_FLOWS = 60
 MOVE_SECONDS = 2
+PROBE_ECN = 1
 
 
 @dataclass
@@ -151,7 +152,9 @@ def fragments(mesh: Mesh, step: Step) -> Iterator[str]:
         judged = {host.name for host in mesh.judged()}
         full_size_failures([flow for flow in mesh.flows(every=True) if set(flow.ends[:2]) <= judged])
         # On a direct route, the pings themselves are visible. Their sender may fragment them.
-        yield from (str(packet) for packet in judged_packets(mesh, tap.take()) if packet.kind != "ICMP")
+        packets = [packet for packet in judged_packets(mesh, tap.take()) if packet.kind != "ICMP"]
+        # The search for the MTU has to send probes that are too large.
+        yield from (str(packet) for packet in packets if packet.data[1] & 3 != PROBE_ECN)
 
 
 def tracked(host: Host) -> set[str]:
