@@ -186,12 +186,12 @@ public final class PacketGuard implements Subsystem {
                     .advise("set guard to nftables"));
         }
         if (to.isThorough()) {
-            drops(droppedSources(), plan).forEach(to::problem);
+            drops(droppedSources(), plan, !config.lans().isEmpty()).forEach(to::problem);
         }
     }
 
     /** One problem for each sender of packets that were dropped in the last minute, and still would be. */
-    static Collection<Problem> drops(Set<DroppedSource> dropped, Plan plan) {
+    static Collection<Problem> drops(Set<DroppedSource> dropped, Plan plan, boolean gateway) {
         Map<Ipv4, Problem> problems = new TreeMap<>();
         for (DroppedSource source : dropped.stream().limit(MAX_SOURCES).toList()) {
             Optional<NodeName> sender = peer(plan, to -> to.endpoints().contains(source.outer()));
@@ -204,6 +204,16 @@ public final class PacketGuard implements Subsystem {
                 String claims = owner.map(name -> "; their inner source " + source.inner() + " belongs to " + name)
                         .orElse("");
                 problems.put(source.outer(), Code.GUARD_DROPS.note(drops + ", which is no peer's node IP" + claims));
+            } else if (gateway && source.inner().equals(source.outer())) {
+                // Each join from inside the LAN causes these, until the peer knows the new host.
+                problems.putIfAbsent(
+                        source.outer(),
+                        Code.GUARD_DROPS
+                                .note(
+                                        drops
+                                                + " that have its node IP as their source, such as its answers to a machine in this host's LAN")
+                                .about(sender.get())
+                                .advise("machines in the LAN must use the mesh address of " + sender.get()));
             } else if (!sender.equals(owner)) {
                 problems.put(
                         source.outer(),

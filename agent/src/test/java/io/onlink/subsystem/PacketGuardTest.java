@@ -136,9 +136,23 @@ class PacketGuardTest {
         assertThat(drops("172.16.165.244", "10.42.2.7")).isEmpty();
     }
 
+    @Test
+    void joinFromInsideALanIsOnlyANote() {
+        assertThat(drops("172.16.165.244", "172.16.165.244", true))
+                .map(Problem::isNote)
+                .containsExactly(true);
+        assertThat(drops("172.16.165.244", "172.16.165.244", false))
+                .map(Problem::isNote)
+                .containsExactly(false);
+    }
+
     private static Collection<Problem> drops(String outer, String inner) {
+        return drops(outer, inner, false);
+    }
+
+    private static Collection<Problem> drops(String outer, String inner, boolean gateway) {
         Plan plan = Hops.plan(PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.2.0/24")));
-        return PacketGuard.drops(Set.of(new DroppedSource(Ipv4.parse(outer), Ipv4.parse(inner))), plan);
+        return PacketGuard.drops(Set.of(new DroppedSource(Ipv4.parse(outer), Ipv4.parse(inner))), plan, gateway);
     }
 
     private static GuardBackend lacking(String errno) {
