@@ -155,7 +155,7 @@ class Mesh:
         """One for each pair of containers and family, and those to the LAN. `every` adds the ways back and the hosts."""
         flows = []
         for a, b in (permutations if every else combinations)(self.live(), 2):
-            way = (a.mtu, a.name + b.name, "".join(self.model.relays(a.name, b.name)))
+            way = (a.mtu, a.name + b.name, "".join(self.model.possible_relays(a.name, b.name)))
             for subnet in b.subnets[: len(a.subnets)]:
                 name = f"{a.name}>{b.name}{subnet.version}"
                 if a.box and b.box:
@@ -165,7 +165,7 @@ class Mesh:
         gateways = [name for name in self.model.live() if name in self.world.lan]
         for a in self.live():
             if gateways and a.box and a.name not in gateways:
-                relays = "".join(relay for gateway in gateways for relay in self.model.relays(a.name, gateway))
+                relays = "".join(relay for gateway in gateways for relay in self.model.possible_relays(a.name, gateway))
                 way = (a.mtu, a.name + self.world.lan, relays)
                 flows.append(Flow(f"{a.name}>lan", a.box, self.network.lan, self.network.lan_machine, *way))
         return flows

@@ -81,10 +81,17 @@ class Model:
         return [node.name for node in nodes if not (node.release or node.stopped or node.ephemeral)]
 
     def relays(self, a: str, b: str) -> list[str]:
-        """The hosts that may carry the traffic of this pair."""
+        """The hosts that must be able to carry the traffic of this pair."""
         if self.adjacent(a, b) or self.nodes[a].legacy or self.nodes[b].legacy:
             return []
         return [name for name in self.neighbours(a) if self.adjacent(name, b) and not self.nodes[name].legacy]
+
+    def possible_relays(self, a: str, b: str) -> list[str]:
+        """Those that may do so. WireGuard passes a NAT gateway, so a private host can have more neighbours."""
+        if self.adjacent(a, b) or not self.world.private:
+            return self.relays(a, b)
+        others = [name for name in self.live() if name not in (a, b)]
+        return [name for name in others if not {a + name, name + a, b + name, name + b} & self.cuts]
 
     def has_carrier(self, name: str) -> bool:
         node, dropped = self.nodes[name], self.filter.partition("@")[0]
