@@ -1,5 +1,6 @@
 """The running world, and what an operator does in it."""
 
+import re
 import shutil
 import time
 from collections.abc import Callable
@@ -9,7 +10,7 @@ from pathlib import Path
 from .host import Host, flags
 from .model import Model
 from .network import UNENCRYPTED, Network, Tap
-from .system import Namespace, Stop, say, within
+from .system import Namespace, Stop, read, say, within
 from .traffic import Flow, Traffic
 from .world import World
 
@@ -85,6 +86,13 @@ class Mesh:
             self.invitations[key] = inviter.onlink(*words)
         return self.invitations[key]
 
+    def hidden_network(self, host: Host) -> str:
+        """docs/nat.md: join needs the name of its private network if it cannot ask the members there."""
+        mates = [one for one in self.hosts.values() if one is not host and one.node.site == host.node.site]
+        reached = [self.model.adjacent(host.name, mate.name) for mate in mates if mate.node.live]
+        names = re.findall(r"(?m)^private-network: (\S+)", "".join(read(mate.config) for mate in mates))
+        return str(names[0]) if names and not (reached and all(reached)) else ""
+
     def join(self, host: Host) -> None:
         inviter = self.hosts[self.model.inviters(host.name)[0]]
         if host.node.legacy:
@@ -93,6 +101,8 @@ class Mesh:
             host.configure({"overlay-cidr": OVERLAY} if host.node.release == "0.1.0" else self.common_settings())
         else:
             settings = {} if host.config.exists() else host.own_settings() | self.world.settings()
+            if settings:
+                settings["private-network"] = self.hidden_network(host)
             host.onlink("join", *flags(settings), text=self.invitation(inviter, host))
         host.key = self.model.rotations
         shutil.rmtree(host.backup, ignore_errors=True)

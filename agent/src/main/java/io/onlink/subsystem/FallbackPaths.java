@@ -192,13 +192,18 @@ public final class FallbackPaths implements Subsystem {
         relayed = now;
     }
 
-    private static Problem problem(NodeName peer, Way way) {
+    private Problem problem(NodeName peer, Way way) {
         return Code.RELAYED
                 .note("no carrier passes between this host and " + peer + ", so their traffic goes via "
                         + way.relay().map(NodeName::text).orElse("a relay"))
                 .about(peer)
                 .advise("unless that is intended, check the routes and firewalls between this host and "
-                        + way.endpoint());
+                        + way.endpoint()
+                        + config.privateNetwork()
+                                .map(name ->
+                                        "; if " + peer + " is in the same private network, it needs 'private-network: "
+                                                + name + "' too")
+                                .orElse(""));
     }
 
     @Override
