@@ -81,7 +81,9 @@ def traffic(mesh: Mesh, step: Step) -> Iterator[str]:
     if (long_ago := time.monotonic() - VERDICT_SECONDS) > step.acted:
         for flow in mesh.traffic.silent(long_ago):
             if all(host.is_ok() for host in mesh.live() if host.name in flow.ends):
-                step.unnoticed.add(flow.name)
+                # The path may have returned a moment ago.
+                time.sleep(MOVE_SECONDS)
+                step.unnoticed.update(one.name for one in mesh.traffic.silent(long_ago) if one == flow)
     if failing := unsteady(mesh, step):
         yield from (flow.name for flow in failing)
         return
