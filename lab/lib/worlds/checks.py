@@ -93,6 +93,8 @@ def traffic(mesh: Mesh, step: Step) -> Iterator[str]:
     flows = mesh.flows(every=True)
     if failing := full_size_failures(flows):
         yield from (f"{flow.name} with {flow.mtu} bytes" for flow in failing)
+    elif failing := full_size_failures(flows, PROBE_ECN):
+        yield from (f"{flow.name} with {flow.mtu} bytes and the ECN codepoint of L4S" for flow in failing)
     else:
         one_way = [flow for flow in flows if flow.to_lan or flow.ends[0] < flow.ends[1]]
         yield from (f"{flow.name} with TCP" for flow in tcp_failures(one_way))

@@ -43,10 +43,12 @@ class Flow:
 
 
 class Pinger:
-    def __init__(self, flow: Flow, size: int = 100) -> None:
+    def __init__(self, flow: Flow, size: int = 100, ecn: int = 0) -> None:
         protocol, self.request, headers = (58, 128, 48) if flow.family == socket.AF_INET6 else (1, 8, 28)
         self.flow, self.payload = flow, (MARK * size)[: size - headers]
         self.socket = flow.source.open(flow.family, socket.SOCK_DGRAM, protocol)
+        option = (socket.IPPROTO_IPV6, socket.IPV6_TCLASS) if protocol == 58 else (socket.IPPROTO_IP, socket.IP_TOS)
+        self.socket.setsockopt(*option, ecn)
         self.number = 0
         self.unanswered: dict[int, float] = {}
         self.answered = 0.0  # when the newest ping with an answer was sent
@@ -121,7 +123,7 @@ class Stream:
         self.listener.close()
 
 
-def full_size_failures(flows: list[Flow]) -> list[Flow]:
+def full_size_failures(flows: list[Flow], ecn: int = 0) -> list[Flow]:
     """Each flow gets several tries, because both ends may first have to learn the path's MTU."""
 
     def all_answered() -> bool:
@@ -133,7 +135,7 @@ def full_size_failures(flows: list[Flow]) -> list[Flow]:
         return not waiting
 
     with ExitStack() as stack:
-        waiting = [stack.enter_context(closing(Pinger(flow, flow.mtu))) for flow in flows]
+        waiting = [stack.enter_context(closing(Pinger(flow, flow.mtu, ecn))) for flow in flows]
         within(4, all_answered, 0.15)
     return [pinger.flow for pinger in waiting]
 

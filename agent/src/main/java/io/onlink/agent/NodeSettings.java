@@ -64,7 +64,7 @@ public record NodeSettings(
         Site site,
         Optional<NodeKeyPair> nodeKey) {
     /**
-     * What this node tells about its links. IPv4 needs no MTU: its probes find a smaller one at the peer. Those of IPv6 do not,
+     * What this node tells about its links. IPv4 needs no MTU: its probes find a smaller one at the peer. Those of IPv6 may not,
      * because routers may fragment their outer packets.
      */
     public Attachment attachment(Dump dump) {

@@ -266,6 +266,9 @@ public record Startup(
                                         config.carriers(),
                                         !Family.IPV4.among(subnets).isEmpty()),
                                 config.ephemeral() ? Set.of(Feature.EPHEMERAL) : Set.<Feature>of(),
+                                config.probe() && config.pathMtu()
+                                        ? Set.of(Feature.AVOIDS_FRAGMENTS)
+                                        : Set.<Feature>of(),
                                 Set.of(Feature.REPORTS, Feature.FORGETS))
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet()),

@@ -42,7 +42,9 @@ public enum Feature {
     /** It forgets short-lived hosts, and carries out the order of {@code onlink forget}. */
     FORGETS(15),
     /** It accepts IPv6 trials from a separate address for each carrier. */
-    TRIAL_SOURCES(16);
+    TRIAL_SOURCES(16),
+    /** It lowers the MTU of its routes until its probes arrive unfragmented. */
+    AVOIDS_FRAGMENTS(17);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

@@ -73,10 +73,26 @@ public record Carriers(
         }
         Stream.concat(list.stream(), idle.stream())
                 .forEach(carrier -> carrier.guardRule(plan).ifPresent(rules::add));
+        if (!rules.isEmpty()) {
+            rules.add(wholeProbes(plan));
+        }
         if (required) {
             rules.add(new GuardRule.WithoutTunnel(Set.of()));
         }
         return rules;
+    }
+
+    private static GuardRule wholeProbes(Plan plan) {
+        Set<Ipv4> nodeIps = new HashSet<>();
+        boolean relayed = true;
+        for (Plan.Candidates to : plan.peers()) {
+            if (to.peer().features().contains(Feature.AVOIDS_FRAGMENTS)) {
+                nodeIps.add(to.peer().nodeIp());
+            } else if (to.ways().stream().anyMatch(Way::isRelayed)) {
+                relayed = false;
+            }
+        }
+        return new GuardRule.WholeProbes(nodeIps, relayed);
     }
 
     /** What this node advertises for them. */

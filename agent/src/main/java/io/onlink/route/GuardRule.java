@@ -32,4 +32,13 @@ public sealed interface GuardRule {
      * @param nodeIps the only peers whose IPv4 subnets may be the source of such packets; may be empty
      */
     record WithoutTunnel(Set<Ipv4> nodeIps) implements GuardRule {}
+
+    /**
+     * Whose large probes are dropped if they arrive in fragments; see {@link Hop#mayFragment}. Packets of L4S (RFC 9331) look the same, so
+     * the rule is only for peers that then lower their MTU.
+     *
+     * @param nodeIps those peers
+     * @param relayed whether all relayed peers are among them; a relay hides the sender's address
+     */
+    record WholeProbes(Set<Ipv4> nodeIps, boolean relayed) implements GuardRule {}
 }

@@ -19,7 +19,8 @@ class FeatureTest {
         "KEY_EXCHANGE, 6",
         "ENCRYPT, 7",
         "ENCRYPT_REQUIRED, 8",
-        "TRIAL_SOURCES, 16"
+        "TRIAL_SOURCES, 16",
+        "AVOIDS_FRAGMENTS, 17"
     })
     void bitsNeverChange(Feature feature, int bit) {
         assertThat(Feature.encode(Set.of(feature))).isEqualTo(1 << bit);

@@ -292,4 +292,20 @@ class WireGuardCarriersTest implements PathFacts {
                         "wg set ol-relay peer C remove",
                         "wg set ol-relay peer C endpoint 10.42.2.0:20000 allowed-ips 10.42.3.0/24");
     }
+
+    @Test
+    void fragmentsPassFromPeersThatKeepTheirMtu() throws Exception {
+        relay();
+        assertThat(pass().plan().guardRules()).contains(new GuardRule.WholeProbes(Set.of(), false));
+
+        peers = List.of(
+                B,
+                new Peer(
+                        C.name(),
+                        C.nodeIp(),
+                        C.subnets(),
+                        0,
+                        Set.of(Feature.WIREGUARD, Feature.RELAYED, Feature.AVOIDS_FRAGMENTS)));
+        assertThat(pass().plan().guardRules()).contains(new GuardRule.WholeProbes(Set.of(C.nodeIp()), true));
+    }
 }

@@ -72,6 +72,7 @@ final class NftCarrierLayout {
     private static final String CHECK_TAG = "check-tag";
     private static final String CHECK_DESTINATION = "check-destination";
 
+    private static final NftSet MEASURING = new NftSet("measuring", Kind.PLAIN);
     private static final NftSet LINKS = new NftSet("links", Kind.PLAIN, NftSet.Key.LINK);
     private static final NftSet LINK_CHAINS = new NftSet("link_chains", Kind.CHAINS, NftSet.Key.LINK);
     private static final NftExpression LINK_NAME = inputLink(LinkProperty.NAME);
@@ -127,8 +128,9 @@ final class NftCarrierLayout {
                 .map(GuardRule.Authenticated::link)
                 .toList();
         if (!peerLinks.isEmpty() || !shared.isEmpty() || !authenticated.isEmpty()) {
-            layout.dropFragmentedProbes(
-                    !authenticated.isEmpty(), shared.stream().anyMatch(rule -> rule.inner() == Family.IPV6));
+            boolean ipv6 = shared.stream().anyMatch(rule -> rule.inner() == Family.IPV6);
+            content.rulesOf(GuardRule.WholeProbes.class)
+                    .forEach(rule -> layout.dropFragmentedProbes(rule, !authenticated.isEmpty(), ipv6));
             layout.checkDestination(content.addresses().own());
             layout.checkTag();
             layout.checkSource(peerLinks, shared, authenticated);
@@ -147,11 +149,17 @@ final class NftCarrierLayout {
      * A large probe must not count if it arrives in fragments; see {@link Hop#mayFragment}. A packet that carries no more than the
      * smallest MTU of IPv6 passes, because that needs fragments on such a path.
      */
-    private void dropFragmentedProbes(boolean wireGuard, boolean ipv6) {
+    private void dropFragmentedProbes(GuardRule.WholeProbes rule, boolean wireGuard, boolean ipv6) {
         if (!wireGuard && !ipv6) {
             return;
         }
         addChain(CHECK_FRAGMENT);
+        sets.put(
+                MEASURING,
+                rule.nodeIps().stream()
+                        .sorted()
+                        .map(peer -> NftElement.of(peer.bytes(), ""))
+                        .toList());
         add(
                 INNER.name(),
                 family(Family.IPV4)
@@ -164,23 +172,29 @@ final class NftCarrierLayout {
                                 NftExpression.mask("03"),
                                 compareU8(Comparison.EQ, Hop.PROBE_ECN),
                                 jump(CHECK_FRAGMENT)));
-        for (int port : wireGuard ? List.of(Outer.WIREGUARD.port(), Device.RELAY_PORT) : List.<Integer>of()) {
-            add(
-                    CHECK_FRAGMENT,
-                    outer(new Outer(Outer.WIREGUARD.protocol(), port))
-                            .then(
-                                    NftExpression.loadTransport(UDP_LENGTH_AT, Short.BYTES),
-                                    aboveSmallestMtu(UDP_AND_WIREGUARD),
-                                    NftLayout.DROP));
+        if (wireGuard) {
+            dropLargeWireGuard(outer(Outer.WIREGUARD).in(NftLayout.SOURCE, MEASURING));
+        }
+        if (wireGuard && rule.relayed()) {
+            dropLargeWireGuard(outer(new Outer(Outer.WIREGUARD.protocol(), Device.RELAY_PORT)));
         }
         // These headers do not tell the whole length, but a first fragment is as long as the path allows.
         for (Outer outer : ipv6 ? List.of(Outer.SIT, Outer.GRE, Outer.ESP) : List.<Outer>of()) {
             add(
                     CHECK_FRAGMENT,
                     outer(outer)
-                            .in(NftLayout.SOURCE, NftLayout.PEERS)
+                            .in(NftLayout.SOURCE, MEASURING)
                             .then(load(LENGTH_AT, Short.BYTES), aboveSmallestMtu(GRE_IN_ESP), NftLayout.DROP));
         }
+    }
+
+    private void dropLargeWireGuard(NftMatch packets) {
+        add(
+                CHECK_FRAGMENT,
+                packets.then(
+                        NftExpression.loadTransport(UDP_LENGTH_AT, Short.BYTES),
+                        aboveSmallestMtu(UDP_AND_WIREGUARD),
+                        NftLayout.DROP));
     }
 
     private static NftExpression aboveSmallestMtu(int headers) {

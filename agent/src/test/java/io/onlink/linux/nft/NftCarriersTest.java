@@ -32,10 +32,12 @@ import org.junit.jupiter.api.Test;
 /** Writes the carriers' table to this kernel's nf_tables and reads it with nft(8). */
 @Tag("netns")
 class NftCarriersTest {
+    private static final GuardRule WHOLE_PROBES = new GuardRule.WholeProbes(Set.of(Ipv4.parse("10.99.0.2")), true);
     private static final Set<GuardRule> RULES = Set.of(
             new GuardRule.Shared(Outer.GRE, 24, Family.IPV6, "ol-gre6"),
             new GuardRule.Shared(Outer.FOU, 28, Family.IPV4, ""),
             new GuardRule.PeerLink("ol-g-b", Ipv4.parse("10.99.0.2")),
+            WHOLE_PROBES,
             new GuardRule.WithoutTunnel(Set.of()));
     private static final CarrierTable ALL = new CarrierTable(
             RULES,
@@ -93,7 +95,7 @@ class NftCarriersTest {
             rules.add(new GuardRule.PeerLink("ol-g-long~1", Ipv4.parse("10.99.0.2")));
             for (GuardRule rule : rules) {
                 for (GuardTable addresses : List.of(ALL.addresses(), GuardTable.EMPTY)) {
-                    guard.replaceCarriers(new CarrierTable(Set.of(rule), addresses));
+                    guard.replaceCarriers(new CarrierTable(Set.copyOf(List.of(rule, WHOLE_PROBES)), addresses));
                     String saved = Namespace.run("nft list ruleset");
                     Namespace.feed("nft -f -", "flush ruleset\n" + saved + "\n");
                     assertThat(Namespace.run("nft list ruleset"))
