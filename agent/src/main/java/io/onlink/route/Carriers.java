@@ -84,15 +84,17 @@ public record Carriers(
 
     private static GuardRule wholeProbes(Plan plan) {
         Set<Ipv4> nodeIps = new HashSet<>();
-        boolean relayed = true;
+        Set<String> mixedLinks = new HashSet<>();
         for (Plan.Candidates to : plan.peers()) {
             if (to.peer().features().contains(Feature.AVOIDS_FRAGMENTS)) {
                 nodeIps.add(to.peer().nodeIp());
-            } else if (to.ways().stream().anyMatch(Way::isRelayed)) {
-                relayed = false;
+            } else {
+                to.ways().stream()
+                        .filter(way -> way.wireGuard().isPresent())
+                        .forEach(way -> mixedLinks.add(way.via().link()));
             }
         }
-        return new GuardRule.WholeProbes(nodeIps, relayed);
+        return new GuardRule.WholeProbes(nodeIps, mixedLinks);
     }
 
     /** What this node advertises for them. */

@@ -38,7 +38,8 @@ public sealed interface GuardRule {
      * the rule is only for peers that then lower their MTU.
      *
      * @param nodeIps those peers
-     * @param relayed whether all relayed peers are among them; a relay hides the sender's address
+     * @param mixedLinks the WireGuard links that other peers use too. Only there is the source checked, because relays and NAT
+     *     gateways change it
      */
-    record WholeProbes(Set<Ipv4> nodeIps, boolean relayed) implements GuardRule {}
+    record WholeProbes(Set<Ipv4> nodeIps, Set<String> mixedLinks) implements GuardRule {}
 }

@@ -296,7 +296,8 @@ class WireGuardCarriersTest implements PathFacts {
     @Test
     void fragmentsPassFromPeersThatKeepTheirMtu() throws Exception {
         relay();
-        assertThat(pass().plan().guardRules()).contains(new GuardRule.WholeProbes(Set.of(), false));
+        assertThat(pass().plan().guardRules())
+                .contains(new GuardRule.WholeProbes(Set.of(), Set.of("ol-wg", "ol-relay")));
 
         peers = List.of(
                 B,
@@ -306,6 +307,6 @@ class WireGuardCarriersTest implements PathFacts {
                         C.subnets(),
                         0,
                         Set.of(Feature.WIREGUARD, Feature.RELAYED, Feature.AVOIDS_FRAGMENTS)));
-        assertThat(pass().plan().guardRules()).contains(new GuardRule.WholeProbes(Set.of(C.nodeIp()), true));
+        assertThat(pass().plan().guardRules()).contains(new GuardRule.WholeProbes(Set.of(C.nodeIp()), Set.of()));
     }
 }

@@ -173,10 +173,8 @@ final class NftCarrierLayout {
                                 compareU8(Comparison.EQ, Hop.PROBE_ECN),
                                 jump(CHECK_FRAGMENT)));
         if (wireGuard) {
-            dropLargeWireGuard(outer(Outer.WIREGUARD).in(NftLayout.SOURCE, MEASURING));
-        }
-        if (wireGuard && rule.relayed()) {
-            dropLargeWireGuard(outer(new Outer(Outer.WIREGUARD.protocol(), Device.RELAY_PORT)));
+            dropLargeWireGuard(Outer.WIREGUARD.port(), rule.mixedLinks().contains(Device.WIREGUARD_LINK));
+            dropLargeWireGuard(Device.RELAY_PORT, rule.mixedLinks().contains(Device.RELAY_LINK));
         }
         // These headers do not tell the whole length, but a first fragment is as long as the path allows.
         for (Outer outer : ipv6 ? List.of(Outer.SIT, Outer.GRE, Outer.ESP) : List.<Outer>of()) {
@@ -188,7 +186,9 @@ final class NftCarrierLayout {
         }
     }
 
-    private void dropLargeWireGuard(NftMatch packets) {
+    private void dropLargeWireGuard(int port, boolean mixed) {
+        NftMatch all = outer(new Outer(Outer.WIREGUARD.protocol(), port));
+        NftMatch packets = mixed ? all.in(NftLayout.SOURCE, MEASURING) : all;
         add(
                 CHECK_FRAGMENT,
                 packets.then(

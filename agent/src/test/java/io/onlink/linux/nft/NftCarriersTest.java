@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 /** Writes the carriers' table to this kernel's nf_tables and reads it with nft(8). */
 @Tag("netns")
 class NftCarriersTest {
-    private static final GuardRule WHOLE_PROBES = new GuardRule.WholeProbes(Set.of(Ipv4.parse("10.99.0.2")), true);
+    private static final GuardRule WHOLE_PROBES =
+            new GuardRule.WholeProbes(Set.of(Ipv4.parse("10.99.0.2")), Set.of("ol-wg"));
     private static final Set<GuardRule> RULES = Set.of(
             new GuardRule.Shared(Outer.GRE, 24, Family.IPV6, "ol-gre6"),
             new GuardRule.Shared(Outer.FOU, 28, Family.IPV4, ""),
