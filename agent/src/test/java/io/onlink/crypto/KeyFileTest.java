@@ -196,9 +196,9 @@ class KeyFileTest {
         KeyFile file = new KeyFile(mount.resolve("key"), null);
         file.read();
         Files.move(mount, aside);
-        Files.createFile(mount);
+        Files.createSymbolicLink(mount, mount);
         assertThat(file.changed()).isTrue();
-        assertThatThrownBy(file::read).isInstanceOf(BadKeyFile.class).hasMessageContaining("Not a directory");
+        assertThatThrownBy(file::read).isInstanceOf(BadKeyFile.class).hasMessageContaining("levels of symbolic links");
         assertThat(file.changed()).isFalse();
         Files.delete(mount);
         Files.move(aside, mount);
