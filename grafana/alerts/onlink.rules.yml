@@ -57,7 +57,7 @@ groups:
           severity: warning
         annotations:
           summary: 'An Onlink agent keeps restarting.'
-          description: '{{ $labels.instance }} started {{ $value | humanize }} times within 30 minutes. Traffic continues. First: journalctl -u onlink -n 50'
+          description: '{{ $labels.instance }} started {{ $value | printf "%.0f" }} times within 30 minutes. Traffic continues. First: journalctl -u onlink -n 50'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentRestarts.md
       - alert: OnlinkVersionSkew
         expr: count by (job) (count by (job, version) (onlink_build_info)) > 1
@@ -135,7 +135,7 @@ groups:
           severity: warning
         annotations:
           summary: 'Hosts keep disappearing and returning.'
-          description: '{{ $labels.instance }} saw {{ $value | humanize }} hosts return shortly after it had lost them, within 15 minutes. Traffic to them is interrupted each time. First: onlink history'
+          description: '{{ $labels.instance }} saw {{ $value | printf "%.0f" }} hosts return shortly after it had lost them, within 15 minutes. Traffic to them is interrupted each time. First: onlink history'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkMemberFlapping.md
       - alert: OnlinkRoutesMissing
         expr: instance:onlink_routes_missing > 0
@@ -162,7 +162,7 @@ groups:
           severity: warning
         annotations:
           summary: 'Another program keeps changing mesh routes.'
-          description: '{{ $labels.instance }} restored {{ $value | humanize }} routes or settings within 15 minutes. Packets are lost each time. First: onlink history'
+          description: '{{ $labels.instance }} restored {{ $value | printf "%.0f" }} routes or settings within 15 minutes. Packets are lost each time. First: onlink history'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkRouteDrift.md
       - alert: OnlinkReconcileErrors
         expr: sum by (job, instance) (rate(onlink_reconciles_total{result="error"}[5m])) / sum by (job, instance) (rate(onlink_reconciles_total[5m])) > 0.1
@@ -189,7 +189,7 @@ groups:
           severity: warning
         annotations:
           summary: 'The kernel drops notifications for an Onlink agent.'
-          description: '{{ $labels.instance }} lost notifications {{ $value | humanize }} times within 15 minutes. Routes stay correct, but each time costs CPU. First: timeout 10 ip monitor route link'
+          description: '{{ $labels.instance }} lost notifications {{ $value | printf "%.0f" }} times within 15 minutes. Routes stay correct, but each time costs CPU. First: timeout 10 ip monitor route link'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkNetlinkOverruns.md
       - alert: OnlinkConvergenceSlow
         # A single slow change does not fire, although it stays in the window for half an hour.
@@ -220,7 +220,7 @@ groups:
           severity: warning
         annotations:
           summary: 'A host has no network route to a peer.'
-          description: '{{ $labels.instance }} drops {{ $value | humanize }} packets per second because it cannot reach a peer''s node IP. First: ip route get NODE_IP'
+          description: '{{ $labels.instance }} drops {{ $value | printf "%.2f" }} packets per second because it cannot reach a peer''s node IP. First: ip route get NODE_IP'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkTunnelCarrierErrors.md
       - alert: OnlinkTunnelLoop
         expr: rate(onlink_tunnel_transmit_loops_total[2m]) > 0
@@ -229,7 +229,7 @@ groups:
           severity: critical
         annotations:
           summary: 'A host routes tunnel packets back into the tunnel.'
-          description: '{{ $labels.instance }} drops {{ $value | humanize }} packets per second because the route to a peer''s node IP leads into the tunnel. That peer is unreachable. First: ip route show dev tunl0'
+          description: '{{ $labels.instance }} drops {{ $value | printf "%.2f" }} packets per second because the route to a peer''s node IP leads into the tunnel. That peer is unreachable. First: ip route show dev tunl0'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkTunnelLoop.md
       - alert: OnlinkPathProtocol4Dropped
         expr: |-
@@ -331,7 +331,7 @@ groups:
           severity: warning
         annotations:
           summary: 'Strangers send packets to the gossip port.'
-          description: '{{ $labels.instance }} rejects {{ $value | humanize }} packets per second that no member can have sent. Traffic continues. First: tcpdump -nni any port 5114'
+          description: '{{ $labels.instance }} rejects {{ $value | printf "%.2f" }} packets per second that no member can have sent. Traffic continues. First: tcpdump -nni any port 5114'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkGossipRejected.md
       - alert: OnlinkKeyLeftBehind
         expr: sum by (job, address) (increase(onlink_gossip_unknown_key_total[5m])) > 0
@@ -385,7 +385,7 @@ groups:
           severity: warning
         annotations:
           summary: 'Strangers send tunnel packets to a host.'
-          description: 'The packet guard of {{ $labels.instance }} drops {{ $value | humanize }} packets per second ({{ $labels.reason }}). Traffic of the mesh continues. First: onlink paths'
+          description: 'The packet guard of {{ $labels.instance }} drops {{ $value | printf "%.2f" }} packets per second ({{ $labels.reason }}). Traffic of the mesh continues. First: onlink paths'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkGuardDrops.md
       - alert: OnlinkGuardDrift
         expr: increase(onlink_guard_repairs_total[15m]) > 2
@@ -394,5 +394,5 @@ groups:
           severity: warning
         annotations:
           summary: 'Another program keeps removing the packet guard.'
-          description: '{{ $labels.instance }} restored its packet guard {{ $value | humanize }} times within 15 minutes. In between it accepts tunnel packets from anyone. First: nft monitor'
+          description: '{{ $labels.instance }} restored its packet guard {{ $value | printf "%.0f" }} times within 15 minutes. In between it accepts tunnel packets from anyone. First: nft monitor'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkGuardDrift.md

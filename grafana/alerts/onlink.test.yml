@@ -825,7 +825,7 @@ tests:
           - exp_labels: { severity: 'warning', job: 'onlink', instance: 'a' }
             exp_annotations:
               summary: 'A host has no network route to a peer.'
-              description: 'a drops 1 packets per second because it cannot reach a peer''s node IP. First: ip route get NODE_IP'
+              description: 'a drops 1.00 packets per second because it cannot reach a peer''s node IP. First: ip route get NODE_IP'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkTunnelCarrierErrors.md
     promql_expr_test:
       - eval_time: 20m
@@ -860,7 +860,7 @@ tests:
           - exp_labels: { severity: 'critical', job: 'onlink', instance: 'a' }
             exp_annotations:
               summary: 'A host routes tunnel packets back into the tunnel.'
-              description: 'a drops 1 packets per second because the route to a peer''s node IP leads into the tunnel. That peer is unreachable. First: ip route show dev tunl0'
+              description: 'a drops 1.00 packets per second because the route to a peer''s node IP leads into the tunnel. That peer is unreachable. First: ip route show dev tunl0'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkTunnelLoop.md
     promql_expr_test:
       - eval_time: 10m
@@ -1200,7 +1200,7 @@ tests:
           - exp_labels: { severity: 'warning', job: 'onlink', instance: 'a' }
             exp_annotations:
               summary: 'Strangers send packets to the gossip port.'
-              description: 'a rejects 2 packets per second that no member can have sent. Traffic continues. First: tcpdump -nni any port 5114'
+              description: 'a rejects 2.00 packets per second that no member can have sent. Traffic continues. First: tcpdump -nni any port 5114'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkGossipRejected.md
     promql_expr_test:
       - eval_time: 20m
@@ -1363,7 +1363,7 @@ tests:
           - exp_labels: { severity: 'warning', job: 'onlink', instance: 'a', reason: 'stranger' }
             exp_annotations:
               summary: 'Strangers send tunnel packets to a host.'
-              description: 'The packet guard of a drops 2 packets per second (stranger). Traffic of the mesh continues. First: onlink paths'
+              description: 'The packet guard of a drops 2.00 packets per second (stranger). Traffic of the mesh continues. First: onlink paths'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkGuardDrops.md
     promql_expr_test:
       - eval_time: 20m
