@@ -51,26 +51,26 @@
     <atomix.version>3.1.12</atomix.version>
     <awaitility.version>4.3.0</awaitility.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <guava.version>33.4.8-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jffi.version>1.4.3</jffi.version>
-    <jnr-ffi.version>2.3.4</jnr-ffi.version>
+    <jffi.version>1.4.7</jffi.version>
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
-    <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <picocli.version>4.7.7</picocli.version>
     <pitest.version>1.22.1</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
-    <prometheus.version>1.7.0</prometheus.version>
-    <protobuf.version>4.36.1</protobuf.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <fabric8.version>7.3.1</fabric8.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
   </properties>
 

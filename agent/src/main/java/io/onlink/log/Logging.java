@@ -14,7 +14,6 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.Encoder;
-import ch.qos.logback.core.encoder.JsonEscapeUtil;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.time.LocalDateTime;
@@ -161,8 +160,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static final class JsonLines extends JsonEncoder {
         @Override
         protected void appendCustomFields(StringBuilder line, ILoggingEvent event) {
-            appendValueSeparator(line, true);
-            appenderMember(line, "message", JsonEscapeUtil.jsonEscapeString(event.getFormattedMessage()));
+            line.append(',');
+            appenderMember(line, "message", event.getFormattedMessage());
         }
     }
 
