@@ -3,7 +3,7 @@
 name: onlink-monitoring
 services:
   prometheus:
-    image: docker.io/prom/prometheus:v3.5.0
+    image: docker.io/prom/prometheus:v3.13.5
     command:
       - --config.file=/etc/prometheus/prometheus.yml
       - --storage.tsdb.path=/prometheus
@@ -18,7 +18,7 @@ services:
       - prometheus:/prometheus
     restart: always
   grafana:
-    image: docker.io/grafana/grafana:12.2.0
+    image: docker.io/grafana/grafana:13.4.0
     environment:
       GF_SERVER_HTTP_ADDR: 127.0.0.1
       # Every local user can look, and there is no account with a default password.
