@@ -18,6 +18,16 @@ die() {
   exit 1
 }
 
+# cannot_run REASON: ends, and names the way out that every machine has.
+cannot_run() {
+  die "$1
+Or run the same command in the development container:
+  docker run -it --init --privileged -v \"$REPO:/onlink\" -w /onlink debian:13"
+}
+
+# The lines up to here also work in the bash 3.2 of macOS.
+[[ $OSTYPE == linux* && ${BASH_VERSINFO[0]} -ge 5 ]] || cannot_run "this needs Linux and bash 5; use a machine that has them"
+
 # The time in seconds, with microseconds.
 now() { printf '%s' "$EPOCHREALTIME"; }
 
@@ -38,58 +48,10 @@ within() {
   done
 }
 
-# apt_candidate PACKAGE...: prints the first package that this release of Debian has.
-apt_candidate() {
-  local package
-  for package in "$@"; do
-    if [[ $(apt-cache policy "$package") == *Candidate:\ [0-9]* ]]; then
-      say "$package"
-      return
-    fi
-  done
-  die "no package found for: $*"
-}
-
-# need COMMAND PACKAGE [ALTERNATIVE...]: install_missing installs PACKAGE if COMMAND is missing.
-MISSING=()
-need() {
-  command -v "$1" >/dev/null || MISSING+=("${*:2}")
-}
-
-# need_file FILE PACKAGE: the same for a file.
-need_file() {
-  [[ -e $1 ]] || MISSING+=("$2")
-}
-
-LISTS_FRESH=0
-install_missing() {
-  ((${#MISSING[@]})) || return 0
-  command -v apt-get >/dev/null || die "missing: ${MISSING[*]}; install them (this script can only use apt-get)"
-  ((EUID == 0)) || die "packages are missing; run as root: apt-get install ${MISSING[*]%% *}"
-  local packages=() wanted alternatives
-  if ((!LISTS_FRESH)); then
-    say "Missing packages: ${MISSING[*]%% *}. Running apt-get update."
-    # Scenarios can run at the same time, and this command does not wait for apt's own lock.
-    flock /var/lib/apt/lists apt-get -qq update || die "apt-get update failed; no packages can be installed"
-    LISTS_FRESH=1
-  fi
-  for wanted in "${MISSING[@]}"; do
-    read -ra alternatives <<<"$wanted"
-    packages+=("$(apt_candidate "${alternatives[@]}")")
-  done
-  say "Installing: apt-get install ${packages[*]}"
-  local log
-  log=$(mktemp)
-  if ! DEBIAN_FRONTEND=noninteractive flock /var/lib/apt/lists apt-get -o DPkg::Lock::Timeout=600 install -qq -y \
-    --no-install-recommends "${packages[@]}" >"$log" 2>&1 </dev/null; then
-    tail -n 20 "$log" >&2
-    rm -f "$log"
-    die "apt-get install ${packages[*]} failed"
-  fi
-  rm -f "$log"
-  MISSING=()
-  hash -r
-}
+# shellcheck source=lab/lib/packages.sh
+source "$LAB/lib/packages.sh"
+# shellcheck source=lab/lib/debian.sh
+source "$LAB/lib/debian.sh"
 
 need_root() {
   [[ $(id -u) == 0 ]] || die "run this as root: it creates network namespaces and routes"
@@ -100,75 +62,29 @@ has_namespaces() {
   ((EUID == 0)) && unshare --net --mount true 2>/dev/null
 }
 
-install_maven() {
-  need javac openjdk-17-jdk-headless default-jdk-headless
-  need mvn maven
-  install_missing
-  local release
-  release=$(javac -version 2>&1 | sed -E 's/^javac ([0-9]+).*/\1/')
-  ((release >= 17)) || die "the javac on the PATH has version $release; 17 or newer is needed"
-}
-
-install_for_build() {
-  need objcopy binutils # for jlink
-  install_maven
-}
-
-# Installs all that the build and the lab need, except a kernel with ipip.
-install_for_lab() {
-  need_root
-  need ip iproute2
-  need ping iputils-ping
-  need tcpdump tcpdump
-  need ps procps
-  need curl curl
-  need modprobe kmod
-  need unshare util-linux
-  need nft nftables
-  need ethtool ethtool
-  need iptables-legacy iptables
-  need python3 python3
-  need mount mount
-  need mkfs.ext4 e2fsprogs
-  need_file /etc/protocols netbase
-  install_for_build
-}
-
-# Sets PROMETHEUS_HOME for the tests of dashboards and alerts; empty if prometheus and promtool are on the PATH. Debian's package is
-# only unpacked, not installed, so that no service starts.
-fetch_prometheus() {
-  PROMETHEUS_HOME=
-  if command -v prometheus >/dev/null && command -v promtool >/dev/null; then return; fi
-  PROMETHEUS_HOME=$REPO/agent/target/prometheus
-  [[ ! -x $PROMETHEUS_HOME/usr/bin/promtool ]] || return 0
-  command -v apt-get >/dev/null || die "prometheus and promtool are missing; install them"
-  say "Downloading Debian's package prometheus for the tests; it is not installed."
-  mkdir -p "$PROMETHEUS_HOME"
-  if ((!LISTS_FRESH)); then
-    apt-get -qq update || die "apt-get update failed; prometheus cannot be downloaded"
-    LISTS_FRESH=1
-  fi
-  (cd "$PROMETHEUS_HOME" && apt-get -qq -o APT::Sandbox::User=root download prometheus) \
-    || die "apt-get download prometheus failed"
-  dpkg-deb -x "$PROMETHEUS_HOME"/prometheus_*.deb "$PROMETHEUS_HOME" || die "cannot unpack the package prometheus"
-}
-
 # unchanged_since FILE [PATH...]: whether no source of the agent, and no file under a PATH, is newer than FILE. Runs in REPO.
 unchanged_since() {
   [[ -z $(find pom.xml proto agent grafana "${@:2}" -name target -prune -o -path grafana/preview -prune -o -path agent/src/test -prune -o -type f -newer "$1" -print -quit) ]]
 }
 
-# Builds the agent unless the last build is newer than every source file.
 BUILD_STAMP=$REPO/agent/target/onlink.built
-build_if_stale() {
+
+# Builds the agent and the test classes, unless the last build is newer than every source file.
+build_if_stale() { build_with agent/target/test-classes/io -DskipTests; }
+
+# The same without lint and test classes, which is much faster.
+build_agent_if_stale() { build_with "$ONLINK" -Pquick -Dmaven.test.skip; }
+
+# build_with RESULT OPTION...
+build_with() {
+  local log start result=$1 options=("${@:2}")
   cd "$REPO" || return
-  if [[ -x $ONLINK && -e $BUILD_STAMP ]] && unchanged_since "$BUILD_STAMP"; then return; fi
-  say "Building (mvn -B -ntp package -DskipTests); the first build fetches its libraries."
-  local log start
+  if [[ -x $ONLINK && -e $result && -e $BUILD_STAMP ]] && unchanged_since "$BUILD_STAMP"; then return; fi
+  say "Building (mvn package ${options[*]}); the first build fetches its libraries."
   start=$(now)
   log=$(mktemp)
   touch "$log.start"
-  if ! JAVA_HOME=${JAVA_HOME:-} mvn -B -ntp package -DskipTests >"$log" 2>&1 </dev/null; then
+  if ! mvn -B -ntp package "${options[@]}" >"$log" 2>&1 </dev/null; then
     tail -n 40 "$log" >&2
     rm -f "$log" "$log.start"
     die "the build failed"
