@@ -52,7 +52,39 @@ kernel_kind() {
   esac
 }
 
-# provide_kernel PROBE: exports LAB_KERNEL as native or as a path, so that no later lab/run has to build a kernel.
+# Whether this distribution has the packages for User-Mode Linux.
+can_get_uml() { [[ $(uname -m) == x86_64 && $(os_release ID) == debian ]]; }
+
+# check_kernel PROBE: ends with advice if this machine's kernel fails PROBE, and User-Mode Linux is not available either.
+check_kernel() {
+  local modules="its modules for tunnels"
+  if [[ -n ${LAB_KERNEL:-} ]] || can_get_uml; then return; fi
+  need ip iproute2
+  need tc iproute2
+  need nft nftables
+  need modprobe kmod
+  install_missing
+  if "$1"; then return; fi
+  if installed dnf; then modules="kernel-modules-extra-$(uname -r)"; fi
+  if [[ $(os_release ID) == ubuntu ]]; then modules="linux-modules-extra-$(uname -r)"; fi
+  modules="this machine's kernel ($(uname -r)) lacks tunnels or packet filters; install $modules. 'deploy/test --quick' needs none"
+  # A container has the same kernel, and User-Mode Linux needs x86_64.
+  if [[ $(uname -m) == x86_64 ]]; then cannot_run "$modules"; else die "$modules"; fi
+}
+
+# Prints the path of a User-Mode Linux kernel with IPIP, and compiles none: the cached one, or else that of the distribution.
+ready_uml_kernel() {
+  if [[ -n ${LAB_KERNEL:-} ]]; then
+    uml_kernel
+  elif ! "$LAB/build-kernel" --cached; then
+    need_file /usr/bin/linux.uml user-mode-linux
+    install_missing >&2
+    say /usr/bin/linux.uml
+  fi
+}
+
+# provide_kernel PROBE [CHOICE]: exports LAB_KERNEL as native, or as the path that the command CHOICE prints; default: uml_kernel. No
+# later lab/run then has to build a kernel.
 provide_kernel() {
   local kind
   kind=$(kernel_kind "$1")
@@ -60,7 +92,7 @@ provide_kernel() {
     LAB_KERNEL=native
   else
     [[ -n ${LAB_KERNEL:-} ]] || say "This machine's kernel ($(uname -r)) lacks modules for tunnels, so they run in User-Mode Linux."
-    LAB_KERNEL=$(uml_kernel)
+    LAB_KERNEL=$("${2:-uml_kernel}")
   fi
   export LAB_KERNEL
 }
