@@ -1,0 +1,43 @@
+name: Test
+on:
+  push:
+    branches: ["**"]
+  pull_request:
+  workflow_call:
+permissions:
+  contents: read
+
+jobs:
+  debian:
+    strategy:
+      fail-fast: false
+      matrix:
+        release: [12, 13]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container:
+      image: debian:${{ matrix.release }}
+      options: --privileged --init --tmpfs /dev/shm:exec
+    env:
+      # The runner's kernel changes without notice.
+      LAB_KERNEL: uml
+    steps:
+      - uses: actions/checkout@v5
+      - run: deploy/test
+      - run: deploy/demo
+
+  java:
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 21, 25]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: ./mvnw -B -ntp verify
