@@ -98,10 +98,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
+            # Empty while the Node waits for a cloud controller. With status.hostIP, the kubelet would not start the container then.
             - name: ONLINK_NODE_IP
               valueFrom:
                 fieldRef:
-                  fieldPath: status.hostIP
+                  fieldPath: status.podIP
             # Only for hosts outside the cluster. The Nodes are seeds anyway.
             - name: ONLINK_SEED
               valueFrom:
@@ -170,10 +171,10 @@ spec:
           hostPath: {path: /, type: Directory}
         - name: plugins
           hostPath: {path: /opt/cni/bin, type: DirectoryOrCreate}
-        - name: sysctls
-          hostPath: {path: /proc/sys/net, type: Directory}
         - name: tmpfiles
           hostPath: {path: /etc/tmpfiles.d, type: DirectoryOrCreate}
+        - name: sysctls
+          hostPath: {path: /proc/sys/net, type: Directory}
         - name: cni
           hostPath: {path: /etc/cni/net.d, type: DirectoryOrCreate}
         - name: ipam

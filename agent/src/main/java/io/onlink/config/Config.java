@@ -133,6 +133,11 @@ public record Config(
         return http.filter(listen -> listen.address().isEmpty());
     }
 
+    /** Whether the agent's pod has started before its Node had an address. The node IP is then detected. */
+    public boolean awaitsNodeAddress() {
+        return kubernetes && isSet(Setting.NODE_IP) && text(Setting.NODE_IP).isEmpty();
+    }
+
     /** Whether the agent finds its public address itself. */
     public boolean autoPublicIp() {
         return text(Setting.PUBLIC_IP).equals("auto");

@@ -166,9 +166,11 @@ public final class ConfigReader {
                 auto ? List.of() : values.many(Setting.SUBNET, Config.MAX_PREFIXES, ValueParser::subnet);
         List<Located<Seed>> seeds = values.manyUnless("none", Setting.SEED, Config.MAX_SEEDS, Seed::parse);
         List<Located<Prefix>> overlay = values.many(Setting.OVERLAY_CIDR, Config.MAX_PREFIXES, Prefix::parse);
+        // The kubelet gives a pod no address before its Node has one, and sends its probes to loopback.
+        boolean noAddress = values.isOnly(Setting.KUBERNETES, "true") && values.isOnly(Setting.NODE_IP, "");
         Config config = new Config(
                 values.one(Setting.NODE_NAME, ValueParser::nodeName, ""),
-                values.oneUnless("auto", Setting.NODE_IP, ValueParser::nodeIp),
+                noAddress ? Optional.empty() : values.oneUnless("auto", Setting.NODE_IP, ValueParser::nodeIp),
                 values.isOnly(Setting.PUBLIC_IP, "auto")
                         ? Optional.empty()
                         : values.oneUnless("none", Setting.PUBLIC_IP, ValueParser::nodeIp),
@@ -192,7 +194,10 @@ public final class ConfigReader {
                 values.one(Setting.KEY_FILE, ValueParser::absolute, Path.of("/")),
                 values.one(Setting.INSECURE, ValueParser::bool, false),
                 values.one(Setting.ACCEPT_KEYS, ValueParser::bool, false),
-                values.oneUnless("off", Setting.HTTP, Listen::parse),
+                values.oneUnless(
+                        "off",
+                        Setting.HTTP,
+                        text -> Listen.parse(noAddress && text.startsWith(":") ? "127.0.0.1" + text : text)),
                 values.one(Setting.METRICS_PEER_SERIES, ValueParser::peerSeries, 0),
                 values.one(Setting.TUNNEL, ValueParser::linkName, ""),
                 values.one(Setting.MTU, ValueParser::mtu, OptionalInt.empty()),

@@ -185,7 +185,8 @@ public final class Daemon implements ControlApi.Agent {
             metrics.add(passMetrics);
             ControlApi api = resources.add(new ControlApi(given, this, subsystems, watchdog, metrics, history));
             if (given.kubernetes()) {
-                subsystems.add(Cluster.ofPod(given, new Cluster.Loop(api::isReady, events::deleted), history));
+                subsystems.add(
+                        Cluster.ofPod(given, new Cluster.Loop(api::isReady, events::deleted, events::stop), history));
             }
             api.open();
             loaded.unreachable().install(loaded.kernel());

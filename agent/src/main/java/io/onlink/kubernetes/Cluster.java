@@ -76,17 +76,19 @@ public final class Cluster implements Subsystem {
     private Set<Ipv4> seeds = Set.of();
     private long retryAt;
     private long ownNodeAt;
+    private long addressAt;
     private long repairAt;
     private Optional<ApiException> failure = Optional.empty();
     private volatile List<Prefix> podCidrs = List.of();
 
     /**
-     * The rest of the agent. Both are called on the subsystem's thread.
+     * The rest of the agent. All are called on the subsystem's thread.
      *
      * @param ready whether pods may start here
      * @param deleted takes a silent peer whose Node no longer exists
+     * @param stop ends the agent, so that the kubelet starts it with new variables
      */
-    public record Loop(BooleanSupplier ready, Consumer<Advertisement> deleted) {}
+    public record Loop(BooleanSupplier ready, Consumer<Advertisement> deleted, Runnable stop) {}
 
     Cluster(Config config, Api api, Loop loop, History history, LongSupplier clock, RandomGenerator random) {
         this.config = config;
@@ -97,9 +99,10 @@ public final class Cluster implements Subsystem {
         this.startedAt = clock.getAsLong();
         this.retryAt = startedAt;
         this.ownNodeAt = startedAt;
+        this.addressAt = startedAt;
         this.repairAt = startedAt;
         this.secret = new ClusterSecret(config, api);
-        this.search = new SeedSearch(nodes, config.autoSubnet().isPresent());
+        this.search = new SeedSearch(nodes, config.autoSubnet().isPresent(), config.awaitsNodeAddress());
         this.deletions = new DeletedNodes(nodes, config.nodeName(), random, startedAt);
         this.backoff = new Backoff(random);
         this.problems = new ProblemLog(history);
@@ -159,12 +162,14 @@ public final class Cluster implements Subsystem {
                 retryAt = clock.getAsLong() + backoff.next();
             }
         }
-        if (!search.seeds().isEmpty() && !(membership.equals(seeded) && seeds.equals(search.seeds()))) {
+        Optional<Set<Ipv4>> found = search.seeds();
+        if (found.isPresent() && !(membership.equals(seeded) && seeds.equals(found.get()))) {
             seeded = membership;
-            seeds = search.seeds();
+            seeds = found.get();
             membership.discovered(seeds);
         }
-        problems.update(Stream.of(apiProblem(), seedProblem(membership, now), subnetProblem(), bridgeProblem())
+        problems.update(Stream.of(
+                        apiProblem(), addressProblem(), seedProblem(membership, now), subnetProblem(), bridgeProblem())
                 .flatMap(Optional::stream)
                 .toList());
     }
@@ -173,6 +178,15 @@ public final class Cluster implements Subsystem {
         PassReport report = lastPass;
         int peers = report == null ? 0 : report.members().alive();
         long period = Math.max(PERIOD.toNanos(), peers * PERIOD_PER_PEER.toNanos());
+        if (config.awaitsNodeAddress() && now - addressAt >= 0) {
+            nodes.get(config.nodeName()).address().ifPresent(address -> {
+                LOG.info(
+                        "the Node now has the address {}; stopping, so that the kubelet starts the agent with it",
+                        address);
+                loop.stop.run();
+            });
+            addressAt = now + period / 10;
+        }
         search.step(membership.isAlone(), period, now);
         if (report != null) {
             deletions.step(silent(report), period / 10, now).forEach(loop.deleted);
@@ -210,9 +224,21 @@ public final class Cluster implements Subsystem {
                 : Code.KUBERNETES.note(e.text() + "; traffic does not depend on it"));
     }
 
+    private Optional<Problem> addressProblem() {
+        return config.awaitsNodeAddress()
+                ? Optional.of(Code.KUBERNETES
+                        .note("this Node has no address yet, so other nodes may not find it")
+                        .advise("start the cloud controller, or give the kubelet --node-ip"))
+                : Optional.empty();
+    }
+
     private Optional<Problem> seedProblem(Membership membership, long now) {
         if (membership.hasJoined() || now - startedAt < SEEDS_SILENT.toNanos()) {
             return Optional.empty();
+        }
+        if (seeds.isEmpty() && config.awaitsNodeAddress()) {
+            return Optional.of(
+                    Code.NO_SEED.error("this host has not joined the mesh, because it knows no Node with an address"));
         }
         List<Ipv4> others = seeds.stream()
                 .filter(seed -> !config.nodeIp().equals(Optional.of(seed)))

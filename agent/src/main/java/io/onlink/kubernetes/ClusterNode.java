@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * What Onlink needs of a Node.
  *
- * @param address its first InternalIP of IPv4
+ * @param address its first InternalIP of IPv4, or else its first such ExternalIP
  * @param live whether its kubelet reports. A new Node is not Ready before its agent is, so that does not count
  * @param networkUnavailable whether that condition keeps pods away
  * @param subnetLabel the value of {@link Nodes#LABEL}; empty if Onlink has not run there
@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 record ClusterNode(
         Optional<Ipv4> address, List<Prefix> podCidrs, boolean live, boolean networkUnavailable, String subnetLabel) {
     static ClusterNode of(Tree node) {
-        Optional<Ipv4> address = node.list("status", "addresses").stream()
-                .filter(one -> one.text("type").equals("InternalIP"))
+        Optional<Ipv4> address = Stream.of("InternalIP", "ExternalIP")
+                .flatMap(type -> node.list("status", "addresses").stream()
+                        .filter(one -> one.text("type").equals(type)))
                 .flatMap(one -> parsed(one.text("address"), Ipv4::parse))
                 .filter(Ipv4::isUnicast)
                 .findFirst();

@@ -37,10 +37,7 @@ record Nodes(Api api) {
 
     /** The first by name, so that all agents find the same ones. */
     List<ClusterNode> linux(Predicate<ClusterNode> wanted, int most) throws ApiException {
-        return first(
-                "kubernetes.io/os=linux",
-                node -> wanted.test(node) && node.address().isPresent(),
-                most);
+        return first("kubernetes.io/os=linux", wanted, most);
     }
 
     /** The value of {@link #LABEL} on any Node. */

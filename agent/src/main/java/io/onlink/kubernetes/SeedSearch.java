@@ -2,8 +2,10 @@ package io.onlink.kubernetes;
 
 import io.onlink.inet.Ipv4;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Takes seeds from the Nodes. Times are in nanoseconds of a monotonic clock. One thread. */
@@ -21,39 +23,51 @@ final class SeedSearch {
 
     private final Nodes nodes;
     private final boolean choosesSubnet;
+    private final boolean awaitsAddress;
     private int wanted = SEEDS;
     private long askedAt;
 
     /** Doubles while the agent is alone. */
     private long pause;
 
-    private Set<Ipv4> seeds = Set.of();
+    private Optional<Set<Ipv4>> seeds = Optional.empty();
 
     /** A node that chooses its subnet must hear the others first, even if their kubelets do not report. */
-    SeedSearch(Nodes nodes, boolean choosesSubnet) {
+    SeedSearch(Nodes nodes, boolean choosesSubnet, boolean awaitsAddress) {
         this.nodes = nodes;
         this.choosesSubnet = choosesSubnet;
+        this.awaitsAddress = awaitsAddress;
     }
 
-    /** Lists the Nodes if that is due. An empty list changes nothing. */
+    /** Lists the Nodes if that is due. An empty list changes nothing, unless this node starts alone. */
     void step(boolean alone, long period, long now) throws ApiException {
         pause = alone ? pause : 0;
-        if (!seeds.isEmpty() && now - askedAt < (alone ? pause : PERIODS * period)) {
+        if (seeds.isPresent() && now - askedAt < (alone ? pause : PERIODS * period)) {
             return;
         }
         wanted = pause >= PATIENCE ? MORE_SEEDS : wanted;
-        List<ClusterNode> found = nodes.linux(ClusterNode::live, wanted);
-        found = found.size() == 1 && choosesSubnet ? nodes.linux(any -> true, wanted) : found;
-        if (found.isEmpty()) {
+        List<ClusterNode> found = withAddress(ClusterNode::live);
+        found = found.size() == 1 && choosesSubnet ? withAddress(any -> true) : found;
+        if (found.isEmpty() && !startsAlone()) {
             throw new ApiException("the API server lists no live Node with an IPv4 address");
         }
-        seeds = found.stream().flatMap(node -> node.address().stream()).collect(Collectors.toSet());
+        seeds = Optional.of(
+                found.stream().flatMap(node -> node.address().stream()).collect(Collectors.toSet()));
         askedAt = now;
         pause = Math.min(PERIODS * period, Math.max(FIRST_PAUSE, 2 * pause));
     }
 
-    /** May include this node. Empty before the first list. */
-    Set<Ipv4> seeds() {
+    private List<ClusterNode> withAddress(Predicate<ClusterNode> also) throws ApiException {
+        return nodes.linux(node -> node.address().isPresent() && also.test(node), wanted);
+    }
+
+    /** The controller that sets the addresses may need the pod network. But two lone nodes could choose the same subnet. */
+    private boolean startsAlone() throws ApiException {
+        return awaitsAddress && (!choosesSubnet || nodes.linux(any -> true, 2).size() == 1);
+    }
+
+    /** May include this node. Absent before the first list. */
+    Optional<Set<Ipv4>> seeds() {
         return seeds;
     }
 }

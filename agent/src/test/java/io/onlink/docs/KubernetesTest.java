@@ -38,7 +38,7 @@ class KubernetesTest {
 
     /** Values that the cluster provides, by field or key. */
     private static final Map<String, String> CLUSTER =
-            Map.of("spec.nodeName", "node-1", "status.hostIP", "192.0.2.11", "seeds", "192.0.2.11,192.0.2.12");
+            Map.of("spec.nodeName", "node-1", "status.podIP", "192.0.2.11", "seeds", "192.0.2.11,192.0.2.12");
 
     private static DaemonSet daemonSet;
     private static PodSpec pod;
@@ -122,6 +122,18 @@ class KubernetesTest {
                         .distinct())
                 .containsExactlyInAnyOrderElementsOf(
                         pod.getVolumes().stream().map(Volume::getName).toList());
+    }
+
+    @Test
+    void onlyAPodMayLackItsAddress() throws Exception {
+        Map<String, String> variables = environment();
+        variables.replaceAll((name, value) -> value.replaceFirst("^192.0.2.11(?!,)", ""));
+        Config config = new ConfigReader().read(List.of(), variables);
+        assertThat(config.nodeIp()).isEmpty();
+        assertThat(config.http().orElseThrow()).hasToString("127.0.0.1:5115");
+
+        assertThatThrownBy(() -> new ConfigReader().read(List.of("--kubernetes=false"), variables))
+                .hasMessageContainingAll("has an empty value", "has no address");
     }
 
     @Test

@@ -49,19 +49,22 @@ class ClusterTest {
     private Cluster cluster;
     private long now;
     private boolean ready;
+    private boolean stopped;
 
     private static final class Gossip implements Membership {
         Set<Ipv4> seeds = Set.of();
         boolean alone;
+        boolean foundNone;
 
         @Override
         public void discovered(Set<Ipv4> found) {
             seeds = found;
+            foundNone = found.isEmpty();
         }
 
         @Override
         public boolean hasJoined() {
-            return !alone;
+            return !alone || foundNone;
         }
 
         @Override
@@ -96,18 +99,30 @@ class ClusterTest {
         api = new FakeApi(directory);
         api.add("a", "192.0.2.11", "10.244.1.0/24");
         api.add("b", "192.0.2.12", "10.244.2.0/24");
+        startAgent("192.0.2.11", "10.244.1.0/24");
+    }
+
+    private void startWithoutAddresses(String subnet) throws Exception {
+        cluster.close();
+        api.removeAddresses();
+        gossip.alone = true;
+        startAgent("", subnet);
+    }
+
+    private void startAgent(String nodeIp, String subnet) throws Exception {
         Config config = new ConfigReader()
                 .read(
                         List.of(
                                 "--node-name=a",
                                 "--key-file=" + directory.resolve("key"),
                                 "--run-dir=" + directory,
-                                "--node-ip=192.0.2.11",
-                                "--subnet=10.244.1.0/24",
+                                "--kubernetes=true",
+                                "--overlay-cidr=10.244.0.0/16",
+                                "--subnet=" + subnet,
                                 "--config=/dev/null"),
-                        Map.of());
+                        Map.of("ONLINK_NODE_IP", nodeIp));
         Cluster.Loop loop =
-                new Cluster.Loop(() -> ready, peer -> deleted.add(peer.name().text()));
+                new Cluster.Loop(() -> ready, peer -> deleted.add(peer.name().text()), () -> stopped = true);
         cluster = new Cluster(
                 config, api.client(() -> now), loop, Statuses.history(), () -> now, new SplittableRandom(1));
         cluster.use(gossip);
@@ -179,6 +194,47 @@ class ClusterTest {
         IntStream.range(100, 110).forEach(i -> api.add("n" + i, "192.0.2." + i));
         run(90);
         assertThat(seeds()).hasSize(12);
+    }
+
+    @Test
+    void nodeWithOnlyAnExternalIpIsASeed() {
+        api.nodes.get("b").addresses = List.of(FakeApi.address("ExternalIP", "203.0.113.12"));
+        run(1);
+
+        assertThat(seeds()).containsExactly("192.0.2.11", "203.0.113.12");
+        assertThat(stopped).isFalse();
+    }
+
+    @Test
+    void agentRunsAloneUntilNodesHaveAddresses() throws Exception {
+        startWithoutAddresses("10.244.1.0/24");
+        run(60);
+        assertThat(gossip.hasJoined()).isTrue();
+        assertThat(problems()).singleElement().asString().startsWith("this Node has no address yet");
+        assertThat(api.requests).hasSizeLessThan(20);
+
+        api.add("b", "192.0.2.12");
+        run(60);
+        assertThat(seeds()).containsExactly("192.0.2.12");
+        assertThat(stopped).isFalse();
+
+        api.add("a", "192.0.2.11");
+        run(7);
+        assertThat(stopped).isTrue();
+    }
+
+    @Test
+    void onlyASingleNodeChoosesItsSubnetAlone() throws Exception {
+        startWithoutAddresses("auto");
+        run(20);
+        assertThat(gossip.hasJoined()).isFalse();
+        assertThat(problems())
+                .anyMatch(text -> text.contains("--node-ip"))
+                .noneMatch(text -> text.contains("kube-proxy"));
+
+        api.nodes.remove("b");
+        run(60);
+        assertThat(gossip.hasJoined()).isTrue();
     }
 
     @Test
@@ -326,11 +382,11 @@ class ClusterTest {
     @Test
     void agentThatChoosesAlsoAsksSilentNodes() throws ApiException {
         api.nodes.get("b").ready = "Unknown";
-        SeedSearch search = new SeedSearch(new Nodes(api.client(() -> now)), true);
+        SeedSearch search = new SeedSearch(new Nodes(api.client(() -> now)), true, false);
         search.step(true, 1, now);
         run(1);
 
-        assertThat(search.seeds()).hasSize(2);
+        assertThat(search.seeds().orElseThrow()).hasSize(2);
         assertThat(seeds()).containsExactly("192.0.2.11");
     }
 

@@ -54,14 +54,17 @@ final class FakeApi implements AutoCloseable {
     }
 
     static final class Node {
-        final String address;
+        volatile List<Map<String, String>> addresses;
         final List<String> podCidrs;
         volatile String ready = "False";
         volatile String networkUnavailable = "";
         volatile String label = "";
 
         Node(String address, List<String> podCidrs) {
-            this.address = address;
+            this.addresses = List.of(
+                    address("ExternalIP", "203.0.113.9"),
+                    address("InternalIP", "2001:db8::9"),
+                    address("InternalIP", address));
             this.podCidrs = podCidrs;
         }
 
@@ -73,18 +76,11 @@ final class FakeApi implements AutoCloseable {
                     "status",
                             Map.of(
                                     "addresses",
-                                            List.of(
-                                                    Map.of("type", "ExternalIP", "address", "203.0.113.9"),
-                                                    Map.of("type", "InternalIP", "address", "2001:db8::9"),
-                                                    Map.of("type", "InternalIP", "address", address)),
+                                    addresses,
                                     "conditions",
-                                            List.of(
-                                                    Map.of("type", "Ready", "status", ready),
-                                                    Map.of(
-                                                            "type",
-                                                            "NetworkUnavailable",
-                                                            "status",
-                                                            networkUnavailable))));
+                                    List.of(
+                                            Map.of("type", "Ready", "status", ready),
+                                            Map.of("type", "NetworkUnavailable", "status", networkUnavailable))));
         }
     }
 
@@ -105,6 +101,15 @@ final class FakeApi implements AutoCloseable {
 
     Api client(LongSupplier clock) {
         return new Api(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), account, clock);
+    }
+
+    static Map<String, String> address(String type, String address) {
+        return Map.of("type", type, "address", address);
+    }
+
+    /** As before a cloud controller has run. */
+    void removeAddresses() {
+        nodes.forEach((name, node) -> node.addresses = List.of(address("Hostname", name)));
     }
 
     Node add(String name, String address, String... podCidrs) {

@@ -97,6 +97,15 @@ class PreparationTest {
     }
 
     @Test
+    void podCidrsOfNodesWithoutAddressCount() throws Exception {
+        api.add("c", "192.0.2.13");
+        api.removeAddresses();
+
+        assertThat(prepare("c")).isFalse();
+        assertThat(api.subnets).isEqualTo("pod-cidrs");
+    }
+
+    @Test
     void newPodRestoresTheKeyOfThePodBefore() throws Exception {
         String key = Key.newText(new SecureRandom()) + "\n";
         AtomicFiles.replace(directory.resolve("cluster.key"), StandardCharsets.UTF_8.encode(key));
