@@ -58,8 +58,9 @@ spec:
         - operator: Exists
       containers:
         - name: policy
-          image: registry.k8s.io/networking/kube-network-policies:v0.9.1
-          args: [/bin/netpol, --hostname-override=$(NODE)]
+          image: registry.k8s.io/networking/kube-network-policies:v1.1.1
+          # Only with --fail-open=false does it delete its nftables table when it is stopped.
+          args: [/bin/netpol, --hostname-override=$(NODE), --fail-open=false]
           env:
             - name: NODE
               valueFrom:
