@@ -127,7 +127,7 @@ start_api() {
   start api kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address 192.0.2.1 --allow-privileged \
     --tls-cert-file "$STATE/api.crt" --tls-private-key-file "$STATE/api.key" --token-auth-file "$STATE/tokens" --authorization-mode RBAC \
     --service-account-key-file "$STATE/api.key" --service-account-signing-key-file "$STATE/api.key" --service-account-issuer lab \
-    --service-cluster-ip-range "$SERVICE_NETWORK" --kubelet-preferred-address-types InternalIP \
+    --service-cluster-ip-range "$SERVICE_NETWORK" --kubelet-preferred-address-types InternalIP,ExternalIP \
     --audit-policy-file "$STATE/audit.yaml" --audit-log-path "$LOGS/audit.json"
   await 180 kubectl get --raw /readyz || die "the API server has not started; see $LOGS/api.log"
 }
