@@ -88,6 +88,41 @@ class LauncherIT {
                 .isEqualTo("1: onlink: " + java + " is version 11.0.2; install Java 17 or newer, or set JAVA_HOME\n");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"2.3.6", "2.5"})
+    void anOldGlibcIsExplained(String version) throws Exception {
+        assertThat(run(LAUNCHER, Map.of("PATH", pathWith("getconf", "echo glibc " + version))))
+                .isEqualTo(refusal("glibc " + version));
+    }
+
+    @Test
+    void muslIsExplained() throws Exception {
+        pathWith("getconf", "echo 'getconf: GNU_LIBC_VERSION: unknown variable' >&2; exit 1");
+        String path = pathWith("ldd", "printf 'musl libc (x86_64)\\nVersion 1.2.5\\n' >&2; exit 1");
+
+        assertThat(run(LAUNCHER, Map.of("PATH", path))).isEqualTo(refusal("musl"));
+    }
+
+    @Test
+    void exactlyTheNeededGlibcIsEnough() throws Exception {
+        assertThat(javaUsed(Map.of("PATH", pathWith("getconf", "echo glibc " + neededGlibc()))))
+                .isEqualTo(bundledJava());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"echo glibc 2.100.9000", "echo glibc 3.0", "exit 127"})
+    void aNewerOrUnknownGlibcIsTried(String getconf) throws Exception {
+        assertThat(javaUsed(Map.of("PATH", pathWith("getconf", getconf)))).isEqualTo(bundledJava());
+    }
+
+    @Test
+    void javaHomeWorksWithAnOldGlibc() throws Exception {
+        String jdk = System.getProperty("java.home");
+
+        assertThat(javaUsed(Map.of("JAVA_HOME", jdk, "PATH", pathWith("getconf", "echo glibc 2.5"))))
+                .isEqualTo(jdk);
+    }
+
     @Test
     void aLowLimitOfOpenFilesIsExplained() throws Exception {
         Path limited = directory.resolve("limited");
@@ -143,6 +178,23 @@ class LauncherIT {
                 .contains("NoSuchOption")
                 .endsWith("onlink: cannot create the class archive; the errors are above\n");
         assertThat(directory).isEmptyDirectory();
+    }
+
+    /** Returns a PATH in which the script replaces the command. */
+    private String pathWith(String command, String script) throws IOException {
+        Path file = Files.writeString(directory.resolve(command), "#!/bin/sh\n" + script + "\n");
+        assertThat(file.toFile().setExecutable(true)).isTrue();
+        return directory + ":" + System.getenv("PATH");
+    }
+
+    private static String neededGlibc() throws IOException {
+        String release = Files.readString(Path.of(bundledJava(), "release"));
+        return release.replaceAll("(?s).*GLIBC_VERSION=\"([0-9.]+)\".*", "$1");
+    }
+
+    private static String refusal(String libc) throws IOException {
+        return "1: onlink: the included Java needs glibc " + neededGlibc() + " or newer, but this system has " + libc
+                + "; use the container image or the archive without Java\n";
     }
 
     /** Makes the temporary directory the home of a Java that only prints its version. */
