@@ -4,8 +4,10 @@
 # shellcheck source=lab/lib/releases.sh
 source "$LAB/lib/releases.sh"
 
-# Installs what is missing, and copies the packages of dist/ to LAB_OUT as onlink.deb, onlink.tar.gz and image.tar.
+# Installs what is missing, and copies this processor's packages of dist/ to LAB_OUT as onlink.deb, onlink.tar.gz and image.tar.
 collect_packages() {
+  local arch
+  arch=$(dpkg --print-architecture)
   [[ -e $REPO/dist/SHA256SUMS ]] || die "there are no packages; run deploy/package first"
   need systemctl systemd
   install_for_lab
@@ -15,9 +17,9 @@ collect_packages() {
     trap 'exit 130' INT TERM
   fi
   mkdir -p "$LAB_OUT"
-  cp "$REPO"/dist/onlink_*.deb "$LAB_OUT/onlink.deb"
-  cp "$REPO"/dist/onlink-*-linux-*.tar.gz "$LAB_OUT/onlink.tar.gz"
-  cp "$REPO"/dist/onlink-*-image-*.tar "$LAB_OUT/image.tar"
+  cp "$REPO"/dist/onlink_*_"$arch".deb "$LAB_OUT/onlink.deb"
+  cp "$REPO"/dist/onlink-*-linux-"$arch".tar.gz "$LAB_OUT/onlink.tar.gz"
+  cp "$REPO"/dist/onlink-*-image-"$arch".tar "$LAB_OUT/image.tar"
 }
 
 # Runs this script with --inside and VARIANT, if that is set, and ends with its status. The files of all hosts are in memory.

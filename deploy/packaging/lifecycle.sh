@@ -1,0 +1,67 @@
+# shellcheck shell=sh
+# What the .deb and the .rpm do at installation, upgrade and removal. deploy/package copies this file into their scripts.
+# rpm would take a percent sign for a macro.
+
+systemd_runs() { [ -z "${DPKG_ROOT:-}" ] && [ -d /run/systemd/system ]; }
+
+# control ACTION UNIT...: under dpkg, the host's policy may forbid it.
+control() {
+    if [ -n "${DPKG_MAINTSCRIPT_NAME:-}" ]; then deb-systemd-invoke "$@"; else systemctl "$@"; fi || true
+}
+
+# A package that was built on another processor has no class archive.
+write_class_archive() {
+    [ -z "${DPKG_ROOT:-}" ] && [ ! -e /usr/lib/onlink/cds ] || return 0
+    mkdir -m 755 /usr/lib/onlink/cds
+    touch /usr/lib/onlink/cds/written-here
+    (umask 022 && JAVA_HOME='' ONLINK_CDS_DUMP=1 timeout 300 /usr/bin/onlink >/dev/null 2>&1) ||
+        echo "onlink: there is no class archive, so starts are slower; to try again, run 'ONLINK_CDS_DUMP=1 onlink'" >&2
+}
+
+# Java may not notice that the archive is for other jars.
+remove_class_archive() {
+    [ ! -e "${DPKG_ROOT:-}/usr/lib/onlink/cds/written-here" ] || rm -r "${DPKG_ROOT:-}/usr/lib/onlink/cds"
+}
+
+# The arguments of the later scripts do not tell an installation from an upgrade.
+before_install() {
+    if systemd_runs; then touch /run/onlink.installing; fi
+}
+
+# An upgrade changes nothing on the network: the agent runs until the new version is unpacked.
+before_upgrade() { remove_class_archive; }
+
+# An upgrade restarts only an agent that runs: a host that has left the mesh stays out of it.
+after_unpacking() {
+    write_class_archive
+    systemd_runs || return 0
+    action=try-restart
+    if [ -e /run/onlink.installing ]; then action=start; fi
+    rm -f /run/onlink.installing
+    systemctl --system daemon-reload || true
+    control "$action" onlink.service
+}
+
+print_advice() {
+    # Files of an installation by hand come before those of the package.
+    for file in /etc/systemd/system/onlink.service /usr/local/bin/onlink; do
+        [ ! -e "$file" ] || echo "onlink: $file hides a file of this package; see 'Switch to the package' in /usr/share/doc/onlink/docs/install.md"
+    done
+    [ -e /etc/onlink/key ] ||
+        echo "onlink: next, run 'onlink init' on the first host of a mesh, or 'onlink join' on every other host"
+}
+
+before_removal() {
+    # The peers remove their routes at once.
+    if [ -S /run/onlink/onlink.sock ]; then onlink leave | grep -v '^the service joins again' || true; fi
+    if systemd_runs; then control stop onlink.service onlink-key.path; fi
+    onlink cleanup || echo "onlink: some changes of this host are left; see above" >&2
+    remove_class_archive
+}
+
+after_removal() {
+    systemd_runs || return 0
+    systemctl --system daemon-reload || true
+    # systemd leaves this link behind.
+    [ ! -L /run/onlink ] || rm /run/onlink
+}

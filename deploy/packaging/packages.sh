@@ -1,0 +1,89 @@
+# shellcheck shell=bash
+# For deploy/package: the .deb and the .rpm. They have the same files, and both use lifecycle.sh.
+
+make_man_pages() {
+  asciidoctor -b manpage -a reproducible -D "$WORK/man" agent/target/commands/*.adoc
+  gzip -9n "$WORK"/man/*
+}
+
+# install_files ROOT
+install_files() {
+  local file
+  mkdir -p "$1"/usr/{bin,lib/{onlink,systemd/system},share/{doc/onlink,bash-completion/completions}} "$1/etc/onlink"
+  for file in "$WORK/$ARCH"/onlink/*; do
+    case ${file##*/} in
+      bin | cds | jre | lib | native) cp -a "$file" "$1/usr/lib/onlink/" ;;
+      *) cp -a "$file" "$1/usr/share/doc/onlink/" ;;
+    esac
+  done
+  ln -s ../lib/onlink/bin/onlink "$1/usr/bin/onlink"
+  for file in deploy/systemd/onlink*; do sed 's,/opt/onlink/bin/,/usr/bin/,' "$file" >"$1/usr/lib/systemd/system/${file##*/}"; done
+  install -Dm 644 deploy/iproute2-onlink.conf "$1/etc/iproute2/rt_protos.d/onlink.conf"
+  install -Dm 644 deploy/systemd/10-onlink.network -t "$1/etc/systemd/network"
+  install -Dm 644 deploy/networkmanager/onlink.conf -t "$1/etc/NetworkManager/conf.d"
+  sed 1d agent/target/commands/onlink.bash >"$1/usr/share/bash-completion/completions/onlink" # without #!
+  install -Dm 644 deploy/onlink.yaml -t "$1/usr/share/doc/onlink/examples"
+  install -Dm 644 "$WORK"/man/* -t "$1/usr/share/man/man1"
+}
+
+# with_lifecycle FILE: prints it with lifecycle.sh in place of each #LIFECYCLE#. Some scripts run while the package has no files.
+with_lifecycle() { sed -e "/^#LIFECYCLE#\$/{r $REPO/deploy/packaging/lifecycle.sh" -e 'd}' "$1"; }
+
+# debian_depends DIRECTORY: dpkg-shlibdeps would need the libraries of the other processor to be installed.
+debian_depends() {
+  local library
+  printf 'libc6 (>= %s)' "$(needed_glibc "$1")"
+  for library in $(needed_libraries "$1"); do
+    case $library in
+      ld-linux-* | libc.so.6 | libdl.so.2 | libm.so.6 | libpthread.so.0 | librt.so.1) ;;
+      libgcc_s.so.1) printf ', libgcc-s1' ;;
+      libstdc++.so.6) printf ', libstdc++6' ;;
+      libz.so.1) printf ', zlib1g' ;;
+      *) die "the bundled Java needs $library; add its Debian package to ${BASH_SOURCE[0]}" ;;
+    esac
+  done
+}
+
+make_deb() (
+  local build=$WORK/$ARCH/deb root=$WORK/$ARCH/deb/debian/onlink built_using='' depends file
+  install_files "$root"
+  for file in deploy/debian/*; do with_lifecycle "$file" >"$build/debian/${file##*/}"; done
+  printf 'onlink (%s) stable; urgency=medium\n\n  * See CHANGELOG.md.\n\n -- %s  %s\n' "$VERSION" \
+    "$(sed -n 's/^Maintainer: //p' deploy/debian/control)" "$(date -Rud "@$SOURCE_DATE_EPOCH")" >"$build/debian/changelog"
+  # A change of this file would make dpkg ask a question on every configured host.
+  install -m 644 deploy/debian/onlink.yaml -t "$root/etc/onlink"
+  depends=$(debian_depends "$root")
+  # shellcheck disable=SC2016 # dpkg's placeholders
+  [[ ! -e $WORK/$ARCH/java ]] || built_using=$(dpkg-deb -W --showformat '${source:Package} (= ${source:Version})' "$WORK/$ARCH"/java/*-jre-*.deb)
+  cd "$build" || exit
+  export DEB_HOST_ARCH=$ARCH
+  dh_installdocs
+  dh_installchangelogs "$REPO/CHANGELOG.md"
+  dh_lintian
+  # The debhelper of Debian 12 sees only units that it installs into /lib, which is a link on Debian 13.
+  cp "$root/usr/lib/systemd/system/onlink.service" debian/
+  dh_installsystemd --no-start --no-stop-on-upgrade --no-restart-after-upgrade onlink.service # lifecycle.sh starts it
+  rm -rf "${root:?}/lib"
+  # Links to compressed files would not work.
+  dh_compress -X.md -XLICENSE -Xdoc/onlink/{agent,deploy,docs,grafana,licenses,proto}/
+  dh_fixperms -Xkubernetes/{monitoring,remove} -Xgrafana/configmap
+  dh_installdeb
+  dh_gencontrol -- "-Vjava:Source=$built_using" "-Vshlibs:Depends=$depends"
+  dh_md5sums
+  dh_builddeb --destdir="$DIST" >/dev/null
+)
+
+make_rpm() {
+  install_files "$WORK/$ARCH/rpm/root"
+  date_files "$WORK/$ARCH/rpm/root"
+  build_rpm "$WORK/$ARCH/rpm" "${VERSION//-/\~}" "${PROCESSOR[$ARCH]}"
+  mv "$WORK/$ARCH"/rpm/RPMS/*/*.rpm "$DIST/"
+}
+
+# build_rpm DIRECTORY VERSION PROCESSOR: packs DIRECTORY/root into a file under DIRECTORY/RPMS.
+build_rpm() {
+  with_lifecycle "$REPO/deploy/packaging/onlink.spec" >"$1/onlink.spec"
+  rpmbuild -bb --target "$3-linux" -D "_topdir $1" -D "_tmppath $1" -D "_dbpath $1/db" -D "onlink_version $2" \
+    -D "onlink_glibc $(needed_glibc "$1/root")" -D "onlink_libraries $(needed_libraries "$1/root" | sed 's/$/()(64bit)/' | paste -sd ' ')" \
+    "$1/onlink.spec" >"$1/log" 2>&1 || die "rpmbuild: $(<"$1/log")"
+}
