@@ -35,8 +35,7 @@ mkdir -p "%{buildroot}"
 cp -a "%{_topdir}/root/." "%{buildroot}"
 
 %files
-# Without onlink.yaml: rpm would rename the settings when it removes the package.
-%dir /etc/onlink
+# Without /etc/onlink: rpm would rename the settings when it removes the package.
 %config(noreplace) /etc/NetworkManager/conf.d/onlink.conf
 %config(noreplace) /etc/iproute2/rt_protos.d/onlink.conf
 %config(noreplace) /etc/systemd/network/10-onlink.network

@@ -9,7 +9,7 @@ make_man_pages() {
 # install_files ROOT
 install_files() {
   local file
-  mkdir -p "$1"/usr/{bin,lib/{onlink,systemd/system},share/{doc/onlink,bash-completion/completions}} "$1/etc/onlink"
+  mkdir -p "$1"/usr/{bin,lib/{onlink,systemd/system},share/{doc/onlink,bash-completion/completions}}
   for file in "$WORK/$ARCH"/onlink/*; do
     case ${file##*/} in
       bin | cds | jre | lib | native) cp -a "$file" "$1/usr/lib/onlink/" ;;
@@ -51,7 +51,7 @@ make_deb() (
   printf 'onlink (%s) stable; urgency=medium\n\n  * See CHANGELOG.md.\n\n -- %s  %s\n' "$VERSION" \
     "$(sed -n 's/^Maintainer: //p' deploy/debian/control)" "$(date -Rud "@$SOURCE_DATE_EPOCH")" >"$build/debian/changelog"
   # A change of this file would make dpkg ask a question on every configured host.
-  install -m 644 deploy/debian/onlink.yaml -t "$root/etc/onlink"
+  install -Dm 644 deploy/debian/onlink.yaml -t "$root/etc/onlink"
   depends=$(debian_depends "$root")
   # shellcheck disable=SC2016 # dpkg's placeholders
   [[ ! -e $WORK/$ARCH/java ]] || built_using=$(dpkg-deb -W --showformat '${source:Package} (= ${source:Version})' "$WORK/$ARCH"/java/*-jre-*.deb)
