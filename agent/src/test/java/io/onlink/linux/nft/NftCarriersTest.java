@@ -81,8 +81,9 @@ class NftCarriersTest {
     void rulesetMatchesTheReferenceFile() throws Exception {
         inside(guard -> {
             guard.replaceCarriers(ALL);
-            assertThat(Namespace.run("nft list ruleset"))
-                    .isEqualTo(Files.readString(Path.of("src/test/resources/guard/carriers.nft"))
+            // nft 1.1 wraps lines elsewhere, and prints these numbers in hexadecimal.
+            assertThat(Namespace.run("nft list ruleset").replace("0x3fff == 0x2000", "16383 == 8192"))
+                    .isEqualToNormalizingWhitespace(Files.readString(Path.of("src/test/resources/guard/carriers.nft"))
                             .strip());
             assertThat(nextRunFinds(ALL)).isTrue();
         });

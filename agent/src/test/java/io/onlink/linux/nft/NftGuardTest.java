@@ -60,7 +60,8 @@ class NftGuardTest {
         inside(guard -> {
             guard.apply(new GuardChange.Rewrite(TWO));
             try (var in = Objects.requireNonNull(NftGuardTest.class.getResourceAsStream("/guard/onlink.nft"))) {
-                assertThat(ruleset()).isEqualTo(new String(in.readAllBytes(), StandardCharsets.UTF_8).strip());
+                assertThat(ruleset())
+                        .isEqualToNormalizingWhitespace(new String(in.readAllBytes(), StandardCharsets.UTF_8).strip());
             }
             assertThat(fresh()).isEqualTo(InstalledGuard.intact(TWO));
             assertThat(guard.counts(true).dropped()).containsOnlyKeys(DropReason.values());
