@@ -84,6 +84,8 @@ build_with() {
   start=$(now)
   log=$(mktemp)
   touch "$log.start"
+  # Old test classes must not pass for part of this build.
+  rm -rf agent/target/test-classes
   if ! mvn -B -ntp package "${options[@]}" >"$log" 2>&1 </dev/null; then
     tail -n 40 "$log" >&2
     rm -f "$log" "$log.start"

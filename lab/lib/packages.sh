@@ -88,7 +88,10 @@ install_maven() {
   # The default of Debian 11 and Ubuntu 22.04 is Java 11.
   case $(os_release VERSION_CODENAME) in bullseye | jammy) jdk=openjdk-17-jdk-headless ;; esac
   need "$javac" "$jdk"
-  has_maven || need curl curl
+  case $(os_release VERSION_CODENAME) in
+    bookworm | trixie) [[ -n $(type -P mvn) ]] || need_package maven ;;
+    *) has_maven || need curl curl ;;
+  esac
   install_missing
   if ! [[ $("$javac" -version 2>&1) =~ javac\ ([0-9]+) ]] || ((BASH_REMATCH[1] < 17)); then
     cannot_run "$javac is older than version 17; install a newer JDK, and set JAVA_HOME to it"
