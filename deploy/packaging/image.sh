@@ -7,16 +7,28 @@ CNI_GLIBC=2.34
 
 # fetch_image_parts ARCH: makes WORK/ARCH/system and WORK/ARCH/cni, with unpacked Debian packages.
 fetch_image_parts() {
-  local gcc directory limit advice="take the CNI plugins from another release, as with '--cni-suite stable'"
+  local gcc directory
   # It has the license of libgcc and libstdc++.
   gcc=$(debian_apt "$SUITE" "$1" apt-cache depends libgcc-s1 | grep -oE 'gcc-[0-9]+-base')
   directory=$(current_debian "$SUITE" "$1" busybox libc6 libgcc-s1 libstdc++6 zlib1g "$gcc")
   ln -s "$directory" "$WORK/$1/system"
-  directory=$(current_debian "$CNI_SUITE" "$1" containernetworking-plugins) || die "$advice"
+  if [[ -n $CNI_SUITE ]]; then
+    directory=$(fetch_cni "$CNI_SUITE" "$1")
+  elif ! directory=$(fetch_cni sid "$1"); then
+    say "warning: the image gets the older CNI plugins of this release of Debian" >&2
+    directory=$(fetch_cni "$SUITE" "$1")
+  fi
   ln -s "$directory" "$WORK/$1/cni"
-  local plugins=("${CNI_PLUGINS[@]/#/$directory/usr/lib/cni/}")
-  ls -L "${plugins[@]}" >/dev/null || die "the package of Debian $CNI_SUITE lacks a plugin; $advice"
-  for limit in $CNI_GLIBC $MAX_GLIBC; do limit_glibc "$limit" "a CNI plugin of Debian $CNI_SUITE for $1" "$advice" "${plugins[@]}"; done
+}
+
+# fetch_cni SUITE ARCH: prints the directory of the unpacked package.
+fetch_cni() {
+  local directory plugins limit advice="'--cni-suite' takes the CNI plugins from another release"
+  directory=$(current_debian "$1" "$2" containernetworking-plugins) || die "$advice"
+  plugins=("${CNI_PLUGINS[@]/#/$directory/usr/lib/cni/}")
+  ls -L "${plugins[@]}" >/dev/null || die "the package of Debian $1 lacks a plugin; $advice"
+  for limit in $CNI_GLIBC $MAX_GLIBC; do limit_glibc "$limit" "a CNI plugin of Debian $1 for $2" "$advice" "${plugins[@]}"; done
+  say "$directory"
 }
 
 # system_file ARCH PATH: prints where it is. Debian 13 has everything in /usr.
