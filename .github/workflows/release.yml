@@ -29,6 +29,7 @@ jobs:
           GIT_CONFIG_COUNT: 1
           GIT_CONFIG_KEY_0: safe.directory
           GIT_CONFIG_VALUE_0: "*"
+      - run: deploy/check-dist --without-kubernetes
       - run: deploy/publish "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}

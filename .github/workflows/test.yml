@@ -18,13 +18,13 @@ jobs:
     container:
       image: debian:${{ matrix.release }}
       options: --privileged --init --tmpfs /dev/shm:exec
-    env:
-      # The runner's kernel changes without notice.
-      LAB_KERNEL: uml
     steps:
       - uses: actions/checkout@v5
-      - run: deploy/test
       - run: deploy/demo
+      - run: deploy/test
+        env:
+          # The runner's kernel changes without notice.
+          LAB_KERNEL: uml
 
   java:
     strategy:
