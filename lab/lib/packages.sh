@@ -30,10 +30,10 @@ need_package() { [[ " ${MISSING[*]} " == *" $1 "* ]] || MISSING+=("$1"); }
 
 # missing_as COLUMN: prints the missing packages with their names from that column of OTHER_NAMES, counted from 0.
 missing_as() {
-  local package row names=()
+  local package spellings names=()
   for package in "${MISSING[@]}"; do
-    while read -ra row; do
-      if [[ ${row[0]} == "$package" ]]; then package=${row[$1]//,/ } && break; fi
+    while read -ra spellings; do
+      if [[ ${spellings[0]} == "$package" ]]; then package=${spellings[$1]//,/ } && break; fi
     done <<<"$OTHER_NAMES"
     names+=("$package")
   done
