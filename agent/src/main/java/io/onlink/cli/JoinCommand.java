@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** {@code onlink join}: reads an {@link Invitation} and makes this host a member of its mesh. */
 final class JoinCommand {
-    /** A variable that deploy/Containerfile sets. */
+    /** A variable that the container image sets. */
     static final String IN_IMAGE = "IN_ONLINK_IMAGE";
 
     private final Invocation call;
