@@ -7,6 +7,7 @@ import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.state.NodeKeyFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -16,13 +17,26 @@ import java.util.stream.Stream;
 
 /** What a mesh of 0.3.0 has stored and sent. The README in each directory tells how it was recorded. */
 public final class Recorded {
-    public static final Path STATE = Path.of("src", "test", "resources", "state-50ab3004");
-    public static final Path WIRE = STATE.resolveSibling("wire-50ab3004");
+    public static final Path WIRE = Path.of("src", "test", "resources", "wire-50ab3004");
+    public static final Path STATE = copyOf(WIRE.resolveSibling("state-50ab3004"));
 
     /** The boot id for which the frames of the types 8 and 16 are signed. */
     public static final long RECEIVER = 2;
 
     private Recorded() {}
+
+    /** The agent refuses state that a group can write, and the files of a checkout may have that mode. */
+    private static Path copyOf(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
+            Path copy = Files.createTempDirectory(Path.of("target"), "state");
+            for (Path file : files.toList()) {
+                Files.write(copy.resolve(file.getFileName()), Files.readAllBytes(file));
+            }
+            return copy;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     public static List<String> frameNames() throws IOException {
         return frames().map(words -> words[0]).toList();
