@@ -32,7 +32,7 @@ The package contains the Java runtime that it needs.
 
 %install
 mkdir -p "%{buildroot}"
-cp -a "%{_topdir}/root/." "%{buildroot}"
+cp -a "%{_topdir}/files/." "%{buildroot}"
 
 %files
 # Without /etc/onlink: rpm would rename the settings when it removes the package.

@@ -74,16 +74,16 @@ make_deb() (
 )
 
 make_rpm() {
-  install_files "$WORK/$ARCH/rpm/root"
-  date_files "$WORK/$ARCH/rpm/root"
+  install_files "$WORK/$ARCH/rpm/files"
+  date_files "$WORK/$ARCH/rpm/files"
   build_rpm "$WORK/$ARCH/rpm" "${VERSION//-/\~}" "${PROCESSOR[$ARCH]}"
   mv "$WORK/$ARCH"/rpm/RPMS/*/*.rpm "$DIST/"
 }
 
-# build_rpm DIRECTORY VERSION PROCESSOR: packs DIRECTORY/root into a file under DIRECTORY/RPMS.
+# build_rpm DIRECTORY VERSION PROCESSOR: packs DIRECTORY/files into a file under DIRECTORY/RPMS.
 build_rpm() {
   with_lifecycle "$REPO/deploy/packaging/onlink.spec" >"$1/onlink.spec"
   rpmbuild -bb --target "$3-linux" -D "_topdir $1" -D "_tmppath $1" -D "_dbpath $1/db" -D "onlink_version $2" \
-    -D "onlink_glibc $(needed_glibc "$1/root")" -D "onlink_libraries $(needed_libraries "$1/root" | sed 's/$/()(64bit)/' | paste -sd ' ')" \
+    -D "onlink_glibc $(needed_glibc "$1/files")" -D "onlink_libraries $(needed_libraries "$1/files" | sed 's/$/()(64bit)/' | paste -sd ' ')" \
     "$1/onlink.spec" >"$1/log" 2>&1 || die "rpmbuild: $(<"$1/log")"
 }
