@@ -27,10 +27,12 @@ final class MembersPage {
     private static final Set<String> RULES =
             Set.of(Setting.OVERLAY_CIDR.key(), Setting.MIN_PREFIX_LENGTH.key(), Setting.AUTHORITY.key());
 
+    private static final String PREFER = "'onlink set encrypt=prefer'";
+
     private MembersPage() {}
 
     /** Whether all hosts can set {@code encrypt: require}: yes, no, unknown or in_use; and the hosts that are the reason. */
-    private record Require(String safe, List<String> hosts, String text) {}
+    record Require(String safe, List<String> hosts, String text) {}
 
     static String text(Survey survey) {
         List<List<String>> rows = new ArrayList<>(
@@ -107,19 +109,13 @@ final class MembersPage {
         return all;
     }
 
-    private static Require require(Survey survey) {
+    static Require require(Survey survey) {
         if (names(survey, host -> !host.encrypt().equals("require")).isEmpty() && survey.complete()) {
             return new Require("in_use", List.of(), "all hosts require encryption");
         }
         List<String> off = names(survey, host -> host.encrypt().equals("off"));
         if (!off.isEmpty()) {
-            return new Require(
-                    "no",
-                    off,
-                    off.size() == survey.withSubnets().size()
-                            ? "no host encrypts; set prefer on all hosts before require"
-                            : "require is not safe: it would cut off " + Problem.some(off)
-                                    + "; set prefer there first");
+            return new Require("no", off, notAllEncrypt(survey, off));
         }
         List<String> plain = names(
                 survey,
@@ -143,6 +139,13 @@ final class MembersPage {
                     noPolicies,
                     "require is not safe: it needs the module xfrm_user on " + Problem.some(noPolicies));
         }
+        if (!survey.off().isEmpty()) {
+            return new Require(
+                    "unknown",
+                    survey.off(),
+                    "require may cut off hosts that are off: " + Problem.some(survey.off()) + "; start them and run "
+                            + PREFER + " there, or run 'onlink forget'");
+        }
         // One end of a pair is enough to judge it.
         List<String> unknown = names(survey, host -> host.report().isEmpty());
         if (unknown.size() > 1 || !survey.complete()) {
@@ -155,6 +158,21 @@ final class MembersPage {
                                     : "hosts may be missing"));
         }
         return new Require("yes", List.of(), "require is safe: all pairs of hosts encrypt");
+    }
+
+    private static String notAllEncrypt(Survey survey, List<String> off) {
+        if (off.size() == survey.withSubnets().size()) {
+            return "no host encrypts; to begin, run " + PREFER;
+        }
+        List<String> byWireGuard = names(
+                survey,
+                host -> host.report()
+                        .filter(report -> report.encrypted() > 0 && report.encrypted() == report.peers())
+                        .isPresent());
+        return (Set.copyOf(byWireGuard).containsAll(off)
+                        ? "all traffic of " + Problem.some(off) + " is encrypted, but encrypt is off there"
+                        : "require is not safe: it would cut off " + Problem.some(off))
+                + "; run " + PREFER + " there";
     }
 
     private static List<String> names(Survey survey, Predicate<Host> which) {

@@ -13,6 +13,7 @@ import io.onlink.gossip.Requests.Page;
 import io.onlink.gossip.Requests.Question;
 import io.onlink.http.Endpoint;
 import io.onlink.http.Response;
+import io.onlink.mesh.NodeName;
 import io.onlink.status.Code;
 import io.onlink.status.Member;
 import io.onlink.status.NodeStatus;
@@ -51,6 +52,7 @@ public final class MeshApi implements Subsystem {
     private final Supplier<NodeStatus> status;
     private final Roster roster;
     private final Supplier<Map<String, String>> settings;
+    private final Supplier<List<NodeName>> gone;
     private final Requests requests;
     private boolean joined;
 
@@ -67,7 +69,9 @@ public final class MeshApi implements Subsystem {
             Supplier<NodeStatus> status,
             Roster roster,
             Supplier<Map<String, String>> settings,
+            Supplier<List<NodeName>> gone,
             Requests.Sender sender) {
+        this.gone = gone;
         this.status = status;
         this.roster = roster;
         this.settings = settings;
@@ -215,7 +219,10 @@ public final class MeshApi implements Subsystem {
                     .orElseGet(() -> Host.missing(
                             member, Optional.ofNullable(known.get(member.name().text())), failure(answer))));
         }
-        return new Survey(hosts, own.viewComplete());
+        return new Survey(
+                hosts,
+                own.viewComplete(),
+                gone.get().stream().map(NodeName::text).toList());
     }
 
     private static String failure(Optional<Answer> answer) {
@@ -231,8 +238,8 @@ public final class MeshApi implements Subsystem {
     private CompletionStage<Response> statusOf(String name, Page page) {
         List<Member> all = roster.members();
         Member member = all.stream()
-                .filter(one -> one.name().text().equals(name)
-                        || one.nodeIp().toString().equals(name))
+                .filter(one ->
+                        one.name().isCalled(name) || one.nodeIp().toString().equals(name))
                 .findFirst()
                 .orElse(null);
         if (member == null) {

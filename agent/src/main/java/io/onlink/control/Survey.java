@@ -15,8 +15,9 @@ import java.util.stream.Stream;
  *
  * @param hosts ordered by name
  * @param complete whether this host knows the whole mesh
+ * @param gone the names of the lasting hosts that have lost their routes without a leave, however long ago
  */
-record Survey(List<Host> hosts, boolean complete) {
+record Survey(List<Host> hosts, boolean complete, List<String> gone) {
     private static final int MAX_RELAYED = 100;
 
     /** Whether a host has reported, and why not. */
@@ -93,6 +94,16 @@ record Survey(List<Host> hosts, boolean complete) {
     List<Host> withSubnets() {
         return hosts.stream()
                 .filter(host -> host.state != State.DEAD && host.state != State.CHOOSING)
+                .toList();
+    }
+
+    /** The names of the hosts that are off, and may return with their old settings. */
+    List<String> off() {
+        return Stream.concat(
+                        gone.stream(),
+                        hosts.stream().filter(host -> host.state == State.DEAD).map(Host::name))
+                .distinct()
+                .sorted()
                 .toList();
     }
 

@@ -320,13 +320,15 @@ public final class Daemon implements ControlApi.Agent {
         subsystems.add(new SizeReport(driver::isFull, history));
         Roster roster =
                 subsystems.add(new Roster(host.node.self(), ListFile.dead(given.stateDir()), InstantSource.system()));
+        MeshKeys meshKeys = subsystems.add(meshKeys(startup, host.node.self(), roster));
         subsystems.add(new MeshApi(
                 api::status,
                 roster,
                 () -> MeshWide.of(
                         given, startup.keys().keyring(), startup.grants().authority()),
+                meshKeys::gone,
                 driver::send));
-        subsystems.add(meshKeys(startup, host.node.self(), roster));
+
         HistoryRecorder recorder = new HistoryRecorder(history, attribution);
         Consumer<PassReport> nodeIpWatch = watchNodeIp(startup);
 

@@ -7,6 +7,9 @@ public final class NodeName implements Comparable<NodeName> {
     /** Longest name, in characters: a DNS label (RFC 1035 section 2.3.4). */
     public static final int MAX_LENGTH = 63;
 
+    /** The ending with which other programs resolve a name. */
+    public static final String DOMAIN = ".onlink";
+
     private final String text;
 
     /** Names are hash keys in every pass, and reading the text is a cache miss. */
@@ -28,6 +31,11 @@ public final class NodeName implements Comparable<NodeName> {
 
     public String text() {
         return text;
+    }
+
+    /** Whether a person means this name by the word, which may end with {@link #DOMAIN}. */
+    public boolean isCalled(String word) {
+        return word.equals(text) || word.equals(text + DOMAIN);
     }
 
     private static boolean allowed(int c) {

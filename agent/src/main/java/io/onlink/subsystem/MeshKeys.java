@@ -204,6 +204,11 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
         }
     }
 
+    /** The lasting hosts that have lost their routes without a leave. Any thread. */
+    public List<NodeName> gone() {
+        return loop.notesGone ? gone : List.of();
+    }
+
     /** Whether this host knows the whole mesh, as the commands need it. Any thread. */
     public boolean isComplete() {
         return complete;

@@ -76,7 +76,7 @@ class MeshPagesTest {
     }
 
     private static Survey mesh(Host... hosts) {
-        return new Survey(List.of(hosts), true);
+        return new Survey(List.of(hosts), true, List.of());
     }
 
     @Test
@@ -101,7 +101,7 @@ class MeshPagesTest {
 
                 differs   encrypt: off on h4; prefer on h1, h2, h3, h5, h6
                 differs   mesh keys: bb,aa on h2; aa on h1, h3
-                encrypt   require is not safe: it would cut off h4; set prefer there first
+                encrypt   require is not safe: it would cut off h4; run 'onlink set encrypt=prefer' there
                 """);
     }
 
@@ -111,11 +111,11 @@ class MeshPagesTest {
         Host older = missing(member(2, Kind.ALIVE, Set.of(Feature.ENCRYPT), -1));
         Host silent = missing(member(3, Kind.SILENT, PREFER, 0));
 
-        assertThat(MembersPage.json(mesh(good, older, missing(dead(4)))))
-                .contains("\"require\":{\"safe\":\"yes\",\"hosts\":[]}");
+        assertThat(MembersPage.json(mesh(good, older))).contains("\"require\":{\"safe\":\"yes\",\"hosts\":[]}");
         assertThat(MembersPage.json(mesh(good, older, silent)))
                 .contains("{\"safe\":\"unknown\",\"hosts\":[\"h2\",\"h3\"]}");
-        assertThat(MembersPage.json(new Survey(List.of(good), false))).contains("\"safe\":\"unknown\"");
+        assertThat(MembersPage.json(new Survey(List.of(good), false, List.of())))
+                .contains("\"safe\":\"unknown\"");
         assertThat(MembersPage.json(mesh(good, host(2, PREFER, USUAL, 1, ""))))
                 .contains("{\"safe\":\"no\",\"hosts\":[\"h2\"]}");
         assertThat(MembersPage.text(mesh(host(1, Set.of(Feature.ENCRYPT_REQUIRED), USUAL, 2, ""))))
@@ -186,12 +186,12 @@ class MeshPagesTest {
                                 "")))
                 .toList();
 
-        assertThat(PairsPage.text(new Survey(hosts, true))).isEqualTo("""
+        assertThat(PairsPage.text(new Survey(hosts, true, List.of()))).isEqualTo("""
                 path      h7 to h9: one_way
                 more      51 bad paths of h7, h8; see 'onlink status NAME'
                 paths     39748 pass, 52 are bad; 200 of 200 hosts answered
                 """);
-        assertThat(PairsPage.json(new Survey(hosts, true)))
+        assertThat(PairsPage.json(new Survey(hosts, true, List.of())))
                 .contains("\"bad_only\":true", "{\"name\":\"h7\",\"state\":\"ok\",\"omitted\":2}");
     }
 
@@ -240,5 +240,19 @@ class MeshPagesTest {
         Config config =
                 new ConfigReader().read(List.of("--subnet=10.42.1.0/24", "--overlay-cidr=" + overlay), Map.of());
         return MeshWide.of(config, Keyring.INSECURE, Optional.empty());
+    }
+
+    @Test
+    void hostsThatAreOffMakeRequireUncertain() {
+        Survey survey = new Survey(List.of(host(1, PREFER, USUAL, 2, ""), missing(dead(4))), true, List.of("h9"));
+
+        assertThat(MembersPage.json(survey)).contains("{\"safe\":\"unknown\",\"hosts\":[\"h4\",\"h9\"]}");
+    }
+
+    @Test
+    void hostOnWireGuardIsNotCalledCutOff() {
+        assertThat(MembersPage.text(
+                        mesh(host(1, Set.of(Feature.ENCRYPT_REQUIRED), USUAL, 2, ""), host(2, Set.of(), USUAL, 2, ""))))
+                .contains("all traffic of h2 is encrypted, but encrypt is off there");
     }
 }
