@@ -12,7 +12,7 @@ import java.util.Locale;
  * @param verdict the state of the path
  * @param text the verdict for people, with details
  * @param up whether small packets are answered
- * @param roundTripNanos smoothed round-trip time; 0 before the first measurement
+ * @param roundTripNanos lowest round-trip time of the last eight probes; 0 before the first measurement
  * @param loss share of the last 40 probes that were lost, 0 to 1
  * @param mtu size of the largest packet that passes to the peer, in bytes; 0 before the first measurement
  * @param carrier such as ipip or gre+esp

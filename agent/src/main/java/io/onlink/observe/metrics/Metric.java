@@ -229,7 +229,7 @@ public enum Metric {
     PEER_RTT(
             Type.GAUGE,
             "onlink_peer_rtt_seconds",
-            "Smoothed round-trip time of probes through the tunnel",
+            "Lowest round-trip time of the last eight probes through the tunnel",
             Label.peer()),
     PEER_PROBE_LOSS(
             Type.GAUGE, "onlink_peer_probe_loss_ratio", "Share of the last 40 probes that were lost", Label.peer()),
