@@ -33,6 +33,9 @@ final class AgentCommands {
     /** Another host's agent does not answer (RFC 9110 section 15.6.5). */
     private static final int GATEWAY_TIMEOUT = 504;
 
+    /** The argument is neither an address nor a peer. */
+    private static final int BAD_REQUEST = 400;
+
     private static final String LEAVE = "/v1/leave";
     private static final String COLOUR = "\u001b\\[[0-9;]*m";
 
@@ -91,13 +94,34 @@ final class AgentCommands {
     }
 
     static int explain(Invocation call) throws ConfigException, StartupException {
-        Ip address;
+        String word = call.value(CommandTable.ADDRESS, "");
         try {
-            address = Ip.parse(call.value(CommandTable.ADDRESS, ""));
+            return show(call, "/" + (word.matches("[0-9.]*|.*[:/].*") ? Ip.parse(word) : new NodeName(word)));
         } catch (IllegalArgumentException e) {
             throw StartupException.config("explain: " + e.getMessage());
         }
-        return show(call, "/" + address);
+    }
+
+    static int paths(Invocation call) throws ConfigException, StartupException {
+        String peer = call.value(CommandTable.PEER, "");
+        if (call.has(CommandTable.EVERY)) {
+            if (!peer.isEmpty()) {
+                throw StartupException.config("paths: give a name or --all, not both");
+            }
+            return show(call, "/all");
+        }
+        String below;
+        try {
+            below = peer.isEmpty() ? "" : "/to/" + new NodeName(peer);
+        } catch (IllegalArgumentException e) {
+            throw StartupException.config("paths: " + e.getMessage());
+        }
+        if (call.wantsJson() || !call.streams().terminal()) {
+            return show(call, below);
+        }
+        AgentCommands agent = of(call);
+        agent.print(agent.getEither("/v1/paths.tty" + below, "/v1/paths" + below));
+        return call.written(0);
     }
 
     static int network(Invocation call) throws ConfigException, StartupException {
@@ -148,6 +172,9 @@ final class AgentCommands {
     }
 
     private static Reply accepted(Reply reply) throws StartupException {
+        if (reply.status() == BAD_REQUEST) {
+            throw StartupException.config(refusal(reply));
+        }
         if (reply.status() != OK) {
             boolean missing = reply.status() == ACCEPTED || reply.status() == GATEWAY_TIMEOUT;
             throw new StartupException(missing ? StartupException.UNAVAILABLE : 1, refusal(reply));

@@ -30,10 +30,11 @@ final class CommandTable {
             "Serve metrics at the node IP, for one Prometheus: --http " + Listen.METRICS + ". Invitations carry it.");
     static final Option EVERY = optional("--all", "", "Ask all hosts, and show who reaches whom.");
     static final Option HOST = optional("", "NAME", "The name or node IP of another host, whose agent is asked.");
+    static final Option PEER = optional("", "NAME", "The name or node IP of a peer. Only its paths are shown.");
     static final Option OUTPUT = required("", "DIR", "The directory to write; it is created if necessary.");
     static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
     static final Option YES = optional("--yes", "", "Do not ask.");
-    static final Option ADDRESS = required("", "ADDRESS", "An IPv4 or IPv6 address.");
+    static final Option ADDRESS = required("", "ADDRESS", "An IPv4 or IPv6 address, or the name of a host.");
     static final Option RUNTIME =
             required("", "RUNTIME", "docker, podman or cni. docker-27 is another name of docker.");
 
@@ -150,7 +151,7 @@ final class CommandTable {
                         The output has colour on a terminal, unless NO_COLOR is set.
                         $ onlink status
                         $ onlink status --check --json
-                $ onlink status b"""),
+                        $ onlink status b"""),
                 new Command("members", SEE, PAGE, call -> AgentCommands.show(call, ""), """
                 Show all hosts of the mesh, each with its worst problem.
                 Also names settings and keys that differ, and says whether encrypt: require is safe.
@@ -162,17 +163,14 @@ final class CommandTable {
                         NetworkManager leave the mesh's links alone. With the setting cni, it lets the service write that directory.
                         $ onlink doctor
                         $ onlink doctor --fix"""),
-                new Command(
-                        "paths",
-                        SEE,
-                        with(PAGE, EVERY),
-                        call -> AgentCommands.show(call, call.has(EVERY) ? "/all" : ""),
-                        """
+                new Command("paths", SEE, with(PAGE, PEER, EVERY), AgentCommands::paths, """
                         Show round trip, loss and MTU of the path to each peer.
                         $ onlink paths
-                $ onlink paths --all"""),
+                        $ onlink paths b
+                        $ onlink paths --all"""),
                 new Command("explain", SEE, with(PAGE, ADDRESS), AgentCommands::explain, """
                         Show how packets get to an address, or why there is no route.
+                        $ onlink explain b
                         $ onlink explain 10.42.2.7"""),
                 new Command("history", SEE, PAGE, call -> AgentCommands.show(call, ""), """
                         Show recent changes and their causes.

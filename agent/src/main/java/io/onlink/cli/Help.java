@@ -73,7 +73,7 @@ final class Help {
         if (option.name().isEmpty()) {
             spec.addPositional(PositionalParamSpec.builder()
                     .paramLabel(option.label())
-                    .required(true)
+                    .arity(option.required() ? "1" : "0..1")
                     .description(help)
                     .build());
         } else if (option.label().isEmpty()) {

@@ -35,7 +35,7 @@ public final class OnlinkCommand {
     /** Runs the command; returns the exit status. */
     public int run(String[] arguments, Map<String, String> environment) {
         List<String> words = new ArrayList<>(InputText.arguments(arguments));
-        if (words.indexOf("help") == 0) {
+        if (words.indexOf("help") == 0 || words.equals(List.of("version"))) {
             words.add("--" + words.remove(0));
         }
         try {

@@ -124,8 +124,6 @@ public final class ControlApi implements AutoCloseable {
                                         .map(one -> one.peer().name() + "\n")
                                         .collect(Collectors.joining()))),
                 page("/v1/mesh", status -> Response.lines(200, MeshPage.text(config, status, publicIps()))),
-                page("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
-                page("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
                 new Endpoint("GET", "/v1/history", false, () -> Response.lines(200, history.text())),
                 new Endpoint("GET", "/v1/history.json", false, () -> Response.json(history.json())),
                 Endpoint.below("/v1/explain/", address -> explain(address, false)),
@@ -142,6 +140,9 @@ public final class ControlApi implements AutoCloseable {
                 Endpoint.later("POST", "/v1/renumber", () -> agent.requestRenumber(status(false))));
         this.server = new HttpServer(Stream.of(
                         own,
+                        paths("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
+                        paths("/v1/paths.tty", status -> Response.lines(200, StatusTable.paths(status))),
+                        paths("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
                         MeshApi.endpoints(() -> subsystems.find(MeshApi.class)),
                         new KeysApi(() -> subsystems.find(MeshKeys.class)).endpoints())
                 .flatMap(List::stream)
@@ -150,6 +151,14 @@ public final class ControlApi implements AutoCloseable {
 
     private Endpoint page(String path, Function<NodeStatus, Response> render) {
         return new Endpoint("GET", path, false, () -> render.apply(status()));
+    }
+
+    /** A page for all peers, and the same page for one peer. */
+    private List<Endpoint> paths(String path, Function<NodeStatus, Response> render) {
+        return List.of(page(path, render), Endpoint.below(path + "/to/", name -> {
+            NodeStatus status = status();
+            return status.peer(name).map(status::only).map(render).orElseGet(() -> StatusPage.noPeer(status, name));
+        }));
     }
 
     /** As {@code onlink status} shows it. Any thread. */

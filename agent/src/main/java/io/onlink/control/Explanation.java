@@ -6,6 +6,7 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.mesh.NodeName;
 import io.onlink.route.KernelException;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.PeerStatus;
@@ -36,15 +37,25 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
     }
 
     Response response(String address, boolean json) {
+        boolean isName = !address.matches("[0-9.]*|.*[:/].*");
+        if (isName && addressOf(address).isEmpty()) {
+            return StatusPage.noPeer(status, address);
+        }
         Map<String, Object> facts;
         try {
-            Ip parsed = Ip.parse(address);
+            Ip parsed = isName ? addressOf(address).orElseThrow() : Ip.parse(address);
             facts = facts(parsed);
             workloads.ifPresent(page -> page.explain(parsed, facts));
         } catch (IllegalArgumentException e) {
             return Response.text(400, String.valueOf(e.getMessage()));
         }
         return json ? Response.json(Json.text(facts) + "\n") : Response.lines(200, text(facts));
+    }
+
+    private Optional<Ip> addressOf(String name) {
+        return new NodeName(status.self().name()).isCalled(name)
+                ? status.self().subnets().stream().findFirst().map(Prefix::tunnelAddress)
+                : status.peer(name).map(PeerStatus::address);
     }
 
     /** A line for each fact, and for each element of a list. */

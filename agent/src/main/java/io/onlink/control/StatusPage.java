@@ -1,5 +1,7 @@
 package io.onlink.control;
 
+import io.onlink.config.Suggestions;
+import io.onlink.http.Response;
 import io.onlink.inet.Prefix;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
@@ -9,6 +11,7 @@ import io.onlink.status.PathStatus;
 import io.onlink.status.PathVerdict;
 import io.onlink.status.PeerStatus;
 import io.onlink.status.Problem;
+import io.onlink.status.Report;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -213,6 +216,17 @@ public final class StatusPage {
         }
         pairs(status).forEach(text -> lines.add("encrypt " + text));
         return String.join("\n", lines) + "\n";
+    }
+
+    /** The answer to a command that names an unknown peer. */
+    static Response noPeer(NodeStatus status, String word) {
+        String similar = Suggestions.suggest(
+                word,
+                status.peers().stream().map(one -> one.peer().name().text()).toList());
+        return Response.text(
+                400,
+                "this host has no peer '" + Report.clipped(word, Report.MAX_WORD) + "'"
+                        + (similar.isEmpty() ? "; 'onlink members' lists all hosts" : similar));
     }
 
     /** What {@code onlink init} and {@code onlink join} say when the agent is ready. */

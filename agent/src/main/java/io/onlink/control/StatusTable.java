@@ -59,12 +59,13 @@ final class StatusTable {
                 .filter(peer -> all || !isWell(peer))
                 .limit(MAX_ROWS)
                 .toList();
-        List<List<String>> rows =
-                new ArrayList<>(List.of(List.of("PEER", "ADDRESS", "SUBNETS", "CARRIER", "ROUND TRIP", "STATE")));
+        List<List<String>> rows = new ArrayList<>(
+                List.of(List.of("PEER", "ADDRESS", "SUBNETS", "PING", "CARRIER", "ROUND TRIP", "STATE")));
         shown.forEach(one -> rows.add(List.of(
                 one.peer().name().text(),
                 one.peer().nodeIp().toString(),
                 Prefix.joined(one.peer().subnets()),
+                one.address().toString(),
                 one.carrier(),
                 StatusPage.roundTrip(one),
                 state(one))));
@@ -84,6 +85,26 @@ final class StatusTable {
                     .append('\n'));
             text.append("'onlink paths' lists all\n");
         }
+    }
+
+    /** The output of {@code onlink paths} on a terminal. */
+    static String paths(NodeStatus status) {
+        if (status.paths().isEmpty()) {
+            return StatusPage.paths(status);
+        }
+        List<List<String>> rows = new ArrayList<>(
+                List.of(List.of("PEER", "TUNNEL ADDRESS", "CARRIER", "ROUND TRIP", "LOSS", "MTU", "STATE")));
+        status.peers().stream()
+                .flatMap(peer -> peer.paths().stream())
+                .forEach(path -> rows.add(List.of(
+                        path.peer().text(),
+                        path.address().toString(),
+                        path.carrier(),
+                        path.roundTrip(),
+                        path.verdict() == PathVerdict.NOT_PROBED ? "-" : Math.round(path.loss() * 100) + "%",
+                        path.mtu() == 0 ? "-" : Integer.toString(path.mtu()),
+                        path.text())));
+        return StatusPage.table(rows);
     }
 
     private static boolean isWell(PeerStatus peer) {

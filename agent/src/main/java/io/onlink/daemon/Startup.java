@@ -269,6 +269,7 @@ public record Startup(
                                 config.probe() && config.pathMtu()
                                         ? Set.of(Feature.AVOIDS_FRAGMENTS)
                                         : Set.<Feature>of(),
+                                config.bridge().isPresent() ? Set.of(Feature.BRIDGE) : Set.<Feature>of(),
                                 Set.of(Feature.REPORTS, Feature.FORGETS))
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet()),

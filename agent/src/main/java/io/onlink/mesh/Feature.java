@@ -44,7 +44,9 @@ public enum Feature {
     /** It accepts IPv6 trials from a separate address for each carrier. */
     TRIAL_SOURCES(16),
     /** It lowers the MTU of its routes until its probes arrive unfragmented. */
-    AVOIDS_FRAGMENTS(17);
+    AVOIDS_FRAGMENTS(17),
+    /** It has a bridge with the first host address of the subnet that has its tunnel address. */
+    BRIDGE(18);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

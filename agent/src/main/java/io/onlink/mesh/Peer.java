@@ -1,9 +1,13 @@
 package io.onlink.mesh;
 
+import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +50,17 @@ public record Peer(
         return lanRoutes.isEmpty()
                 ? subnets
                 : Stream.concat(subnets.stream(), lanRoutes.stream()).toList();
+    }
+
+    /**
+     * The address at which the host itself answers: that of its bridge, or else that of its tunnel. It is always in one of its subnets.
+     *
+     * @param isProbed says which of several subnets has the tunnel address
+     */
+    public Optional<Ip> address(Family family, Predicate<Ip> isProbed) {
+        return family.among(subnets).stream()
+                .reduce((one, next) -> isProbed.test(next.tunnelAddress()) ? next : one)
+                .map(subnet -> features.contains(Feature.BRIDGE) ? subnet.firstHost() : subnet.tunnelAddress());
     }
 
     /** The same peer with another path MTU. */

@@ -55,6 +55,19 @@ public record NodeStatus(
         return causes().stream().filter(problem -> !problem.isNote()).count();
     }
 
+    /** The peer with this name or node IP. */
+    public Optional<PeerStatus> peer(String word) {
+        return peers.stream()
+                .filter(one -> one.peer().name().isCalled(word)
+                        || one.peer().nodeIp().toString().equals(word))
+                .findFirst();
+    }
+
+    /** The same status without the other peers. */
+    public NodeStatus only(PeerStatus peer) {
+        return new NodeStatus(self, ready, viewComplete, List.of(peer), refused, unrouted, problems, facts, notProbing);
+    }
+
     /** All measured paths, IPv4 first. */
     public List<PathStatus> paths() {
         return peers.stream()
@@ -83,6 +96,10 @@ public record NodeStatus(
         public Builder(Self self, boolean thorough) {
             this.self = self;
             this.thorough = thorough;
+        }
+
+        public Self self() {
+            return self;
         }
 
         public boolean isThorough() {

@@ -1,6 +1,7 @@
 package io.onlink.status;
 
 import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerState;
@@ -67,5 +68,17 @@ public record PeerStatus(
     /** The node that forwards the packets of a family. */
     public Optional<NodeName> relay() {
         return routes.stream().flatMap(route -> route.relay.stream()).findFirst();
+    }
+
+    /** An address to ping, of the first family that has a route. */
+    public Ip address() {
+        Family family = routes.isEmpty()
+                ? peer.subnets().get(0).family()
+                : routes.get(0).family();
+        return peer.address(
+                        family,
+                        address ->
+                                paths.stream().anyMatch(path -> path.address().equals(address)))
+                .orElseThrow();
     }
 }

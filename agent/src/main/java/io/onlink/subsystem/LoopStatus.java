@@ -2,6 +2,7 @@ package io.onlink.subsystem;
 
 import io.onlink.agent.PassReport;
 import io.onlink.agent.Status;
+import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerState;
@@ -77,7 +78,7 @@ public final class LoopStatus implements Subsystem {
         boolean nameLost = now.problems().stream().anyMatch(problem -> problem.code() == Code.NAME_IN_USE);
         now.view().rejections().stream()
                 .filter(claim -> !nameLost || claim.reason() != Rejection.Reason.OWN_NAME)
-                .forEach(claim -> to.problem(refused(claim)));
+                .forEach(claim -> to.problem(isOfOtherFamily(claim, to.self()) ? otherFamily(claim) : refused(claim)));
         for (Peer peer : now.view().peers()) {
             Optional.ofNullable(now.lost().get(peer.name())).ifPresent(state -> to.problem(silent(peer, state)));
         }
@@ -106,6 +107,21 @@ public final class LoopStatus implements Subsystem {
                 via.text(hop.way().endpoint()) + (via.isTunnel() ? " dev " + tunnel : ""),
                 hop.peer().mtu() == 0 ? hop.maxMtu() : hop.peer().mtu(),
                 hop.way().relay());
+    }
+
+    /** While IPv6 is added to one host after another, the hosts without it lose no traffic by the refusal. */
+    private static boolean isOfOtherFamily(Rejection claim, NodeStatus.Self self) {
+        return claim.reason() == Rejection.Reason.OUTSIDE_OVERLAY
+                && !Family.IPV6.among(claim.subnets()).isEmpty()
+                && Family.IPV6.among(self.subnets()).isEmpty();
+    }
+
+    private static Problem otherFamily(Rejection claim) {
+        return Code.CLAIM
+                .note("the IPv6 subnet of " + claim.member() + " gets no route: " + claim.text())
+                .about(claim.member())
+                .advise(
+                        "to use IPv6 here too, add its prefix to overlay-cidr with 'onlink set'; 'onlink members' shows the value of the other hosts");
     }
 
     private Problem refused(Rejection claim) {

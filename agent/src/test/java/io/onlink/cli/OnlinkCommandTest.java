@@ -492,6 +492,21 @@ class OnlinkCommandTest {
         assertThat(printed(out)).contains("Usage: onlink authority sign ");
     }
 
+    @Test
+    void summariesAreInOneColumn() {
+        run("help");
+
+        assertThat(printed(out))
+                .contains("\n  status     Show", "\n  paths      Show")
+                .doesNotContainPattern("\n  [a-z]+ {9}");
+    }
+
+    @Test
+    void versionIsACommandToo() {
+        assertThat(run("version")).isZero();
+        assertThat(printed(out)).isEqualTo(Version.read() + "\n");
+    }
+
     private int run(String... arguments) {
         return run(stream(out), arguments);
     }

@@ -188,7 +188,8 @@ class ExplanationTest {
     }
 
     @Test
-    void otherTextIsRefused() {
-        assertThat(explanation().response("b", false).status()).isEqualTo(400);
+    void nameStandsForTheAddressOfItsHost() {
+        assertThat(explanation().response("b", false)).isEqualTo(explanation().response("10.42.2.0", false));
+        assertThat(explanation().response("nobody", false).status()).isEqualTo(400);
     }
 }

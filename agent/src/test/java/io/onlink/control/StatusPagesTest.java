@@ -2,12 +2,14 @@ package io.onlink.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.agent.Status;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
+import io.onlink.mesh.Rejection;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.PairStatus;
@@ -24,6 +26,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One status in a pipe, on a terminal and as JSON. The JSON is documented: fields may be added, but not changed. */
 class StatusPagesTest {
@@ -92,9 +96,9 @@ class StatusPagesTest {
         assertThat(terminal()).isEqualTo("""
                 ok: a (192.0.2.1, 10.42.1.0/24) reaches 2 of 2 peers; traffic is not encrypted
 
-                PEER   ADDRESS    SUBNETS       CARRIER  ROUND TRIP  STATE
-                b      192.0.2.2  10.42.2.0/24  ipip     0.4 ms      ok
-                web-1  192.0.2.3  10.42.3.0/24  udp      0.4 ms      ok
+                PEER   ADDRESS    SUBNETS       PING       CARRIER  ROUND TRIP  STATE
+                b      192.0.2.2  10.42.2.0/24  10.42.2.0  ipip     0.4 ms      ok
+                web-1  192.0.2.3  10.42.3.0/24  10.42.3.0  udp      0.4 ms      ok
 
                 guard     nftables
                 """);
@@ -157,11 +161,11 @@ class StatusPagesTest {
                 4 problems: a (192.0.2.1, 10.42.1.0/24) reaches 200 of 204 peers; traffic is not encrypted
                 problem   x0 is blocked (and 3 more like it; see 'onlink status --json')
 
-                PEER  ADDRESS      SUBNETS         CARRIER  ROUND TRIP  STATE
-                x0    192.0.2.202  10.42.202.0/24  ipip     -           one way
-                x1    192.0.2.203  10.42.203.0/24  ipip     -           one way
-                x2    192.0.2.204  10.42.204.0/24  ipip     -           one way
-                x3    192.0.2.205  10.42.205.0/24  ipip     -           one way
+                PEER  ADDRESS      SUBNETS         PING         CARRIER  ROUND TRIP  STATE
+                x0    192.0.2.202  10.42.202.0/24  10.42.202.0  ipip     -           one way
+                x1    192.0.2.203  10.42.203.0/24  10.42.203.0  ipip     -           one way
+                x2    192.0.2.204  10.42.204.0/24  10.42.204.0  ipip     -           one way
+                x3    192.0.2.205  10.42.205.0/24  10.42.205.0  ipip     -           one way
                 170 more peers: ok by ipip
                 30 more peers: ok by udp
                 'onlink paths' lists all
@@ -226,5 +230,30 @@ class StatusPagesTest {
     void pathsSayWhyThereAreNone() {
         assertThat(StatusPage.paths(status.build())).isEqualTo("not probing: the agent is starting\n");
         assertThat(StatusPage.paths(build())).isEqualTo("no other hosts yet\n");
+    }
+
+    @Test
+    void pathsAreATableOnATerminal() {
+        peer("b", "ipip", PathVerdict.OK);
+        peer("web-1", "udp", PathVerdict.OK);
+        NodeStatus all = build();
+
+        assertThat(StatusTable.paths(all.only(all.peer("web-1.onlink").orElseThrow())))
+                .isEqualTo("""
+                PEER   TUNNEL ADDRESS  CARRIER  ROUND TRIP  LOSS  MTU   STATE
+                web-1  10.42.3.0       udp      0.4 ms      3%    1480  ok
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fd42:2::/64, 0", "10.99.2.0/24, 1"})
+    void ipv6OfAPeerIsOnlyANote(String subnet, long errors) {
+        PeerView view = new PeerView(
+                List.of(),
+                List.of(new Rejection(
+                        "b", Rejection.Reason.OUTSIDE_OVERLAY, "outside", List.of(Prefix.parse(subnet)))));
+        Status after = new Status(true, true, 0, 0, 0, view, () -> 0, List.of(), 0, true, Map.of());
+
+        assertThat(Statuses.of(Statuses.loop(after, null)).errors()).isEqualTo(errors);
     }
 }
