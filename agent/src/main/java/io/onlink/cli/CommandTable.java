@@ -70,7 +70,13 @@ final class CommandTable {
 
     // init and join accept all settings. Help lists those that differ from host to host.
     private static final List<Option> INIT = with(
-            settings(Setting.NODE_NAME, Setting.PUBLIC_IP, Setting.LAN, Setting.ACCEPT_LANS, Setting.CONFIG),
+            settings(
+                    Setting.NODE_NAME,
+                    Setting.PUBLIC_IP,
+                    Setting.LAN,
+                    Setting.ACCEPT_LANS,
+                    Setting.NAMES,
+                    Setting.CONFIG),
             OPEN_FIREWALL,
             METRICS,
             Option.of(Setting.MASQUERADE, "Default: true."),
@@ -236,6 +242,10 @@ final class CommandTable {
                         'onlink key rotate' changes the key of a mesh. To do that by hand, append the new key to the key file on every host; then move it \
                         to the first line on every host; then remove the old key.
                         $ (umask 077; onlink keygen > /etc/onlink/key)    # the first key of a mesh"""),
+                new Command("names", BY_HAND, PLACE, HostCommands::names, """
+                        Update the lines NAME.onlink in /etc/hosts. The service runs it.
+                        Without systemd, run it regularly as root. To turn names on: onlink set names=true
+                        $ onlink names"""),
                 new Command("kubernetes", BY_HAND, List.of(), HostCommands::kubernetes, """
                         Prepare the agent's start in a Kubernetes pod. The manifests run it.
                         Creates the mesh key of a new cluster, and writes subnet and pod network to kubernetes.yaml in the state directory. \

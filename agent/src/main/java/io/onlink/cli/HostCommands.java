@@ -4,8 +4,11 @@ import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.IoErrors;
+import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Key;
+import io.onlink.host.HostsFile;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
@@ -18,6 +21,7 @@ import io.onlink.state.PeerCacheFile;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import io.onlink.subsystem.Encryption;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +47,22 @@ final class HostCommands {
         new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
         Preparation.run(call.environment(), call.out());
         return 0;
+    }
+
+    static int names(Invocation call) throws ConfigException, StartupException {
+        writeNames(AgentCommands.of(call).get("/v1/names").lines().toList());
+        return 0;
+    }
+
+    private static void writeNames(List<String> lines) throws StartupException {
+        try {
+            if (!HostsFile.SYSTEM.read().equals(lines)) {
+                HostsFile.SYSTEM.write(lines);
+            }
+        } catch (IOException e) {
+            throw StartupException.unavailable("cannot change " + HostsFile.SYSTEM.file() + ": " + IoErrors.text(e)
+                    + "; it must be a file that root can replace, not a mount");
+        }
     }
 
     static int config(Invocation call) throws ConfigException, StartupException {
@@ -102,6 +122,10 @@ final class HostCommands {
             LoggerFactory.getLogger(HostCommands.class).debug("took {}", lock);
             int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
             int workloads = Cleanup.workloads(agent);
+            // An agent with another run directory may share the disk with the service.
+            if (agent.runDir().toString().equals(Setting.RUN_DIR.defaultText())) {
+                writeNames(List.of());
+            }
             return status == 0 ? workloads : status;
         } catch (KernelException e) {
             int status = StartupException.statusOf(e.errno());

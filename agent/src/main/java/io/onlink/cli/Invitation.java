@@ -207,7 +207,8 @@ record Invitation(List<String> settings, Map<Setting, String> files, Extras extr
 
     /** Whether {@code KEY=VALUE} is a setting that version 0.2.0 would reject. */
     private static boolean isExtra(String setting) {
-        return Stream.of(Setting.WIREGUARD, Setting.RELAY).anyMatch(extra -> setting.startsWith(extra.key() + "="));
+        return Stream.of(Setting.WIREGUARD, Setting.RELAY, Setting.NAMES)
+                .anyMatch(extra -> setting.startsWith(extra.key() + "="));
     }
 
     /** The setting among {@link #FILES} that {@code KEY=VALUE} sets. */

@@ -21,8 +21,13 @@ import java.util.stream.Stream;
 final class Service {
     static final String NAME = "onlink";
 
-    private static final List<String> UNITS =
-            List.of("onlink.service", "onlink-key.path", "onlink-key.service", "onlink-subnet.service");
+    private static final List<String> UNITS = List.of(
+            "onlink.service",
+            "onlink-key.path",
+            "onlink-key.service",
+            "onlink-names.path",
+            "onlink-names.service",
+            "onlink-subnet.service");
     private static final Path UNIT_DIRECTORY = Path.of("/etc/systemd/system");
     private static final Path PACKAGED_NETWORK = Path.of("/etc/systemd/network/10-onlink.network");
     private static final String CNI_GROUP = "onlink-cni";

@@ -75,6 +75,7 @@ public record Config(
         Optional<String> bridge,
         boolean masquerade,
         boolean forwardRules,
+        boolean names,
         Optional<Path> cni,
         boolean kubernetes,
         Encrypt encrypt,

@@ -204,6 +204,7 @@ public final class ConfigReader {
                 values.oneUnless("none", Setting.BRIDGE, ValueParser::bridge),
                 values.one(Setting.MASQUERADE, ValueParser::bool, false),
                 values.one(Setting.FORWARD_RULES, ValueParser::bool, false),
+                values.one(Setting.NAMES, ValueParser::bool, false),
                 values.oneUnless("none", Setting.CNI, ValueParser::absolute),
                 values.one(Setting.KUBERNETES, ValueParser::bool, false),
                 values.one(Setting.ENCRYPT, text -> ValueParser.choice(Config.Encrypt.class, text), Config.Encrypt.OFF),

@@ -135,6 +135,10 @@ public enum Setting {
             "Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the bridge, replies, and"
                     + " forwarded ports.",
             "true, so that a policy of DROP does not stop the mesh; Docker and ufw set one. Rules that drop packets still have priority."),
+    NAMES(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether /etc/hosts has a line NAME.onlink for each host of the mesh. The systemd service keeps these lines in a marked block.",
+            "true, unless another program writes /etc/hosts. A name server can read the file hosts in run-dir in any case."),
     CNI(
             Form.one("DIR", "", "none"),
             "A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none."

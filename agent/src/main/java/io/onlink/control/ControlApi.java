@@ -19,6 +19,7 @@ import io.onlink.status.Problem;
 import io.onlink.status.Progress;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.HostChecks;
+import io.onlink.subsystem.HostNames;
 import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.PublicAddress;
 import io.onlink.subsystem.Roster;
@@ -130,6 +131,7 @@ public final class ControlApi implements AutoCloseable {
                 Endpoint.below("/v1/explain.json/", address -> explain(address, true)),
                 Endpoint.below("/v1/network/", this::network),
                 new Endpoint("POST", "/v1/rekey", false, this::rekey),
+                new Endpoint("GET", "/v1/names", false, this::names),
                 new Endpoint("GET", "/v1/invite", false, this::invite),
                 new Endpoint("POST", "/v1/restart", false, () -> {
                     restarting = true;
@@ -267,6 +269,14 @@ public final class ControlApi implements AutoCloseable {
         List<String> witnesses =
                 subsystems.find(Roster.class).map(Roster::witnesses).orElse(List.of());
         return Response.lines(200, String.join(" ", witnesses) + "\n" + config.stateDir());
+    }
+
+    private Response names() {
+        return subsystems
+                .find(HostNames.class)
+                .flatMap(HostNames::wanted)
+                .map(lines -> Response.lines(200, String.join("\n", lines)))
+                .orElse(Response.text(503, "this host does not know the whole mesh yet; see 'onlink status'"));
     }
 
     private Response rekey() {

@@ -34,6 +34,7 @@ public final class MeshPage {
             Setting.BRIDGE,
             Setting.INSECURE,
             Setting.MASQUERADE,
+            Setting.NAMES,
             Setting.MTU,
             Setting.ACCEPT_LANS,
             Setting.ENCRYPT,

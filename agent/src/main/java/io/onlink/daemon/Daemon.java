@@ -18,6 +18,7 @@ import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.MembershipException;
+import io.onlink.host.HostsFile;
 import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.http.Response;
 import io.onlink.inet.Ipv4;
@@ -31,6 +32,7 @@ import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.log.Logging;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.KnownNode;
+import io.onlink.mesh.Peer;
 import io.onlink.mesh.Rejection;
 import io.onlink.observe.ConvergenceTimer;
 import io.onlink.observe.GossipMetrics;
@@ -52,6 +54,7 @@ import io.onlink.state.RejoinFile;
 import io.onlink.status.NodeStatus;
 import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.DiskReport;
+import io.onlink.subsystem.HostNames;
 import io.onlink.subsystem.LoopStatus;
 import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.PathProbing;
@@ -354,6 +357,11 @@ public final class Daemon implements ControlApi.Agent {
         startup.autoSubnet().ifPresent(auto -> context.subnetAdvice("run 'onlink renumber' to choose another one"));
         Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
         Advertisement self = host.node.self();
+        subsystems.add(new HostNames(
+                given,
+                new Peer(self.name(), nodeIp, subnets, 0, self.features()),
+                HostsFile.SYSTEM,
+                () -> api.status().paths()));
         metrics.node(given.nodeName(), nodeIp, self.subnets());
         metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts()));
         driver.counts().onRoundTrip(metrics::roundTrip);

@@ -47,6 +47,30 @@ public final class AtomicFiles {
             remove(fresh, e);
             throw e;
         }
+        sync(directory);
+    }
+
+    /** Like {@link #replace}, for a file of the user. It keeps its owner, permissions and extended attributes, and a symbolic link to it stays. */
+    public static void edit(Path path, byte[] content) throws IOException {
+        Path file = path.toRealPath();
+        Path fresh = file.resolveSibling("." + file.getFileName() + ".onlink");
+        try {
+            Files.copy(file, fresh, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+            Files.write(
+                    fresh,
+                    content,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.SYNC,
+                    LinkOption.NOFOLLOW_LINKS);
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            remove(fresh, e);
+            throw e;
+        }
+        sync(directory(file));
+    }
+
+    private static void sync(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -38,7 +38,7 @@ public final class NetworkFiles {
     }
 
     /** Replaces a file atomically, unless it has that content: runtimes reload at every change. Returns whether it did. */
-    static boolean write(Path file, String content) throws IOException {
+    public static boolean write(Path file, String content) throws IOException {
         byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
         if (Files.isReadable(file)
                 && Files.size(file) == bytes.length
