@@ -211,6 +211,19 @@ final class AgentCommands {
         }
     }
 
+    /** Lets a running agent start again with its present files. Routes stay, also with {@code on-stop: leave}. Returns false if none runs. */
+    static boolean restart(Config config) {
+        if (DoctorChecks.ask(config, "/livez").isEmpty()) {
+            return false;
+        }
+        try {
+            var unused = new ControlClient(config.runDir().resolve("onlink.sock")).request("POST", "/v1/restart");
+        } catch (IOException e) {
+            // Its run has ended before its answer.
+        }
+        return true;
+    }
+
     /** Why the agent did not answer with {@link #OK}. */
     static String refusal(Reply reply) {
         return reply.status() == NOT_FOUND

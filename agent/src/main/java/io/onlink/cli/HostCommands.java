@@ -82,8 +82,7 @@ final class HostCommands {
 
     /** The stored peers without ESP, unless WireGuard encrypts now and will go on; and those with which a running agent fails. */
     private static List<String> unencryptedPeers(Invocation call, Config config) {
-        AgentCommands agent =
-                new AgentCommands(call, new AgentLocation(config.runDir(), config.stateDir(), config.tunnel()));
+        AgentCommands agent = new AgentCommands(call, config.location());
         Set<String> encrypted = Encryption.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
         Stream<String> off = PeerCacheFile.readIfAllowed(config.stateDir()).stream()
                 .filter(peer -> !peer.features().contains(Feature.ENCRYPT))

@@ -7,9 +7,10 @@ import io.onlink.config.ConfigReader;
 import io.onlink.config.InputText;
 import io.onlink.config.Listen;
 import io.onlink.config.Setting;
+import io.onlink.config.SettingsText;
 import io.onlink.config.StartupException;
-import io.onlink.http.Json;
 import io.onlink.status.Problem;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -138,8 +139,13 @@ final class HostSettings {
                         + ", not " + wanted.text(setting))
                 .collect(Collectors.joining("; "));
         if (!differences.isEmpty()) {
-            throw StartupException.config("this host already has settings, and " + file + " has " + differences
-                    + ". Nothing was changed. Edit that file and restart the agent, or start again after: " + reset());
+            throw StartupException.config("this host already has settings, with " + differences
+                    + ". Nothing was changed. To start again, run '" + reset()
+                    + "' first. To change the settings, run: onlink set "
+                    + differing(found, wanted).stream()
+                            .map(setting -> Problem.word(setting.key() + "=" + wanted.text(setting)))
+                            .collect(Collectors.joining(" "))
+                    + configFlag());
         }
         return found;
     }
@@ -167,8 +173,11 @@ final class HostSettings {
 
     /** The command that removes these settings. */
     String reset() {
-        return "onlink reset"
-                + (file.equals(ConfigReader.DEFAULT_FILE) ? "" : " --config " + Problem.word(file.toString()));
+        return "onlink reset" + configFlag();
+    }
+
+    private String configFlag() {
+        return file.equals(ConfigReader.DEFAULT_FILE) ? "" : " --config " + Problem.word(file.toString());
     }
 
     /** Writes the settings that are not defaults, each with a comment. */
@@ -176,15 +185,12 @@ final class HostSettings {
         StringBuilder text = new StringBuilder(HEAD);
         for (Effective line : config.effective()) {
             if (line.origin().startsWith("flag") && line.setting() != Setting.CONFIG) {
-                List<String> values = (line.setting().repeatable()
-                                ? Stream.of(line.value().split(",", -1))
-                                : Stream.of(line.value()))
-                        .map(HostSettings::scalar)
-                        .toList();
+                List<String> values =
+                        line.setting().repeatable() ? List.of(line.value().split(",", -1)) : List.of(line.value());
                 text.append("\n# ").append(comment(line.setting())).append('\n');
                 text.append(line.setting().key())
                         .append(": ")
-                        .append(values.size() == 1 ? values.get(0) : values.toString())
+                        .append(SettingsText.yaml(values))
                         .append('\n');
             }
         }
@@ -192,17 +198,11 @@ final class HostSettings {
         HostFiles.writePublic(file, text.toString());
     }
 
-    /** In quotes unless YAML reads it as it is. A JSON string is a YAML string too. */
-    static String scalar(String value) {
-        return value.matches("(?i)(?!null$)[\\w/]([\\w./:-]*[\\w/])?") ? value : Json.text(value);
-    }
-
     private void checkReadable(String text, Config config) throws StartupException {
-        Path trial = file.resolveSibling(file.getFileName() + ".trial");
-        HostFiles.writePublic(trial, text);
+
         try {
             List<Setting> changed =
-                    differing(config, new ConfigReader().read(List.of(Setting.CONFIG.flag() + "=" + trial), Map.of()));
+                    differing(config, ConfigReader.ofContent(file, text.getBytes(StandardCharsets.UTF_8), Map.of()));
             if (!changed.isEmpty()) {
                 throw StartupException.config(
                         changed.get(0).key() + ": a settings file cannot hold this value; choose another one");
@@ -210,8 +210,6 @@ final class HostSettings {
         } catch (ConfigException e) {
             throw StartupException.config(
                     "a settings file cannot hold these values: " + e.problems().get(0));
-        } finally {
-            HostFiles.delete(trial);
         }
     }
 

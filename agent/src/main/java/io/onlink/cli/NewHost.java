@@ -16,7 +16,7 @@ import java.util.Optional;
 /** What {@code onlink init} and {@code onlink join} have in common: the checks before the settings are written, and the start. */
 final class NewHost {
     /** How long an agent outside the service may be without its control socket while it starts again. */
-    private static final Duration RESTART = Duration.ofSeconds(30);
+    static final Duration RESTART = Duration.ofSeconds(30);
 
     private final Invocation call;
     private final PrintStream out;
@@ -55,7 +55,7 @@ final class NewHost {
 
     /** Refuses settings that cannot work or would harm something. Then offers to open the firewall, and names what is in the way. */
     void check(Config config) throws StartupException {
-        if (runs(new AgentLocation(config.runDir(), config.stateDir(), config.tunnel()))) {
+        if (runs(config.location())) {
             throw StartupException.unavailable(
                     "an agent with other settings is running on this host; stop it first: onlink leave");
         }
@@ -104,7 +104,7 @@ final class NewHost {
      * @throws StartupException if the agent is not connected in time, with the cause
      */
     void start(Config config, boolean needsPeer) throws StartupException {
-        AgentLocation agent = new AgentLocation(config.runDir(), config.stateDir(), config.tunnel());
+        AgentLocation agent = config.location();
         boolean runs = restarting || runs(agent);
         if (!runs && !service) {
             out.println("Start the agent, which runs until Ctrl-C or 'onlink leave':");

@@ -28,6 +28,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +92,7 @@ final class Rejoin {
         if (!changed) {
             out.println("this host already has settings for this mesh; " + settings.file() + " was not changed");
         }
-        return changed && restartAgent();
+        return changed && AgentCommands.restart(config);
     }
 
     /** The host may be healthy if its agent cannot be asked. Its settings then change only if they are certainly wrong. */
@@ -130,18 +131,6 @@ final class Rejoin {
             stopped = true;
         }
         changed = true;
-    }
-
-    private boolean restartAgent() {
-        if (DoctorChecks.ask(config, "/livez").isEmpty()) {
-            return false;
-        }
-        try {
-            var unused = new ControlClient(config.runDir().resolve("onlink.sock")).request("POST", "/v1/restart");
-        } catch (IOException e) {
-            // Its run has ended before its answer.
-        }
-        return true;
     }
 
     /** With {@code all}, the agent also gets those that it has, and so knows that it was invited. */
@@ -251,7 +240,11 @@ final class Rejoin {
                     .ifPresent(name -> edits.put(Setting.PRIVATE_NETWORK, name));
         }
         if (!edits.isEmpty()) {
-            SettingsEdit.apply(settings, edits);
+            Map<String, List<String>> changes = new TreeMap<>();
+            edits.forEach((setting, value) -> changes.put(setting.key(), List.of(value)));
+            SettingsEdit edit = new SettingsEdit(settings.file(), changes);
+            var unused = edit.after(Map.of());
+            edit.apply();
             beginChange();
             edits.forEach((setting, value) ->
                     out.println("wrote '" + setting.key() + ": " + value + "' to " + settings.file()));

@@ -3,82 +3,83 @@ package io.onlink.cli;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
-import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
-import io.onlink.config.Setting;
+import io.onlink.config.SettingsText;
 import io.onlink.config.StartupException;
 import io.onlink.state.AtomicFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Optional;
 
-/** Changes settings with a single value in an existing settings file. All other bytes of the file stay. */
+/** A change of a settings file. The file is always the old or the new one. */
 final class SettingsEdit {
-    private SettingsEdit() {}
+    private final Path file;
+    private final byte[] old;
+    private final byte[] edited;
 
-    /** Replaces the file at once, and only if the agent would read these values and no other change. */
-    static void apply(HostSettings settings, Map<Setting, String> values) throws ConfigException, StartupException {
-        Config before = settings.stored();
-        String lines = values.entrySet().stream()
-                .map(one -> "'" + one.getKey().key() + ": " + one.getValue() + "'")
-                .collect(Collectors.joining(" and "));
-        String byHand = "; write " + lines + " into it, and restart the agent";
+    /** Writes nothing yet. A key without values is removed. */
+    SettingsEdit(Path file, Map<String, List<String>> changes) throws StartupException {
+        this.file = file;
+        // Refuses a file that is too long.
+        var unused = HostFiles.read(file);
         try {
-            Path file = settings.file().toRealPath();
-            Path trial = file.resolveSibling(file.getFileName() + ".trial");
-            try {
-                AtomicFiles.replace(trial, ByteBuffer.wrap(edited(Files.readAllBytes(file), values)));
-                if (!reads(trial, before, values)) {
-                    throw StartupException.config(file + " has a form that this command cannot change" + byHand);
-                }
-                for (String attribute : List.of("posix:owner", "posix:group", "posix:permissions")) {
-                    Files.setAttribute(trial, attribute, Files.getAttribute(file, attribute));
-                }
-                Files.move(trial, file, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(trial);
+            old = Files.readAllBytes(file);
+            byte[] bytes = old;
+            for (Map.Entry<String, List<String>> change : changes.entrySet()) {
+                bytes = SettingsText.with(bytes, change.getKey(), change.getValue());
+            }
+            edited = bytes;
+        } catch (IOException e) {
+            throw StartupException.config("cannot read " + file + ": " + IoErrors.text(e));
+        } catch (IllegalArgumentException e) {
+            throw StartupException.config(file + " " + e.getMessage() + "; change "
+                    + String.join(" and ", changes.keySet()) + " in it by hand");
+        }
+        if (edited.length > ConfigReader.MAX_FILE_BYTES) {
+            throw StartupException.config(
+                    file + " would be longer than " + ConfigReader.MAX_FILE_BYTES + " bytes; shorten its comments");
+        }
+    }
+
+    boolean changesFile() {
+        return !Arrays.equals(old, edited);
+    }
+
+    /** What an agent with this environment reads now; empty if that has a mistake. */
+    Optional<Config> before(Map<String, String> environment) {
+        try {
+            return Optional.of(ConfigReader.ofContent(file, old, environment));
+        } catch (ConfigException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** What an agent with this environment would read after the change. */
+    Config after(Map<String, String> environment) throws ConfigException {
+        return ConfigReader.ofContent(file, edited, environment);
+    }
+
+    void apply() throws StartupException {
+        write(edited);
+    }
+
+    void undo() throws StartupException {
+        write(old);
+    }
+
+    private void write(byte[] content) throws StartupException {
+        try {
+            if (changesFile()) {
+                AtomicFiles.edit(file, content);
             }
         } catch (IOException e) {
-            throw StartupException.config("cannot change " + settings.file() + ": " + IoErrors.text(e) + byHand);
+            throw new StartupException(
+                    StartupException.NOT_WRITTEN,
+                    "cannot write " + file + ": " + IoErrors.text(e) + "; the file is as it was");
         }
-    }
-
-    private static boolean reads(Path trial, Config before, Map<Setting, String> values) {
-        try {
-            Config after = new ConfigReader().read(List.of(Setting.CONFIG.flag() + "=" + trial), Map.of());
-            return Stream.of(Setting.values())
-                    .allMatch(setting -> setting == Setting.CONFIG
-                            || after.text(setting).equals(values.getOrDefault(setting, before.text(setting))));
-        } catch (ConfigException e) {
-            return false;
-        }
-    }
-
-    private static byte[] edited(byte[] bytes, Map<Setting, String> values) {
-        // ISO 8859-1 also keeps bytes that are not UTF-8.
-        Charset charset = InputText.charset(bytes).equals(StandardCharsets.UTF_8)
-                ? StandardCharsets.ISO_8859_1
-                : InputText.charset(bytes);
-        String text = new String(bytes, charset);
-        String newline = text.contains("\r\n") ? "\r\n" : "\n";
-        for (Map.Entry<Setting, String> one : values.entrySet()) {
-            String value = HostSettings.scalar(one.getValue());
-            Matcher old = Pattern.compile("(?md)^[^#\\w\\n]*" + one.getKey().key() + "[\"']? *:[ \\t]+(\\S+)")
-                    .matcher(text);
-            text = old.find()
-                    ? text.substring(0, old.start(1)) + value + text.substring(old.end(1))
-                    : text + (text.endsWith("\n") ? "" : newline) + one.getKey().key() + ": " + value + newline;
-        }
-        return text.getBytes(charset);
     }
 }

@@ -8,8 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The agent's settings, checked and consistent. Each component has the name of its {@link Setting}, which explains it.
@@ -139,6 +142,11 @@ public record Config(
         return kubernetes && isSet(Setting.NODE_IP) && text(Setting.NODE_IP).isEmpty();
     }
 
+    /** Where the agent with these settings is. */
+    public AgentLocation location() {
+        return new AgentLocation(runDir, stateDir, tunnel);
+    }
+
     /** Whether the agent finds its public address itself. */
     public boolean autoPublicIp() {
         return text(Setting.PUBLIC_IP).equals("auto");
@@ -156,6 +164,15 @@ public record Config(
     /** Whether a setting was given by flag, environment or file, even if it equals the default. */
     public boolean isSet(Setting setting) {
         return effective.stream().anyMatch(line -> line.setting() == setting && !line.isDefault());
+    }
+
+    /** The settings that only one of both has set, or that they set to different values. The name of the file does not count. */
+    public List<Setting> differences(Config other) {
+        return Stream.of(Setting.values())
+                .filter(setting -> setting != Setting.CONFIG
+                        && (isSet(setting) != other.isSet(setting)
+                                || (isSet(setting) && !text(setting).equals(other.text(setting)))))
+                .toList();
     }
 
     /** Whether packets between nodes are encrypted. */
@@ -210,6 +227,17 @@ public record Config(
         /** Whether it was not given by flag, environment or file. */
         public boolean isDefault() {
             return origin.equals(RawSettings.DEFAULT);
+        }
+
+        /** Whether it comes from a flag or the environment, so that the file has no effect on it. */
+        public boolean overridesFile() {
+            return origin.startsWith("flag --") || origin.startsWith("environment ");
+        }
+
+        /** The values as environment variables. */
+        public static Map<String, String> variables(Stream<Effective> lines) {
+            return lines.collect(
+                    Collectors.toMap(line -> line.setting.variable(), Effective::value, (first, second) -> first));
         }
 
         @Override

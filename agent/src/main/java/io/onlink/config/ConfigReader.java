@@ -27,6 +27,9 @@ public final class ConfigReader {
     /** The file that is read if no other is given. */
     public static final Path DEFAULT_FILE = Path.of("/etc/onlink/onlink.yaml");
 
+    /** The largest settings file, in bytes. */
+    public static final int MAX_FILE_BYTES = 64 * 1024;
+
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     static final String NO_SUBNET = "missing; give the network behind this host, such as --subnet 10.42.1.0/24";
@@ -38,6 +41,7 @@ public final class ConfigReader {
 
     private final Path defaultFile;
     private final Path hostNameFile;
+    private Optional<String> content = Optional.empty();
 
     public ConfigReader() {
         this(DEFAULT_FILE, HOST_NAME);
@@ -57,6 +61,13 @@ public final class ConfigReader {
      */
     public Config read(List<String> flags, Map<String, String> environment) throws ConfigException {
         return read(flags, environment, false);
+    }
+
+    /** Reads all settings as if the file had this content. */
+    public static Config ofContent(Path file, byte[] content, Map<String, String> environment) throws ConfigException {
+        ConfigReader reader = new ConfigReader();
+        reader.content = Optional.of(InputText.decode(content));
+        return reader.read(List.of(Setting.CONFIG.flag() + "=" + file), environment);
     }
 
     /** Like {@link #read}, to check a host before its subnet is chosen: an example takes the place of a missing one. */
@@ -132,7 +143,7 @@ public final class ConfigReader {
         }
         Values values = new Values(settings, problems);
         Optional<Path> file = values.one(Setting.CONFIG, text -> Optional.of(ValueParser.path(text)), Optional.empty());
-        Optional<RawSettings> fromFile = file.flatMap(path -> YamlFile.read(path, problems));
+        Optional<RawSettings> fromFile = file.flatMap(path -> YamlFile.read(path, content, problems));
         fromFile.ifPresent(settings::addMissing);
         return fromFile.isPresent() || !values.has(Setting.CONFIG);
     }

@@ -66,7 +66,7 @@ public final class InputText {
         return first == 0xfeff || (first != 0 && first < 0x100) ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
     }
 
-    private static String plain(String text) {
+    static String plain(String text) {
         // Most text is ASCII and needs no change.
         return text.chars().allMatch(c -> c < 0x80)
                 ? text

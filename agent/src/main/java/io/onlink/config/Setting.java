@@ -370,7 +370,7 @@ public enum Setting {
         return repeatable() ? List.of(defaultText.split(",")) : List.of(defaultText);
     }
 
-    static Optional<Setting> ofKey(String key) {
+    public static Optional<Setting> ofKey(String key) {
         return Arrays.stream(values()).filter(s -> s.key().equals(key)).findFirst();
     }
 }

@@ -29,7 +29,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 /** Reads a file of {@code key: value} lines, YAML 1.2; a repeatable setting may be a sequence. */
 final class YamlFile {
     /** The largest file, in bytes: the library reads all of it into memory. */
-    static final int MAX_BYTES = 64 * 1024;
+    static final int MAX_BYTES = ConfigReader.MAX_FILE_BYTES;
 
     /** A mapping that contains sequences. The parser of the library recurses, so deeper nesting is refused first. */
     private static final int MAX_DEPTH = 2;
@@ -44,9 +44,19 @@ final class YamlFile {
     }
 
     /** Reads the settings of the file; empty, with a problem, if it is not readable YAML. */
-    static Optional<RawSettings> read(Path file, Problems problems) {
+    static Optional<RawSettings> read(Path file, Optional<String> content, Problems problems) {
         YamlFile yaml = new YamlFile(file, problems);
-        return yaml.text().flatMap(yaml::root).flatMap(yaml::settings);
+        return content.or(yaml::text).flatMap(yaml::root).flatMap(yaml::settings);
+    }
+
+    /** The keys and values of a text, with their positions. Throws {@link IllegalArgumentException} if it is not such YAML. */
+    static Optional<MappingNode> mapping(String text) {
+        return new YamlFile(Path.of(""), new Problems())
+                .root(text)
+                .filter(node -> node.stream().allMatch(MappingNode.class::isInstance))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "is not a list of 'key: value' lines ('onlink config' shows the place)"))
+                .map(MappingNode.class::cast);
     }
 
     private Optional<String> text() {

@@ -44,7 +44,7 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
 
     /** The text as one word of a shell command. */
     public static String word(String text) {
-        return text.matches("[\\w./+=:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return text.matches("[\\w.,/+=:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     /** The first five names, and the number of the others: "a, b, c, d, e and 7 more". */
