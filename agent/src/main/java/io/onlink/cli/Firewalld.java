@@ -99,6 +99,11 @@ record Firewalld(String zone) implements HostFirewall {
                 return false;
             }
         }
+        return wasOpened();
+    }
+
+    @Override
+    public boolean wasOpened() {
         return Programs.shell("firewall-cmd --zone=" + Problem.word(zone) + " --query-service=onlink")
                 .succeeded();
     }

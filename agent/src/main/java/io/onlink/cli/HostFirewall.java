@@ -1,12 +1,17 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
+import io.onlink.config.Listen;
 import io.onlink.config.StartupException;
 import java.io.PrintStream;
+import java.util.Optional;
 
 /** A program that owns this host's firewall, and keeps its rules over a reboot. */
 interface HostFirewall {
     String name();
+
+    /** Whether it has any rules of ours. */
+    boolean wasOpened();
 
     /** Whether it has exactly these rules of ours. */
     boolean isOpen(Openings needed) throws StartupException;
@@ -17,6 +22,18 @@ interface HostFirewall {
     /** The command that closes an opened TCP port to all but one address. It has the word {@code ADDRESS} in its place. */
     String onlyFromOneAddress(int port);
 
+    /** The one that runs on this host. {@code underlay} is the link with the node IP, and may be empty. */
+    static Optional<HostFirewall> active(String underlay) {
+        return Ufw.active().or(() -> Firewalld.active(underlay));
+    }
+
+    /** For a port with metrics that was just opened. */
+    default String warning(Listen http) {
+        return "warning: port " + http.port()
+                + " shows the names and addresses of all hosts to everyone who reaches this host."
+                + " To admit only the ADDRESS of Prometheus, run: " + onlyFromOneAddress(http.port());
+    }
+
     /**
      * Opens the firewall for these settings, if the flag or the person at the terminal says so.
      *
@@ -25,8 +42,7 @@ interface HostFirewall {
      */
     static boolean offer(Config config, String underlay, boolean flag, Questions questions, PrintStream out)
             throws StartupException {
-        HostFirewall firewall =
-                Ufw.active().or(() -> Firewalld.active(underlay)).orElse(null);
+        HostFirewall firewall = active(underlay).orElse(null);
         Openings needed = Openings.of(config);
         if (firewall == null
                 || firewall.isOpen(needed)
@@ -35,11 +51,7 @@ interface HostFirewall {
         }
         firewall.open(needed);
         out.println(firewall.name() + " accepts " + needed);
-        config.sharedHttp()
-                .ifPresent(http -> out.println("warning: port " + http.port()
-                        + " shows the names and addresses of all hosts to everyone who reaches this host."
-                        + " To admit only the ADDRESS of Prometheus, run: "
-                        + firewall.onlyFromOneAddress(http.port())));
+        config.sharedHttp().ifPresent(http -> out.println(firewall.warning(http)));
         return true;
     }
 }

@@ -69,6 +69,21 @@ record Openings(
                 Stream.of(Family.values()).filter(config::has).toList());
     }
 
+    /** What either needs. */
+    Openings and(Openings other) {
+        return new Openings(
+                both(ports, other.ports),
+                both(protocols, other.protocols),
+                both(tunnels, other.tunnels),
+                both(forwarded, other.forwarded),
+                both(inside, other.inside),
+                both(families, other.families));
+    }
+
+    private static <T> List<T> both(List<T> one, List<T> other) {
+        return Stream.concat(one.stream(), other.stream()).distinct().toList();
+    }
+
     @Override
     public String toString() {
         return String.join(", ", ports) + ", IP protocol "

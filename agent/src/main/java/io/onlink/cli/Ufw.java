@@ -24,6 +24,17 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
     private static final String END = "# END onlink";
     private static final String REMOVE_BLOCK = "sed -i --follow-symlinks '/^" + BEGIN + "/,/^" + END + "/d' ";
 
+    /** A reload empties ufw's chains while their policy still drops. Until the script ends, this rule accepts what ufw accepts first too. */
+    private static final String KEEP_CONNECTIONS = """
+            connections() {
+              for restore in iptables-restore ip6tables-restore; do
+                { echo '*filter'; printf -- "$1 %s -m conntrack --ctstate RELATED,ESTABLISHED -m comment --comment onlink -j ACCEPT\\n" INPUT FORWARD OUTPUT; echo COMMIT; } |
+                  $restore --noflush 2>/dev/null || true
+              done
+            }
+            connections -I; trap 'connections -D' EXIT
+            """;
+
     static Optional<HostFirewall> active() {
         String status = Programs.shell("ufw status verbose").output();
         return status.contains("Status: active")
@@ -93,8 +104,12 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
                 return false;
             }
         }
-        return HostFiles.has(PROFILE, profile(needed))
-                && Programs.shell("ufw status").output().contains("Onlink");
+        return HostFiles.has(PROFILE, profile(needed)) && wasOpened();
+    }
+
+    @Override
+    public boolean wasOpened() {
+        return Programs.shell("ufw status").output().contains("Onlink");
     }
 
     @Override
@@ -111,8 +126,10 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
         Stream.of(Family.values())
                 .forEach(family -> script.append("sed -i --follow-symlinks '$a\\' " + rules(family) + "; printf %s "
                         + Problem.word(block(needed, family)) + " >>" + rules(family) + "\n"));
-        script.append("ufw app update Onlink; ufw allow Onlink; " + (limitsOutput ? "ufw allow out Onlink; " : "")
-                + "ufw reload");
+        // The user may have limited the profile to some addresses.
+        script.append(KEEP_CONNECTIONS
+                + "ufw app update Onlink; ufw status | grep Onlink | grep -qv OUT || ufw allow Onlink; "
+                + (limitsOutput ? "ufw allow out Onlink; " : "") + "ufw reload");
         Programs.shell(script.toString()).orThrow("open ufw");
     }
 }
