@@ -59,6 +59,7 @@ import io.onlink.subsystem.LoopStatus;
 import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.PathProbing;
 import io.onlink.subsystem.Roster;
+import io.onlink.subsystem.SettingsReport;
 import io.onlink.subsystem.SizeReport;
 import io.onlink.subsystem.StaleSeeds;
 import io.onlink.subsystem.Subsystem;
@@ -180,6 +181,7 @@ public final class Daemon implements ControlApi.Agent {
         try (resources) {
             subsystems.add(new LoopStatus(
                     given.nodeName(), given.tunnel(), given.autoSubnet().isPresent(), history));
+            subsystems.add(new SettingsReport(given));
             if (given.kubernetes()) {
                 Cluster.awaitKey(given);
             }

@@ -41,6 +41,7 @@ public enum Code {
     UNJUDGED("", "a check of this host was skipped"),
     HTTP_PORT("http", "health, metrics or the control socket cannot be served"),
     STATE_DIR("", "the state directory cannot be written"),
+    SETTINGS_EDITED("", "the settings file was edited after the agent's start"),
     NAMES("", "`/etc/hosts` does not have the present names of the hosts"),
     // The cause of these may be on another host.
     KUBERNETES("", "the API server cannot be used, or the Node has other prefixes than its agent"),
