@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Waits until the agent of a new host is in the mesh, and says what it waits for. */
@@ -72,6 +73,17 @@ final class AgentWait {
                 now.stage() == Stage.UNANSWERED
                         ? "the agent runs, but reaches no peer now; see 'onlink status'"
                         : now.text());
+    }
+
+    /** Asks until there is no objection, or the time is over. Returns the last objections. */
+    static List<String> untilNone(Supplier<List<String>> objections, Duration limit) {
+        long start = System.nanoTime();
+        List<String> last = objections.get();
+        while (!last.isEmpty() && System.nanoTime() - start < limit.toNanos()) {
+            LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+            last = objections.get();
+        }
+        return last;
     }
 
     private Progress firstAnswer(long start) throws StartupException {

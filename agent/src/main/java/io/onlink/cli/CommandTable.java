@@ -56,6 +56,13 @@ final class CommandTable {
             optional("--authority", "DIR", "Sign with the key in this directory. A mesh with an authority needs it.");
     static final Option FORCE = optional("--force", "", "Leave hosts behind that cannot get the new key.");
     static final Option KEEP_KEY = optional("--keep-key", "", "Do not change the mesh key: the host is merely gone.");
+    static final Option ASSIGNMENTS =
+            optional("", "KEY=VALUE...", "The settings. Commas separate the values of a list.");
+    static final Option KEYS = required("", "KEY...", "The settings.");
+    static final Option DRY_RUN = optional("--dry-run", "", "Check and describe the change, but do not make it.");
+    static final Option ANYWAY =
+            optional("--force", "", "Make the change even if it may cut off peers or lose packets.");
+    static final Option BRIEF = optional("--brief", "", "Say nothing about other hosts and invitations.");
     static final Option MEMBER = required("", "NAME", "The name of the host.");
     static final Option GRANT = required("", "FILE", "The grant file.");
     static final Option VERIFIER = required("--authority", "FILE", "The authority.pub to verify it with.");
@@ -181,15 +188,38 @@ final class CommandTable {
                 new Command("history", SEE, PAGE, call -> AgentCommands.show(call, ""), """
                         Show recent changes and their causes.
                         $ onlink history --json"""),
+                new Command("report", SEE, PLACE, ReportCommand::run, """
+                        Print what a bug report needs. Needs no running agent, and contains no key.
+                        $ onlink report > report.txt"""),
                 new Command("monitoring", SEE, with(PLACE, OUTPUT, YES), MonitoringCommand::run, """
                 Write the files for Prometheus and Grafana, ready to start.
-                Prometheus gets the list of hosts from this host's agent. All hosts need http: node-ip:5115.
+                Prometheus gets the list of hosts from this host's agent. If hosts serve no metrics yet, it prints the command that changes that.
                 $ onlink monitoring /srv/monitoring"""),
                 new Command("network", "Connect containers", with(PLACE, RUNTIME, APPLY), AgentCommands::network, """
                         Connect Docker, Podman or CNI to the mesh.
                         Without --apply, prints the commands or the file that do it.
                         $ onlink network docker --apply
                         $ onlink network podman --apply"""),
+                new Command(
+                        "set",
+                        CHANGE,
+                        with(PLACE, ASSIGNMENTS, DRY_RUN, ANYWAY, BRIEF),
+                        call -> new SetCommand(call, preflight).set(),
+                        """
+                        Change settings of this host safely.
+                        Checks the change, edits the file, updates the firewall openings that Onlink has made, and restarts the agent. \
+                        If that fails, it restores the old settings. For a setting that all hosts share, it prints the command for the others.
+                        $ onlink set                    # the commands for metrics, IPv6, names and encryption
+                        $ onlink set encrypt=prefer names=true"""),
+                new Command(
+                        "unset",
+                        CHANGE,
+                        with(PLACE, KEYS, DRY_RUN, ANYWAY, BRIEF),
+                        call -> new SetCommand(call, preflight).unset(),
+                        """
+                        Return settings of this host to their defaults.
+                        Works like 'onlink set'.
+                        $ onlink unset mtu"""),
                 new Command("renumber", CHANGE, PLACE, AgentCommands::request, """
                         Choose another subnet, if another host has this one's.
                         Needs subnet: auto. This host's workloads then need new addresses.

@@ -30,13 +30,11 @@ final class Differences {
                 out.println(warning(key, value, String.join(" or ", others)));
             }
         });
-        invitation.values(Setting.HTTP).stream()
-                .filter(any -> !own.isSet(Setting.HTTP))
-                .forEach(http -> out.println(warning(Setting.HTTP.key(), own.text(Setting.HTTP), http)));
     }
 
     private static String warning(String key, String own, String others) {
-        return "warning: the setting " + key + " is " + own + " here, but " + others + " on other hosts of the mesh";
+        return "warning: the setting " + key + " is " + own + " here, but " + others
+                + " on other hosts of the mesh; 'onlink set' changes it";
     }
 
     private static List<String> settings(Invitation invitation) {
@@ -45,6 +43,8 @@ final class Differences {
         Map<String, String> defaults = Map.of(
                 Setting.CONFIG.variable(),
                 "/dev/null",
+                Setting.ACCEPT_KEYS.variable(),
+                "true",
                 Setting.NODE_NAME.variable(),
                 "any",
                 Setting.SUBNET.variable(),

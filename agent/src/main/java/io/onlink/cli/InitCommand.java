@@ -7,7 +7,6 @@ import io.onlink.config.StartupException;
 import io.onlink.crypto.Key;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.status.Problem;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -37,20 +36,16 @@ final class InitCommand {
         OwnAddresses own = OwnAddresses.read();
         Config config = settings.exist() ? keep(settings, host) : create(settings, host, own);
         host.start(config, false);
-        // Cloud images refuse a login as root.
-        String user = call.environment().getOrDefault("SUDO_USER", "root");
-        String ssh = "ssh " + Problem.word(user) + "@%s " + (user.equals("root") ? "" : "sudo ") + "onlink ";
+
         out.println("To add a host, run this where you can log in to both:");
         out.println("    "
-                + ssh.replace(
-                        "%s",
-                        config.publicIp()
-                                .or(config::nodeIp)
-                                .or(own::outward)
-                                .map(Ipv4::toString)
-                                .orElse("THIS-HOST"))
+                + call.overSsh(config.publicIp()
+                        .or(config::nodeIp)
+                        .or(own::outward)
+                        .map(Ipv4::toString)
+                        .orElse("THIS-HOST"))
                 + "invite | "
-                + ssh.replace("%s", "NEW-HOST") + "join"
+                + call.overSsh("NEW-HOST") + "join"
                 + (call.has(CommandTable.OPEN_FIREWALL) ? " --open-firewall" : ""));
         return call.written(0);
     }
@@ -115,8 +110,7 @@ final class InitCommand {
         settings.write(config);
         out.println("created " + settings.file() + " for the mesh " + Prefix.joined(config.overlay()));
         if (!settings.has(Setting.ENCRYPT)) {
-            out.println(
-                    "traffic between hosts is not encrypted; to change that, set 'encrypt: require' there and restart the agent");
+            out.println("traffic between hosts is not encrypted; to change that, run: onlink set encrypt=prefer");
         }
     }
 

@@ -8,6 +8,7 @@ import io.onlink.config.Flags;
 import io.onlink.config.Flags.Word;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
+import io.onlink.status.Problem;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +34,11 @@ record Invocation(
                 .map(Option::name)
                 .toList();
         List<String> names = new ArrayList<>(options.stream().map(Option::name).toList());
+        boolean several = options.stream().anyMatch(one -> one.label().endsWith("..."));
         List<Word> own = new ArrayList<>();
         List<String> flags = new ArrayList<>();
         for (Word word : Flags.split(words, switches)) {
-            // A command has at most one argument.
-            if (word.name().isEmpty() ? names.remove("") : names.contains(word.name())) {
+            if (word.name().isEmpty() ? (several || names.remove("")) : names.contains(word.name())) {
                 own.add(word);
             } else {
                 flags.add(word.text());
@@ -89,6 +90,12 @@ record Invocation(
 
     AgentLocation location() throws ConfigException {
         return new ConfigReader().location(settings(), flags, environment);
+    }
+
+    /** How this user runs the command {@code onlink} on another host. Cloud images refuse a login as root. */
+    String overSsh(String host) {
+        String user = environment.getOrDefault("SUDO_USER", "root");
+        return "ssh " + Problem.word(user) + "@" + host + (user.equals("root") ? "" : " sudo") + " onlink ";
     }
 
     PrintStream out() {

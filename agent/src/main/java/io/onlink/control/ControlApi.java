@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import io.onlink.config.Config;
 import io.onlink.config.IoErrors;
+import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.workload.ContainerRuntime;
@@ -132,6 +133,7 @@ public final class ControlApi implements AutoCloseable {
                 Endpoint.below("/v1/network/", this::network),
                 new Endpoint("POST", "/v1/rekey", false, this::rekey),
                 new Endpoint("GET", "/v1/names", false, this::names),
+                new Endpoint("GET", "/v1/settings", false, this::settings),
                 new Endpoint("GET", "/v1/invite", false, this::invite),
                 new Endpoint("POST", "/v1/restart", false, () -> {
                     restarting = true;
@@ -269,6 +271,19 @@ public final class ControlApi implements AutoCloseable {
         List<String> witnesses =
                 subsystems.find(Roster.class).map(Roster::witnesses).orElse(List.of());
         return Response.lines(200, String.join(" ", witnesses) + "\n" + config.stateDir());
+    }
+
+    /** The settings file in the first line. Then key, origin and value of each setting that is set, separated by tabs. */
+    private Response settings() {
+        String file = config.text(Setting.CONFIG);
+        return Response.lines(
+                200,
+                (file.isEmpty() ? "" : Path.of(file).toAbsolutePath()) + "\n"
+                        + config.effective().stream()
+                                .filter(line -> !line.isDefault())
+                                .map(line -> line.setting().key() + "\t" + Problem.printable(line.origin()) + "\t"
+                                        + Problem.printable(line.value()) + "\n")
+                                .collect(Collectors.joining()));
     }
 
     private Response names() {

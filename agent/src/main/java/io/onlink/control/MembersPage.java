@@ -3,6 +3,7 @@ package io.onlink.control;
 import io.onlink.config.Setting;
 import io.onlink.control.Survey.Host;
 import io.onlink.http.Json;
+import io.onlink.http.Response;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Feature;
@@ -32,7 +33,7 @@ final class MembersPage {
     private MembersPage() {}
 
     /** Whether all hosts can set {@code encrypt: require}: yes, no, unknown or in_use; and the hosts that are the reason. */
-    record Require(String safe, List<String> hosts, String text) {}
+    private record Require(String safe, List<String> hosts, String text) {}
 
     static String text(Survey survey) {
         List<List<String>> rows = new ArrayList<>(
@@ -109,7 +110,7 @@ final class MembersPage {
         return all;
     }
 
-    static Require require(Survey survey) {
+    private static Require require(Survey survey) {
         if (names(survey, host -> !host.encrypt().equals("require")).isEmpty() && survey.complete()) {
             return new Require("in_use", List.of(), "all hosts require encryption");
         }
@@ -177,6 +178,29 @@ final class MembersPage {
 
     private static List<String> names(Survey survey, Predicate<Host> which) {
         return survey.withSubnets().stream().filter(which).map(Host::name).toList();
+    }
+
+    /** The status is 409 unless this host can set {@code encrypt: require}. */
+    static Response requireIsSafe(Survey survey) {
+        Require require = require(survey);
+        return Response.text(require.safe.equals("yes") ? 200 : 409, require.text);
+    }
+
+    /** For {@code onlink set}: a line for each other host, with its name. Node IP and {@code KEY=VALUE} settings follow if it has reported, after tabs. */
+    static String settings(Survey survey) {
+        Stream<String> present = survey.hosts().stream()
+                .filter(host -> host.member().kind() != Member.Kind.SELF && host.state() != Survey.State.DEAD)
+                .map(host -> host.name()
+                        + host.report()
+                                .filter(any -> host.member().kind() == Member.Kind.ALIVE)
+                                .map(report -> "\t" + host.member().nodeIp()
+                                        + report.settings().entrySet().stream()
+                                                .map(one -> "\t" + one.getKey() + "=" + one.getValue())
+                                                .collect(Collectors.joining()))
+                                .orElse(""));
+        return Stream.concat(present, survey.off().stream())
+                .map(line -> line + "\n")
+                .collect(Collectors.joining());
     }
 
     static String json(Survey survey) {

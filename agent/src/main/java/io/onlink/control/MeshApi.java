@@ -105,6 +105,10 @@ public final class MeshApi implements Subsystem {
                 later.apply(
                         "/v1/paths.json/all",
                         (mesh, any) -> mesh.survey(true, all -> Response.json(PairsPage.json(all)))),
+                later.apply("/v1/require", (mesh, any) -> mesh.survey(false, MembersPage::requireIsSafe)),
+                later.apply(
+                        "/v1/rollout",
+                        (mesh, any) -> mesh.survey(false, all -> Response.lines(200, MembersPage.settings(all)))),
                 later.apply("/v1/shared", (mesh, any) -> mesh.sharedSettings()),
                 later.apply("/v1/status/", (mesh, name) -> mesh.statusOf(name, Page.STATUS)),
                 later.apply("/v1/status.tty/", (mesh, name) -> mesh.statusOf(name, Page.STATUS_TABLE)),

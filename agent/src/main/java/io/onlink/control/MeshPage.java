@@ -59,6 +59,16 @@ public final class MeshPage {
     public static String text(Config config, NodeStatus status, Map<Ipv4, Ipv4> publicIps) {
         List<String> lines = new ArrayList<>();
         seeds(config, status, publicIps).forEach(seed -> add(lines, Setting.SEED, seed));
+        lines.addAll(shared(config));
+        if (!config.insecure()) {
+            add(lines, Setting.KEY_FILE, config.keyFile());
+        }
+        return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    /** The settings that an invitation passes on, without seeds and key. */
+    public static List<String> shared(Config config) {
+        List<String> lines = new ArrayList<>();
         for (Effective line : config.effective()) {
             // Subnets of one size, but not one subnet.
             boolean shared = SHARED.contains(line.setting())
@@ -74,11 +84,8 @@ public final class MeshPage {
         Stream.of(Setting.OVERLAY_UNREACHABLE, Setting.FORWARD_RULES, Setting.ACCEPT_KEYS)
                 .filter(setting -> config.isSet(setting) && config.text(setting).equals("false"))
                 .forEach(setting -> add(lines, setting, false));
-        if (!config.insecure()) {
-            add(lines, Setting.KEY_FILE, config.keyFile());
-        }
         config.authority().ifPresent(file -> add(lines, Setting.AUTHORITY, file));
-        return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+        return lines;
     }
 
     /** Live, lasting hosts, this one first; then the DNS names among its seeds, which outlast those hosts. */

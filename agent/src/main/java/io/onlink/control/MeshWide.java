@@ -3,6 +3,7 @@ package io.onlink.control;
 import io.onlink.config.Config;
 import io.onlink.config.Setting;
 import io.onlink.crypto.Keyring;
+import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.status.Report;
@@ -24,7 +25,9 @@ public final class MeshWide {
             Setting.RELAY,
             Setting.LINKS,
             Setting.MODE,
-            Setting.KEY);
+            Setting.KEY,
+            Setting.ACCEPT_KEYS,
+            Setting.NAMES);
 
     private MeshWide() {}
 
@@ -35,6 +38,14 @@ public final class MeshWide {
         values.put(
                 Setting.OVERLAY_CIDR.key(),
                 unordered(config.overlay().stream().map(Prefix::toString).collect(Collectors.joining(","))));
+        // Each host has another address, so only the port that others can reach is compared.
+        values.put(
+                Setting.HTTP.key(),
+                config.http()
+                        .filter(listen ->
+                                listen.address().filter(Ipv4::isLoopback).isEmpty())
+                        .map(listen -> "node-ip:" + listen.port())
+                        .orElse("local"));
         return values;
     }
 

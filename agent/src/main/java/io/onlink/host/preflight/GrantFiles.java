@@ -50,7 +50,7 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
     }
 
     /** The same without logging. Ignores the node IP if there is none. */
-    static GrantFiles read(Config config, Optional<Ipv4> nodeIp) throws StartupException {
+    public static GrantFiles read(Config config, Optional<Ipv4> nodeIp) throws StartupException {
         Optional<Authority> authority = Optional.empty();
         if (config.authority().isPresent()) {
             Path file = config.authority().get();
