@@ -178,7 +178,7 @@ final class DoctorChecks {
             problems.add(Code.MTU
                     .error("the setting mtu is " + links.mtu() + ", but the underlay carries " + most
                             + " bytes in the tunnel, so larger packets are fragmented or lost")
-                    .advise("remove the setting"));
+                    .advise("run 'onlink unset mtu'"));
         }
         checkTraffic(links, carriers);
         Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.smallestMtu(tunnel.mtu()));

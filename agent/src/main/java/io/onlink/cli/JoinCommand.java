@@ -165,7 +165,7 @@ final class JoinCommand {
                         .allMatch(seed -> seed.address().filter(own::contains).isPresent())) {
             throw StartupException.config(
                     "the invitation leads to " + config.seeds().get(0).host()
-                            + ", which is an address of this host. On the host that invites, set node-ip to an address that this host can reach, restart its agent, and invite again");
+                            + ", which is an address of this host. On the host that invites, run 'onlink set node-ip=ADDRESS' with an address that this host can reach, and invite again");
         }
     }
 

@@ -38,7 +38,7 @@ final class Runtimes {
     static String connect(ContainerRuntime runtime, String script, AgentLocation agent) throws StartupException {
         if (runtime == ContainerRuntime.CNI) {
             throw StartupException.config(
-                    "network: the agent writes the file for cni itself; set 'cni: /etc/cni/net.d' and run 'onlink doctor --fix'");
+                    "network: the agent writes the file for cni itself; run: onlink set cni=/etc/cni/net.d");
         }
         if (runtime != ContainerRuntime.PODMAN) {
             String output = Programs.shell(LOCAL_DOCKER + script).orThrow("create Docker's network");

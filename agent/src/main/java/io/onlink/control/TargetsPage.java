@@ -36,13 +36,16 @@ final class TargetsPage {
 
     /** For {@code onlink monitoring}: a line with the URL of this agent's list, and a line for each warning. */
     static Response source(List<Member> members) {
-        String fix = "set 'http: " + Listen.METRICS + "' and restart the agent";
+
         Member self = members.stream()
                 .filter(member -> member.kind() == Member.Kind.SELF)
                 .findFirst()
                 .orElseThrow();
         if (self.httpPort() == 0) {
-            return Response.text(409, "this host serves no metrics at its node IP; on every host, " + fix);
+            return Response.text(
+                    409,
+                    "this host serves no metrics at its node IP; to turn them on for the mesh before you repeat this command, run: onlink set http="
+                            + Listen.METRICS);
         }
         StringBuilder text = new StringBuilder("http://" + self.nodeIp() + ":" + self.httpPort() + "/targets\n");
         if (self.features().contains(Feature.EPHEMERAL)) {
@@ -50,7 +53,9 @@ final class TargetsPage {
                     "this host is short-lived, and Prometheus finds no new hosts after its end; run this command on a lasting host\n");
         }
         named(members, 0)
-                .ifPresent(names -> text.append("Prometheus will not find " + names + "; there, " + fix + "\n"));
+                .ifPresent(names -> text.append("Prometheus will not find " + names
+                        + "; for the line that turns metrics on there, run: onlink set http=node-ip:" + self.httpPort()
+                        + "\n"));
         named(members, -1)
                 .ifPresent(names -> text.append("Prometheus expects metrics at the node IP of these older agents: "
                         + names + "; check their setting http\n"));

@@ -532,7 +532,9 @@ public final class Daemon implements ControlApi.Agent {
         String subnet = Prefix.joined(subnets);
         if (given.autoSubnet().isEmpty()) {
             return CompletableFuture.completedFuture(Response.text(
-                    409, "this host's settings have the subnet " + subnet + "; change it there and restart the agent"));
+                    409,
+                    "this host's settings have the subnet " + subnet
+                            + "; change it with 'onlink set --force subnet=PREFIX'"));
         }
         if (status.refused().stream()
                 .noneMatch(one -> one.member().equals(given.nodeName())

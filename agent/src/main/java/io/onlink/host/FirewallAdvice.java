@@ -106,7 +106,7 @@ final class FirewallAdvice {
         }
         String lasting = rule.owner() == Owner.UFW || rule.owner() == Owner.FIREWALLD
                 ? "run 'onlink doctor --open-firewall' for all that the mesh needs, or "
-                : rule.isForwardPolicy() ? "set forward-rules to true, or until the next boot, " : "";
+                : rule.isForwardPolicy() ? "run 'onlink set forward-rules=true', or until the next boot, " : "";
         return problem.run(
                 lasting + purpose,
                 switch (rule.way()) {
@@ -119,8 +119,8 @@ final class FirewallAdvice {
 
     /** A rule for the whole link would admit every host of the underlay. So would one for an overlay that contains its addresses. */
     private Problem direct(Problem problem, String purpose) {
-        Problem inWords =
-                problem.advise("accept packets between the mesh's subnets on " + link + ", or set direct to off");
+        Problem inWords = problem.advise(
+                "accept packets between the mesh's subnets on " + link + ", or run 'onlink set direct=off'");
         List<Prefix> overlay = Family.IPV4.among(facts.overlay());
         if (overlay.size() != 1 || overlay.get(0).contains(facts.nodeIp()) || rule.way() == Way.SUBNET_SOURCE) {
             return inWords;

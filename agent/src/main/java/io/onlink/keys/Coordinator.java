@@ -31,7 +31,7 @@ public final class Coordinator {
     private static final Duration SPREAD = Duration.ofSeconds(10);
 
     private static final String STEPS =
-            "Set 'accept-keys: true' on every host and restart its agent; not where Kubernetes or another tool writes the key file."
+            "Run 'onlink set accept-keys=true', and the line that it prints; not where Kubernetes or another tool writes the key file."
                     + " Or change the key by hand:\n"
                     + "  1. Add the output of 'onlink keygen' as the last line of the key file on every host.\n"
                     + "  2. Move it to the first line on every host.\n"

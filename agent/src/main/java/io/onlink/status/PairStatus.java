@@ -17,7 +17,7 @@ public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp,
 
     /** This node does not encrypt, and the peer requires it. */
     public static final PairStatus REQUIRED_THERE =
-            plain(Kind.REFUSED, "it requires encryption, so there is no traffic; set encrypt to prefer here");
+            plain(Kind.REFUSED, "it requires encryption, so there is no traffic; run 'onlink set encrypt=prefer' here");
 
     /** The key exchange is under way. */
     public static final PairStatus EXCHANGING = plain(Kind.NEGOTIATING, "exchanging keys");

@@ -225,7 +225,7 @@ public final class FallbackPaths implements Subsystem {
         if (!config.probe() && config.carriers().usesWireGuard()) {
             to.problem(Code.NOT_IN_EFFECT
                     .note("the settings wireguard and relay are not in effect: they need probes")
-                    .advise("set probe to true"));
+                    .advise("run 'onlink set probe=true'"));
         }
         if (lacksModule) {
             to.problem(Code.NO_WIREGUARD

@@ -54,9 +54,11 @@ public final class LanReport implements Subsystem {
                         .advise("see 'ip -br address', and let " + gateway
                                 + " offer only the parts that this host does not use"));
             case NOT_ACCEPTED ->
-                Optional.of(Code.LAN
-                        .note(offers + ", which this host does not accept")
-                        .advise("to reach it, add it to the setting accept-lans here and restart the agent"));
+                Optional.of(
+                        Code.LAN
+                                .note(offers + ", which this host does not accept")
+                                .advise(
+                                        "to reach it, add it to the setting accept-lans here: 'onlink set accept-lans=PREFIX,...'"));
             case INVALID ->
                 Optional.of(Code.LAN
                         .error(offers + ", which overlaps overlay-cidr or another LAN, or is not in its grant")

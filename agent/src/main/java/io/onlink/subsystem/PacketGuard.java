@@ -178,12 +178,12 @@ public final class PacketGuard implements Subsystem {
         if (tc && config.encrypt() != Config.Encrypt.OFF) {
             to.problem(Code.ENCRYPT
                     .note("tc cannot see into ESP, so encrypted peers are not limited to their own subnets")
-                    .advise("set guard to nftables"));
+                    .advise("run 'onlink set guard=nftables'"));
         }
         if ((tc || guard == null) && config.encrypt() == Config.Encrypt.REQUIRE) {
             to.problem(Code.ENCRYPT
                     .note("packets from the peers' subnets that arrive without a tunnel are not dropped")
-                    .advise("set guard to nftables"));
+                    .advise("run 'onlink set guard=nftables'"));
         }
         if (to.isThorough()) {
             drops(droppedSources(), plan, !config.lans().isEmpty()).forEach(to::problem);

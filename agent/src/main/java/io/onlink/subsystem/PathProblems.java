@@ -97,7 +97,7 @@ final class PathProblems {
             case BLACK_HOLE ->
                 routesGetMtu
                         ? Code.BLACK_HOLE.note(text + path.text() + "; its routes have that MTU")
-                        : Code.BLACK_HOLE.error(text + path.text()).advise("set path-mtu to true");
+                        : Code.BLACK_HOLE.error(text + path.text()).advise("run 'onlink set path-mtu=true'");
         };
         return Optional.ofNullable(problem).map(found -> found.about(path.peer()));
     }

@@ -177,7 +177,8 @@ public final class SeedReport implements Subsystem {
     private Optional<Problem> problem() {
         Membership membership = gossip;
         Contact open = listening.filter(any -> !hearsMember()).orElse(null);
-        String nat = mayBeNat ? ". If this host is behind 1:1 NAT, set public-ip to auto; see docs/nat.md" : "";
+        String nat =
+                mayBeNat ? ". If this host is behind 1:1 NAT, run 'onlink set public-ip=auto'; see docs/nat.md" : "";
         if (open != null) {
             return Optional.of(Code.NO_SEED
                     .error("no answer from " + open.ip() + ":" + open.port()

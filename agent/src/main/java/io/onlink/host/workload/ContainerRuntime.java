@@ -44,12 +44,11 @@ public enum ContainerRuntime {
     /** Why the settings do not fit this runtime, and what to do; empty if they fit. */
     public Optional<String> objection(Network network) {
         if (network.bridge().isEmpty()) {
-            return Optional.of("containers need a bridge; set 'bridge: mybr0' and restart the agent");
+            return Optional.of("containers need a bridge; run: onlink set bridge=mybr0");
         }
         if (this == PODMAN && !network.masquerade()) {
             return Optional.of(
-                    "Podman would hide the containers' addresses from the mesh; set 'masquerade: true', which"
-                            + " overrides its rules, and restart the agent");
+                    "Podman would hide the containers' addresses from the mesh; to override its rules, run: onlink set masquerade=true");
         }
         if (this == DOCKER_27 && !network.has(Family.IPV4)) {
             return Optional.of("Docker 27 has no networks without IPv4; add an IPv4 subnet, or use Docker 28");

@@ -83,7 +83,7 @@ final class DockerScript {
         return text + "echo 'Docker accepts the mesh until the next boot; to keep that, "
                 + (network.forwardRules()
                         ? "switch from iptables-legacy to iptables-nft"
-                        : "set forward-rules to true and restart the agent")
+                        : "run: onlink set forward-rules=true")
                 + "'\nfi\n";
     }
 }
