@@ -87,6 +87,10 @@ accept-keys: true
 # The tunnel's MTU in bytes, 68 to 65508. auto is the underlay's MTU minus 20 for the outer header.
 #mtu: auto
 
+# Whether /etc/hosts has a line NAME.onlink for each host of the mesh. The systemd service keeps these lines
+# in a marked block.
+#names: false
+
 # A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none. Needs
 # bridge.
 #cni: none
