@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The join token of docs/autoscaling.md, with that page's commands and a real sshd on C and D. cloud-init itself does not run.
-# To be sourced after lib.sh. All but fetch_sshd need cloud.sh.
+# To be sourced after lib.sh. All but fetch_sshd and start_sshd need cloud.sh.
 
 # The packages are not installed on this machine, so that no service starts.
 fetch_sshd() {
@@ -11,6 +11,18 @@ fetch_sshd() {
   (cd "$LAB_OUT/sshd" && apt-get -qq -o APT::Sandbox::User=root download openssh-server libwrap0) || die "sshd cannot be downloaded"
 }
 
+# start_sshd HOST PERMIT_ROOT_LOGIN: the host sees no SSH keys of this machine. Its host key is added to known_hosts in LAB_RUN.
+start_sshd() {
+  # shellcheck disable=SC2016 # expanded on the host
+  at "$1" 'for package in sshd/*.deb; do dpkg-deb --fsys-tarfile "$package" | tar -C / --keep-directory-symlink -x; done
+    for directory in /etc/ssh ~root/.ssh /run/sshd; do mount --mkdir -t tmpfs -o mode=700 ssh $directory; done
+    id sshd >/dev/null 2>&1 || useradd --system sshd
+    usermod -p "*" root
+    ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key
+    /usr/sbin/sshd -f /dev/null -h /etc/ssh/ssh_host_ed25519_key -o PermitRootLogin='"$2"
+  say "${NODE_IP[$1]} $(at "$1" 'cat /etc/ssh/ssh_host_ed25519_key.pub')" >>"$LAB_RUN/known_hosts"
+}
+
 # documented ADDRESS: prints the commands that this address of sed selects from the page.
 documented() { sed -n "$1s/^    //p" "$REPO/docs/autoscaling.md" | grep . || die "docs/autoscaling.md lacks $1"; }
 
@@ -18,16 +30,7 @@ serve_token() {
   local host
   enter c "cd /srv; $(documented /ssh-keygen/)"
   at c 'cat /srv/onlink-join.pub' | at d 'cat >/srv/onlink-join.pub'
-  for host in c d; do
-    # shellcheck disable=SC2016 # expanded on the host
-    at "$host" 'for package in sshd/*.deb; do dpkg-deb --fsys-tarfile "$package" | tar -C / --keep-directory-symlink -x; done
-      for directory in /etc/ssh ~root/.ssh /run/sshd; do mount --mkdir -t tmpfs -o mode=700 ssh $directory; done
-      id sshd >/dev/null 2>&1 || useradd --system sshd
-      usermod -p "*" root
-      ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key
-      /usr/sbin/sshd -f /dev/null -h /etc/ssh/ssh_host_ed25519_key -o PermitRootLogin=forced-commands-only'
-    say "${NODE_IP[$host]} $(at "$host" 'cat /etc/ssh/ssh_host_ed25519_key.pub')" >>"$LAB_RUN/known_hosts"
-  done
+  for host in c d; do start_sshd "$host" forced-commands-only; done
   accept_token +30 c d
 }
 
