@@ -224,7 +224,8 @@ final class SetCommand {
     }
 
     private void adviseOnOthers(Config before, Config after) throws StartupException {
-        if (!MeshPage.shared(before).equals(MeshPage.shared(after))) {
+        if (!MeshPage.shared(before).equals(MeshPage.shared(after))
+                || !before.authority().equals(after.authority())) {
             out.println(
                     "note: stored invitations keep the old settings; replace them with a new one from 'onlink invite'");
         }

@@ -63,10 +63,11 @@ public final class MeshPage {
         if (!config.insecure()) {
             add(lines, Setting.KEY_FILE, config.keyFile());
         }
+        config.authority().ifPresent(file -> add(lines, Setting.AUTHORITY, file));
         return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
     }
 
-    /** The settings that an invitation passes on, without seeds and key. */
+    /** The settings that an invitation passes on, without seeds and files. */
     public static List<String> shared(Config config) {
         List<String> lines = new ArrayList<>();
         for (Effective line : config.effective()) {
@@ -84,7 +85,6 @@ public final class MeshPage {
         Stream.of(Setting.OVERLAY_UNREACHABLE, Setting.FORWARD_RULES, Setting.ACCEPT_KEYS)
                 .filter(setting -> config.isSet(setting) && config.text(setting).equals("false"))
                 .forEach(setting -> add(lines, setting, false));
-        config.authority().ifPresent(file -> add(lines, Setting.AUTHORITY, file));
         return lines;
     }
 

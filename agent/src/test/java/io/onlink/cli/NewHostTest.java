@@ -192,7 +192,10 @@ class NewHostTest {
 
         assertThat(init()).isZero();
         assertThat(init("--encrypt=require", "--bridge=mybr0")).isEqualTo(78);
-        assertThat(printed(err)).contains("onlink.yaml has encrypt: off, not require. Nothing was changed.");
+        assertThat(printed(err))
+                .contains(
+                        "with encrypt: off, not require. Nothing was changed.",
+                        "run: onlink set encrypt=require --config ");
         assertThat(file("a/onlink.yaml")).hasContent(settings);
     }
 
@@ -341,7 +344,7 @@ class NewHostTest {
         out.reset();
         assertThat(join("b", invitation)).isZero();
         assertThat(join("b", invitation, "--mtu=1400")).isEqualTo(78);
-        assertThat(printed(err)).contains("has mtu: auto, not 1400.");
+        assertThat(printed(err)).contains("with mtu: auto, not 1400.");
         assertThat(run("", "init", "b")).isEqualTo(78);
         assertThat(printed(err)).contains("To add other hosts, run 'onlink invite'");
         assertThat(printed(out))

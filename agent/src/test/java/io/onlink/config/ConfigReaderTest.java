@@ -107,6 +107,7 @@ class ConfigReaderTest {
                         "bridge: none  # default",
                         "masquerade: false  # default",
                         "forward-rules: false  # default",
+                        "names: false  # default",
                         "cni: none  # default",
                         "kubernetes: false  # default",
                         "encrypt: off  # default",

@@ -7,6 +7,7 @@ import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
 import io.onlink.control.Survey.Host;
 import io.onlink.crypto.Keyring;
+import io.onlink.gossip.ReportCodec;
 import io.onlink.gossip.Requests;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -254,5 +255,18 @@ class MeshPagesTest {
         assertThat(MembersPage.text(
                         mesh(host(1, Set.of(Feature.ENCRYPT_REQUIRED), USUAL, 2, ""), host(2, Set.of(), USUAL, 2, ""))))
                 .contains("all traffic of h2 is encrypted, but encrypt is off there");
+    }
+
+    @Test
+    void reportCannotAddAHostToTheRollout() {
+        Report sent =
+                new Report(0, "", "", Map.of("names", "x\rh9\t192.0.2.9\tnames=y"), 0, 0, 0, List.of(), true, 0, "");
+        Report received = new ReportCodec().decode(ReportCodec.encode(sent), 0).orElseThrow();
+
+        assertThat(MembersPage.settings(mesh(
+                        Host.reporting(member(2, Kind.ALIVE, PREFER, 0), received),
+                        Host.reporting(member(3, Kind.REFUSED, PREFER, 0), received),
+                        missing(dead(4)))))
+                .isEqualTo("h2\t192.0.2.2\tnames=x\th9?192.0.2.9?names=y\nh3\nh4\n");
     }
 }

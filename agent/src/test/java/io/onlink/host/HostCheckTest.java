@@ -110,7 +110,7 @@ class HostCheckTest {
         assertThat(problems(rule(Owner.IPTABLES, "ip filter FORWARD", "ip filter FORWARD", 0, Way.TO_SUBNET)))
                 .singleElement()
                 .satisfies(problem -> {
-                    assertThat(problem.advice()).startsWith("set forward-rules to true");
+                    assertThat(problem.advice()).startsWith("run 'onlink set forward-rules=true'");
                     assertThat(problem.command())
                             .endsWith(
                                     "iptables -I FORWARD -i br0 -j ACCEPT; iptables -I FORWARD -o br0 -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT");

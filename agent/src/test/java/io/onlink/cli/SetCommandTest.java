@@ -1,0 +1,155 @@
+package io.onlink.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.config.Config;
+import io.onlink.config.ConfigReader;
+import io.onlink.config.Setting;
+import io.onlink.mesh.KnownNode;
+import io.onlink.state.ListFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** With real files and without an agent. The scenario settings has the rest. */
+class SetCommandTest {
+    private static final String TEXT = "node-name: a\nsubnet: 10.42.1.0/24\ninsecure: true\n";
+
+    @TempDir
+    Path work;
+
+    private final Map<String, String> environment = new HashMap<>();
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+    private final Streams streams = new Streams(InputStream.nullInputStream(), out, out, false);
+    private final Command root = CommandTable.root(config -> 0, (config, starts) -> List.of());
+    private Path file;
+
+    @BeforeEach
+    void writeSettings() throws IOException {
+        file = Files.writeString(work.resolve("real.yaml"), TEXT);
+        environment.put(
+                "ONLINK_CONFIG",
+                Files.createSymbolicLink(work.resolve("onlink.yaml"), file).toString());
+        environment.put("ONLINK_RUN_DIR", work.toString());
+        environment.put("ONLINK_STATE_DIR", work.toString());
+    }
+
+    private int run(String line) {
+        return new OnlinkCommand(root, streams).run(line.split(" ", -1), environment);
+    }
+
+    private String printed() {
+        return printed.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void unsetUndoesSet() throws IOException {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+
+        assertThat(run("set names=true seed=b,c")).as(printed()).isZero();
+        assertThat(file).hasContent(TEXT + "names: true\nseed: [b, c]\n");
+        assertThat(printed()).contains("names changes from false to true", "no agent runs", "stored invitations");
+        assertThat(run("unset seed names")).isZero();
+        assertThat(file).hasContent(TEXT);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-r-----");
+        assertThat(work.toFile().list()).containsOnly("real.yaml", "onlink.yaml");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            set --dry-run mtu=1400  | 0  | mtu would change from auto to 1400
+            set node-name=a         | 0  | was not changed
+            unset mtu               | 0  | was not changed
+            set                     | 0  | onlink set http=node-ip:5115
+            set mtu=1               | 78 | 68 to 65508
+            set mtu 1400            | 78 | is not KEY=VALUE
+            set mtu=1400 mtu=1300   | 78 | given twice
+            set encrpyt=prefer      | 78 | did you mean encrypt?
+            unset encrpyt           | 78 | did you mean encrypt?
+            unset subnet            | 78 | subnet: missing
+            set mtu=1400 --dryrun   | 78 | dryrun
+            set state-dir=/srv      | 78 | environment ONLINK_STATE_DIR overrides the file
+            set grant=/nonexistent  | 78 | /nonexistent
+            """)
+    void fileStaysAsItIs(String line, int status, String text) {
+        assertThat(run(line)).as(printed()).isEqualTo(status);
+        assertThat(printed()).contains(text);
+        assertThat(file).hasContent(TEXT);
+    }
+
+    @Test
+    void hostThatIsOffStopsRequire() {
+        try (ListFile<KnownNode> nodes = ListFile.nodes(work)) {
+            nodes.keep(List.of(KnownNode.parse("c 192.0.2.3 - NO 0")));
+        }
+
+        assertThat(run("set encrypt=require")).isEqualTo(1);
+        assertThat(file).hasContent(TEXT);
+        assertThat(run("set encrypt=require --force")).isZero();
+        assertThat(file).hasContent(TEXT + "encrypt: require\n");
+    }
+
+    @Test
+    void mistakeInTheFileCanBeRemoved() throws IOException {
+        Files.writeString(file, TEXT + "mut: 1400\n");
+
+        assertThat(run("unset mut")).isZero();
+        assertThat(file).hasContent(TEXT);
+    }
+
+    @Test
+    void podGetsTheCommandForItsDaemonSet() {
+        environment.put("ONLINK_KUBERNETES", "true");
+
+        assertThat(run("set encrypt=prefer")).isEqualTo(78);
+        assertThat(printed()).endsWith("set env daemonset/onlink ONLINK_ENCRYPT=prefer\n");
+    }
+
+    @Test
+    void lineForOthersHasOnlyTheirAddresses() throws Exception {
+        Config config = new ConfigReader().read(List.of("--encrypt=prefer", "--http=192.0.2.1:5115"), environment);
+        Rollout rollout = new Rollout(
+                Invocation.parse(
+                        root.subcommand("set").orElseThrow(), List.of(), Map.of("SUDO_USER", "admin"), streams),
+                config);
+
+        rollout.print(rollout.meshWide(Stream.of(Setting.ENCRYPT, Setting.HTTP, Setting.NODE_NAME)), """
+                -oProxyCommand\t192.0.2.2\tencrypt=$(reboot)\tnames=false
+                c\t192.0.2.3\tencrypt=prefer\tnames=false
+                d\t192.0.2.4\tencrypt=off
+                e
+                """);
+
+        assertThat(printed())
+                .contains("the version on d lacks", "the settings of e are not known")
+                .endsWith(
+                        "\n    for host in 192.0.2.2; do ssh admin@$host sudo onlink set --brief encrypt=prefer || break; done\n");
+    }
+
+    @Test
+    void reportHidesAKeyInTheWrongPlace() throws IOException {
+        String key = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
+        Files.writeString(file, TEXT + "key-file: " + key + "\nencrypt: " + key + "\n");
+
+        assertThat(run("report")).isZero();
+        assertThat(printed())
+                .contains("== versions", "no agent is running", "key-file: '(hidden)'", "== log")
+                .doesNotContainIgnoringCase(key.substring(0, 12));
+    }
+}
