@@ -111,6 +111,7 @@ record Firewalld(String zone) implements HostFirewall {
     @Override
     public void open(Openings needed) throws StartupException {
         Map<Path, String> files = files(needed);
+        boolean first = !wasOpened();
         // A zone that names a missing service would keep firewalld from starting.
         Undo.note(
                 "firewalld",
@@ -122,7 +123,7 @@ record Firewalld(String zone) implements HostFirewall {
         }
         Programs.Result result = Programs.shell("firewall-cmd -q --reload && firewall-cmd -q --permanent --zone="
                 + Problem.word(zone) + " --add-service=onlink && " + RELOAD);
-        if (!result.succeeded()) {
+        if (first && !result.succeeded()) {
             Undo.run("firewalld");
         }
         result.orThrow("open firewalld");

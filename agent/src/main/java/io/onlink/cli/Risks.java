@@ -4,6 +4,7 @@ import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.config.Setting;
 import io.onlink.inet.Family;
+import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ClaimPolicy;
@@ -35,6 +36,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
             Setting.TUNNEL,
             Setting.INSECURE,
             Setting.KEY_FILE,
+            Setting.RUN_DIR,
             Setting.STATE_DIR);
 
     /**
@@ -107,7 +109,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         add(
                 risks,
                 before.bridge().isPresent() && changes(Setting.BRIDGE),
-                "workloads on " + before.text(Setting.BRIDGE) + " would lose their network; stop them first");
+                "workloads on " + before.text(Setting.BRIDGE)
+                        + " would lose their network; stop them first, and delete that bridge afterwards");
         add(
                 risks,
                 before.masquerade() && !after.masquerade(),
@@ -116,6 +119,11 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 risks,
                 before.forwardRules() && !after.forwardRules(),
                 "a FORWARD policy of DROP would stop the mesh; add your own rules first");
+        add(
+                risks,
+                changes(Setting.BIND) && !after.bind().orElse(Ipv4.ANY).equals(Ipv4.ANY),
+                "gossip would listen at " + after.text(Setting.BIND)
+                        + " only; check first that this host has that address, and that peers reach it");
         if (mesh.isAlone()) {
             return risks;
         }
@@ -125,10 +133,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                         + " can cut this host off from its peers; there is no safe order"));
         add(
                 risks,
-                (before.publicIp().isPresent() || before.privateNetwork().isPresent())
-                        && (changes(Setting.PRIVATE_NETWORK)
-                                || (changes(Setting.PUBLIC_IP)
-                                        && after.text(Setting.PUBLIC_IP).equals("none"))),
+                movesAddress(),
                 "some peers would send to another address of this host; check first that they reach it");
         add(
                 risks,
@@ -193,6 +198,16 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                                 "traffic depends on " + carrier
                                         + " now; first let the tunnel pass between the hosts, and change 'always' to 'auto' on all of them"));
         return risks;
+    }
+
+    /** With {@code public-ip: auto}, the agent tests an address before it uses it. */
+    private boolean movesAddress() {
+        boolean behindNat =
+                before.publicIp().isPresent() || before.privateNetwork().isPresent();
+        return (behindNat && changes(Setting.PRIVATE_NETWORK))
+                || (changes(Setting.PUBLIC_IP)
+                        && !after.autoPublicIp()
+                        && (behindNat || after.publicIp().isPresent()));
     }
 
     /** A host loses nothing by following peers that all require encryption. */

@@ -136,11 +136,15 @@ final class SetCommand {
         Config before = valid.orElse(after);
         if (valid.isEmpty() || !before.differences(after).isEmpty()) {
             apply(edit, before, after, inUse.service());
-        } else if (edit.changesFile() && !dryRun) {
-            edit.apply();
-            out.println(after.nodeName() + ": wrote " + file + "; the agent needs no restart");
         } else {
-            out.println(after.nodeName() + " already has these settings; " + file + " was not changed");
+            if (!dryRun) {
+                edit.apply();
+                SettingsSwitch.finishFirewall(after, out);
+            }
+            out.println(after.nodeName() + " already has these settings; " + file
+                    + (!edit.changesFile()
+                            ? " was not changed"
+                            : dryRun ? " would get them too" : " now has them too"));
         }
         if (!call.has(CommandTable.BRIEF)) {
             adviseOnOthers(before, after);
@@ -169,7 +173,7 @@ final class SetCommand {
         before.differences(after)
                 .forEach(setting -> out.println(
                         before.nodeName() + ": " + setting.key() + (dryRun ? " would change from " : " changes from ")
-                                + value(before, setting) + " to " + value(after, setting)));
+                                + value(before, after, setting) + " to " + value(after, before, setting)));
         SettingsSwitch change = new SettingsSwitch(before, after, service, out);
         if (dryRun) {
             change.firewall()
@@ -191,7 +195,10 @@ final class SetCommand {
                         .forEach(problem -> out.println("warning: " + problem));
     }
 
-    private static String value(Config config, Setting setting) {
+    private static String value(Config config, Config other, Setting setting) {
+        if (!config.isSet(setting) && config.text(setting).equals(other.text(setting))) {
+            return "its default";
+        }
         return config.text(setting).isEmpty() ? "none" : config.text(setting);
     }
 
@@ -204,7 +211,12 @@ final class SetCommand {
             throw StartupException.config(unfit.get());
         }
         if (force) {
-            return List.of();
+            try {
+                return preflight.check(after, true);
+            } catch (StartupException e) {
+                out.println("warning: " + e.text().lines().findFirst().orElse(""));
+                return List.of();
+            }
         }
         Risks risks =
                 new Risks(before, after, GrantFiles.read(after, after.nodeIp()).authority());
@@ -214,13 +226,25 @@ final class SetCommand {
                     () -> risks.present(Risks.Mesh.read(before)),
                     DoctorChecks.ask(before, "/livez").isPresent() ? SETTLING : Duration.ZERO);
         }
-        if (!found.isEmpty()) {
+        refuse(found, before);
+        List<Problem> problems = preflight.check(after, true);
+        refuse(
+                problems.stream()
+                        .filter(problem ->
+                                problem.code() == Code.MTU && !before.mtu().equals(after.mtu()))
+                        .map(Problem::text)
+                        .toList(),
+                before);
+        return problems;
+    }
+
+    private static void refuse(List<String> risks, Config config) throws StartupException {
+        if (!risks.isEmpty()) {
             throw new StartupException(
                     1,
-                    String.join("\nonlink: ", found) + "\nNothing was changed on " + before.nodeName()
+                    String.join("\nonlink: ", risks) + "\nNothing was changed on " + config.nodeName()
                             + ". To make the change anyway, add --force.");
         }
-        return preflight.check(after, true);
     }
 
     private void adviseOnOthers(Config before, Config after) throws StartupException {

@@ -72,7 +72,7 @@ final class SettingsAdvice {
                 .filter(runtime -> runtime == ContainerRuntime.DOCKER)
                 .map(any -> "remove them, run 'onlink network docker --apply', and ")
                 .orElse("");
-        return Optional.of("note: containers now need " + String.join(" and ", news) + "; when convenient, " + update
+        return Optional.of("note: containers now need " + String.join(" and ", news) + "; for that, " + update
                 + "create them again");
     }
 }

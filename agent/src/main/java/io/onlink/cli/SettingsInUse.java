@@ -51,9 +51,10 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
                 service);
     }
 
-    /** The overrides as variables. */
+    /** The overrides as variables. A running agent keeps the environment of its process when it starts again. */
     Map<String, String> environment() {
-        return Config.Effective.variables(overrides.stream());
+        return Config.Effective.variables(overrides.stream()
+                .filter(line -> running.isEmpty() || !line.origin().endsWith(VARIABLES.toString())));
     }
 
     private static Map<String, String> ofService() throws StartupException {

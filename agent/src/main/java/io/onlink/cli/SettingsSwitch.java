@@ -1,6 +1,8 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
+import io.onlink.config.ConfigReader;
+import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.status.Progress;
 import java.io.PrintStream;
@@ -22,9 +24,21 @@ final class SettingsSwitch {
         this.after = after;
         this.service = service;
         this.out = out;
-        this.firewall = Openings.of(before).equals(Openings.of(after)) || !Undo.exist()
-                ? Optional.empty()
-                : HostFirewall.active(DoctorChecks.underlay(after)).filter(HostFirewall::wasOpened);
+        this.firewall = Openings.of(before).equals(Openings.of(after)) ? Optional.empty() : opened(after);
+    }
+
+    /** The openings are for the whole host, so they follow only the default settings file. */
+    private static Optional<HostFirewall> opened(Config config) throws StartupException {
+        return Undo.exist() && config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString())
+                ? HostFirewall.active(DoctorChecks.underlay(config)).filter(HostFirewall::wasOpened)
+                : Optional.empty();
+    }
+
+    /** For an agent that has its settings already, after an edit by hand or an interrupted command. */
+    static void finishFirewall(Config config, PrintStream out) throws StartupException {
+        if (opened(config).isPresent()) {
+            HostFirewall.offer(config, DoctorChecks.underlay(config), true, question -> "", out);
+        }
     }
 
     Optional<HostFirewall> firewall() {
@@ -88,6 +102,7 @@ final class SettingsSwitch {
         if (!edit.changesFile()) {
             return "The file had these settings before this command, so there is nothing to restore.";
         }
+        out.println("the change has failed; restoring the old settings");
         try {
             edit.undo();
             boolean runs = restart(after);
