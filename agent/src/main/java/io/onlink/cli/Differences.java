@@ -34,7 +34,7 @@ final class Differences {
 
     private static String warning(String key, String own, String others) {
         return "warning: the setting " + key + " is " + own + " here, but " + others
-                + " on other hosts of the mesh; 'onlink set' changes it";
+                + " on other hosts of the mesh; to change it, run 'onlink set " + key + "=VALUE'";
     }
 
     private static List<String> settings(Invitation invitation) {

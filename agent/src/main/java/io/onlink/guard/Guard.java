@@ -54,7 +54,8 @@ public interface Guard extends AutoCloseable {
      */
     default void replaceCarriers(CarrierTable table) throws KernelException {
         throw new KernelException(
-                "the packet guard checks only plain IPIP with " + backend() + "; set guard to nftables", "EOPNOTSUPP");
+                "the packet guard checks only plain IPIP with " + backend() + "; run 'onlink set guard=nftables'",
+                "EOPNOTSUPP");
     }
 
     /**

@@ -29,7 +29,9 @@ final class HostCheck {
                 (peer, source) -> problems.add(Code.SOURCE
                         .error("packets from " + facts.tunnel() + " to the peer " + peer + " have the source " + source
                                 + ", not the node IP: the peer's packet guard drops them")
-                        .advise((facts.fixed().contains(source) ? "set node-ip to " + source + ", or set" : "set")
+                        .advise((facts.fixed().contains(source)
+                                        ? "run 'onlink set node-ip=" + source + "', or set"
+                                        : "set")
                                 + " the node IP as src of the route to " + peer)));
         first(facts.shadowed(), (subnet, shadow) -> problems.add(shadowed(subnet, shadow, facts)));
         if (facts.tracked() >= ALMOST_FULL) {
@@ -81,7 +83,7 @@ final class HostCheck {
                 ? Code.FORWARDING
                         .error(name + " is 0, so IPv6 packets between the mesh and this node's subnet are dropped")
                         .advise(
-                                "set ip-forward to true, or set accept_ra to 2 on links that use router advertisements and then this to 1")
+                                "run 'onlink set ip-forward=true', or set accept_ra to 2 on links that use router advertisements and then this to 1")
                 : Code.FORWARDING
                         .error(name + " is 0, so packets between the mesh and this node's subnet are dropped")
                         .run("run", "sysctl -w " + name + "=1");

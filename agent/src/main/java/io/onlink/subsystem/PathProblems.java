@@ -89,7 +89,8 @@ final class PathProblems {
             case GUARD_DROPS ->
                 Code.GUARD_DROPS
                         .error(text + path.text())
-                        .advise("set node-ip to the address that the packets come from, or exempt them from NAT");
+                        .advise(
+                                "run 'onlink set node-ip=ADDRESS' with the address that the packets come from, or exempt them from NAT");
             case LOSSY ->
                 Code.LOSSY
                         .error(text + "many probes are lost")

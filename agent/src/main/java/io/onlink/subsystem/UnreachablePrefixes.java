@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private static final String ADVICE =
             "packets for addresses of overlay-cidr that no known peer has follow the default"
-                    + " route unencrypted; set overlay-unreachable to true if only this mesh uses overlay-cidr, or else to false";
+                    + " route unencrypted; run 'onlink set overlay-unreachable=true' if only this mesh uses overlay-cidr, or else set it to false";
 
     private static final String NODE_IP = "node IP";
     private static final Logger LOG = LoggerFactory.getLogger(UnreachablePrefixes.class);
@@ -200,7 +200,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         } else if (!exempt.containsKey(prefix)) {
             String reason = prefix + " gets no unreachable route, because it contains the "
                     + needed.firstEntry().getValue() + " " + needed.firstKey()
-                    + "; make overlay-cidr smaller, or set overlay-unreachable to false";
+                    + "; make overlay-cidr smaller, or run 'onlink set overlay-unreachable=false'";
             exempt.put(prefix, reason);
             LOG.warn("{}", reason);
         }

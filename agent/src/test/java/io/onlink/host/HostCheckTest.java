@@ -218,7 +218,7 @@ class HostCheckTest {
 
     /** An address that keepalived moves between hosts cannot be the node IP. */
     @ParameterizedTest
-    @CsvSource({"192.0.2.7, 'set node-ip to 192.0.2.7, or set'", "192.0.2.8, set"})
+    @CsvSource({"192.0.2.7, 'run ''onlink set node-ip=192.0.2.7'', or set'", "192.0.2.8, set"})
     void wrongSourceAddressIsReported(String address, String advice) {
         sources = Map.of(PEER, Ipv4.parse("192.0.2.7"));
         fixed = Set.of(Ipv4.parse(address));

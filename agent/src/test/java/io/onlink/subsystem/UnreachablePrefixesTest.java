@@ -187,7 +187,7 @@ class UnreachablePrefixesTest {
     @Test
     void requireNamesTheSettingUntilItIsSet() throws Exception {
         Namespace.inside(() -> {
-            assertThat(agent(REQUIRE)).contains("set overlay-unreachable to true");
+            assertThat(agent(REQUIRE)).contains("onlink set overlay-unreachable=true");
             assertThat(agent(REQUIRE + " --overlay-unreachable=false")).isEmpty();
         });
     }

@@ -300,7 +300,7 @@ public final class HostSetup {
             if (config.guard() != Config.PacketGuard.OFF) {
                 Coexistence.ipipUser(result.dump(), links.tunnel(), linux)
                         .ifPresent(user -> LOG.warn(
-                                "{}. The packet guard drops its packets unless they come from a peer of this mesh. To use it, set guard to off and filter IPIP with your own firewall",
+                                "{}. The packet guard drops its packets unless they come from a peer of this mesh. To use it, run 'onlink set guard=off' and filter IPIP with your own firewall",
                                 user));
             }
             warnOfNetworkd(links);

@@ -79,7 +79,7 @@ public final class NetworkSetup implements AutoCloseable {
         } catch (KernelException e) {
             problems.add(Code.WORKLOAD
                     .error("forward-rules: " + e.text())
-                    .advise("run 'modprobe -a nft_compat xt_conntrack', or set forward-rules to false"));
+                    .advise("run 'modprobe -a nft_compat xt_conntrack', or 'onlink set --force forward-rules=false'"));
         }
         try {
             if (stage != Stage.CONFLICT

@@ -279,7 +279,7 @@ public final class NftGuard implements Guard {
             throw new KernelException(
                     "cannot " + what + ": its peers and subnets need " + bytes / MEBIBYTE + " MiB, more than the "
                             + MAX_TRANSACTION_BYTES / MEBIBYTE
-                            + " MiB of a transaction; reduce the subnets in the mesh, or set guard to off",
+                            + " MiB of a transaction; reduce the subnets in the mesh, or run 'onlink set guard=off'",
                     "EMSGSIZE");
         }
         Optional<NftBatch.Refusal> refusal = NftBatch.transact(connection, bytes, family, table, content);

@@ -97,8 +97,8 @@ class ContainerRuntimeTest {
     void unsuitableSettingsAreNamed() {
         Network withoutBridge = new Network("", IPV4.subnets(), IPV4.overlay(), 1446, true, false);
         Network withoutNat = new Network("mybr0", IPV4.subnets(), IPV4.overlay(), 1446, false, false);
-        assertThat(ContainerRuntime.CNI.objection(withoutBridge).orElseThrow()).contains("bridge: mybr0");
-        assertThat(ContainerRuntime.PODMAN.objection(withoutNat).orElseThrow()).contains("masquerade: true");
+        assertThat(ContainerRuntime.CNI.objection(withoutBridge).orElseThrow()).contains("onlink set bridge=mybr0");
+        assertThat(ContainerRuntime.PODMAN.objection(withoutNat).orElseThrow()).contains("onlink set masquerade=true");
         assertThat(ContainerRuntime.DOCKER_27.objection(IPV6).orElseThrow()).contains("Docker 28");
         assertThat(ContainerRuntime.DOCKER.objection(withoutNat)).isEmpty();
     }
