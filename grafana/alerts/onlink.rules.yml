@@ -304,7 +304,7 @@ groups:
           severity: warning
         annotations:
           summary: 'A host cannot test its tunnel paths.'
-          description: '{{ $labels.instance }} has had no probe socket on its tunnel for 15 minutes. Traffic continues, but problems on its paths are not noticed. First: journalctl -u onlink -n 50'
+          description: '{{ $labels.instance }} has had no probe socket on its tunnel for 15 minutes. Its broken paths are not noticed, and get no fallback. First: journalctl -u onlink -n 50'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkProbesDown.md
       - alert: OnlinkSubnetContested
         expr: max by (job) (sum by (job, instance) (onlink_claims_rejected{reason=~"contested|own_subnet"})) > 0
@@ -340,7 +340,7 @@ groups:
           severity: warning
         annotations:
           summary: 'A host uses a mesh key that others do not have.'
-          description: '{{ $labels.address }} in job {{ $labels.job }} encrypts gossip with an unknown key and will drop out of the mesh. First: compare /etc/onlink/key on that host.'
+          description: '{{ $labels.address }} in job {{ $labels.job }} encrypts gossip with an unknown key and will drop out of the mesh. First: onlink status on that host.'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkKeyLeftBehind.md
       - alert: OnlinkKeyFileBad
         expr: onlink_gossip_key_file_bad == 1

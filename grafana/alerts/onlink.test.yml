@@ -1118,7 +1118,7 @@ tests:
           - exp_labels: { severity: 'warning', job: 'onlink', instance: 'a' }
             exp_annotations:
               summary: 'A host cannot test its tunnel paths.'
-              description: 'a has had no probe socket on its tunnel for 15 minutes. Traffic continues, but problems on its paths are not noticed. First: journalctl -u onlink -n 50'
+              description: 'a has had no probe socket on its tunnel for 15 minutes. Its broken paths are not noticed, and get no fallback. First: journalctl -u onlink -n 50'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkProbesDown.md
     promql_expr_test:
       - eval_time: 20m
@@ -1227,7 +1227,7 @@ tests:
           - exp_labels: { severity: 'warning', job: 'onlink', address: '192.0.2.9' }
             exp_annotations:
               summary: 'A host uses a mesh key that others do not have.'
-              description: '192.0.2.9 in job onlink encrypts gossip with an unknown key and will drop out of the mesh. First: compare /etc/onlink/key on that host.'
+              description: '192.0.2.9 in job onlink encrypts gossip with an unknown key and will drop out of the mesh. First: onlink status on that host.'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkKeyLeftBehind.md
     promql_expr_test:
       - eval_time: 20m
