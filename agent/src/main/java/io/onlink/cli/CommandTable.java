@@ -122,8 +122,8 @@ final class CommandTable {
                     All hosts need accept-keys: true. After an interruption, run it again. Stored invitations end.
                     $ onlink key rotate"""),
             new Command("save", "Commands", ALL, KeyCommands::save, """
-                    Write the mesh keys that count to the key file.
-                    After a rotation they are in the state directory only. Version 0.2.0 and other tools read the key file.
+                    Write the present mesh key to the key file.
+                    After a rotation the key is only in the state directory. Run this before you copy or back up the key file.
                     $ onlink key save"""));
 
     private CommandTable() {}
@@ -259,6 +259,13 @@ final class CommandTable {
                         $ onlink reset"""),
                 new Command("agent", BY_HAND, ALL, call -> runAgent(agent, call), """
                         Run the agent until SIGTERM or 'onlink leave'.
+                        Most hosts need only these settings, and 'onlink init' or 'onlink join' writes them:
+                          --seed HOST            a host that is in the mesh already
+                          --subnet PREFIX        the addresses of this host, or auto
+                          --overlay-cidr PREFIX  the range that contains the subnets of all hosts
+                          --key-file FILE        the secret that all hosts share
+                          --bridge NAME          a bridge for containers
+                          --encrypt WHEN         off, prefer or require
                         Each setting is read from its flag, such as --node-ip, or else from the environment \
                         (ONLINK_NODE_IP), or else from the YAML file (node-ip). Otherwise it has its default. \
                         A boolean flag without a value means true.

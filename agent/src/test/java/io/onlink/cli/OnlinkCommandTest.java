@@ -461,6 +461,17 @@ class OnlinkCommandTest {
     }
 
     @Test
+    void agentHelpBeginsWithTheCommonSettings() {
+        assertThat(run("agent", "--help")).isZero();
+        assertThat(String.join("\n", printed(out).lines().limit(10).toList()))
+                .contains(
+                        Setting.SEED.flag(),
+                        Setting.SUBNET.flag(),
+                        Setting.OVERLAY_CIDR.flag(),
+                        Setting.KEY_FILE.flag());
+    }
+
+    @Test
     void usageIsPrintedWithoutACommand() {
         assertThat(run()).isEqualTo(64);
         assertThat(printed(err)).startsWith("Usage: onlink [-hV] [COMMAND]");
