@@ -71,8 +71,8 @@ record NatCheck(List<Sighting> seen, List<Ipv4> own, int port) {
         List<Sighting> translated = translated();
         neighbour().filter(any -> !settings.has(Setting.PRIVATE_NETWORK)).ifPresent(neighbour -> {
             settings.add(Setting.PRIVATE_NETWORK, neighbour.network());
-            out.println("this host is in the private network " + neighbour.network() + ", as " + neighbour.member()
-                    + " is");
+            out.println("this host shares a private network with " + neighbour.member()
+                    + "; the mesh calls that network '" + neighbour.network() + "'");
         });
         if (translated.isEmpty() || !config.autoPublicIp()) {
             return Optional.empty();
