@@ -209,7 +209,7 @@ def connections(mesh: Mesh, step: Step) -> Iterator[str]:
 
 
 def is_filtered_move(mesh: Mesh, step: Step, flow: Flow, lost: list[float]) -> bool:
-    """docs/tunnels.md: firewalld drops IPv6 while only one end of a pair has changed its carrier."""
+    """docs/internals/carriers.md: firewalld drops IPv6 while only one end of a pair has changed its carrier."""
     if mesh.world.firewall != "firewalld" or flow.family != socket.AF_INET6:
         return False
     return step.links[flow.ends][-1] != mesh.links()[flow.ends][-1] and max(lost) - min(lost) < MOVE_SECONDS

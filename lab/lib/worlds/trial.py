@@ -13,7 +13,7 @@ from .events import Event, Setup, Wait
 from .mesh import Mesh
 from .system import Stop, hide_programs, say, within
 
-# docs/security.md: for this long after a rotation, a new host needs a direct path to be believed.
+# docs/internals/trust.md: for this long after a rotation, a new host needs a direct path to be believed.
 DISTRUST_SECONDS = 60
 
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Enforces the package structure that docs/architecture.md describes. */
+/** Enforces the package structure that docs/internals/architecture.md describes. */
 class ArchitectureTest {
     /** As the compiler wrote them. In the desugared classes, ArchUnit does not see what lambdas do. */
     private static final JavaClasses MAIN = new ClassFileImporter()
@@ -42,7 +42,7 @@ class ArchitectureTest {
                     .getPath()
                     .replaceAll("desugared/$", "classes/"));
 
-    /** From top to bottom, as in docs/architecture.md. A package may use only packages after it in this list. */
+    /** From top to bottom, as in docs/internals/architecture.md. A package may use only packages after it in this list. */
     private static final List<String> LAYERS = List.of(
             "daemon",
             "cli",
@@ -99,7 +99,7 @@ class ArchitectureTest {
 
     @Test
     void architecturePageListsLayersInOrder() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "architecture.md"));
+        String page = Files.readString(Path.of("..", "docs", "internals", "architecture.md"));
         List<Integer> positions = new ArrayList<>();
         for (String layer : LAYERS) {
             int position = page.indexOf("\n  " + layer + "/");

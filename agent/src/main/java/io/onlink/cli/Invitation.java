@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * What a new host needs to join a mesh, as one line of text. It contains the mesh key. docs/protocol.md has the format.
+ * What a new host needs to join a mesh, as one line of text. It contains the mesh key. docs/internals/protocol.md has the format.
  *
  * @param settings such as {@code seed=172.16.165.33}; a list has one element for each value
  * @param files the contents of the files that {@link #FILES} name

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The output of {@code onlink explain ADDRESS}, described in docs/operations.md.
+ * The output of {@code onlink explain ADDRESS}, described in docs/troubleshooting.md.
  *
  * @param workloads knows the containers of this host
  */

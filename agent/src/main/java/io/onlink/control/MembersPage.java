@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The output of {@code onlink members}, described in docs/operations.md. */
+/** The output of {@code onlink members}, described in docs/reference/output.md. */
 final class MembersPage {
     /** The settings that decide which claims get routes. */
     private static final Set<String> RULES =

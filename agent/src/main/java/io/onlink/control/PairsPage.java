@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The output of {@code onlink paths --all}, described in docs/operations.md. Dead hosts have no paths. */
+/** The output of {@code onlink paths --all}, described in docs/reference/output.md. Dead hosts have no paths. */
 final class PairsPage {
     /** Up to this number of hosts there is a matrix. It then fits into 80 columns. */
     static final int MAX_MATRIX = 20;

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The output of {@code onlink status --json} and {@code onlink paths --json}, described in docs/operations.md. */
+/** The output of {@code onlink status --json} and {@code onlink paths --json}, described in docs/reference/output.md. */
 public final class StatusJson {
     private StatusJson() {}
 

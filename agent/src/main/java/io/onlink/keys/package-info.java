@@ -1,6 +1,6 @@
 /**
  * Changes the mesh key and removes hosts. The host on which the command runs sends signed orders, and each other one answers with a
- * signed receipt. docs/security.md has the rules.
+ * signed receipt. docs/internals/trust.md has the rules.
  *
  * <p>All of it runs on one thread, and reaches network, clock and disk through {@link io.onlink.keys.Link} and {@link
  * io.onlink.keys.KeyStore}.

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between gossip and the {@link MemberTable}, and lets no member speak for a known node that has a node key. docs/security.md has
+ * Stands between gossip and the {@link MemberTable}, and lets no member speak for a known node that has a node key. docs/internals/trust.md has
  * the rules. Owned by the agent's thread; times are in nanoseconds of a monotonic clock.
  */
 public final class NodeKeyCheck {

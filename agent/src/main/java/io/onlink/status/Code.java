@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /**
  * All kinds of problem, causes before their symptoms. Each names the label of its line in {@code onlink status}, and the
- * causes that hide it. The table in docs/troubleshooting.md is generated from this list.
+ * causes that hide it. The table in docs/reference/codes.md is generated from this list.
  */
 public enum Code {
     LOOP_HANGS("loop", "a thread of the agent hangs"),

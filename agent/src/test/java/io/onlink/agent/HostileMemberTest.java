@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What host a does when m, which has the mesh key but not b's node key, lies about b. The table of docs/security.md follows from this. */
+/** What host a does when m, which has the mesh key but not b's node key, lies about b. The table of docs/internals/trust.md follows from this. */
 class HostileMemberTest {
     private static final String AT_B = "b 172.16.165.2 ";
     private static final String B = AT_B + "10.42.2.0/24 10.42.3.0/24 @5";

@@ -20,7 +20,7 @@ class InvitationTest {
             List.of("overlay-cidr=10.50.0.0/16", "seed=172.16.165.33", "seed=172.16.165.34"),
             Map.of(Setting.KEY_FILE, "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n"));
 
-    /** docs/protocol.md describes this format. If it changes, the number has to change, too. */
+    /** docs/internals/protocol.md describes this format. If it changes, the number has to change, too. */
     private static final String TEXT = "onlink-secret-invitation-1,overlay-cidr=10.50.0.0/16,seed=172.16.165.33,"
             + "seed=172.16.165.34,key-file=QUFFQ0F3UUZCZ2NJQ1FvTERBME9EeEFSRWhNVUZSWVhHQmthR3h3ZEhoOD0K,sum=79599581";
 

@@ -73,7 +73,7 @@ class DeployedFilesTest {
         String archive = Files.readString(Path.of("src", "main", "assembly", "archive.xml"));
         String top = archive.replaceAll("(?s).*<baseDirectory>(.*)</baseDirectory>.*", "$1");
         assertThat(unit().get("ExecStart")).startsWith("/opt/" + top + "/bin/onlink ");
-        assertThat(Path.of("..", "docs", "install.md"))
+        assertThat(Path.of("..", "docs", "reference", "packages.md"))
                 .content(UTF_8)
                 .contains(
                         "    tar -C /opt -xzf agent/target/onlink-",

@@ -3,18 +3,26 @@ package io.onlink.config;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** Generates the table of settings in docs/configuration.md. */
+/** Generates the table of settings in docs/reference/settings.md. */
 public final class SettingsTable {
     private SettingsTable() {}
 
     public static String markdown() {
-        return "| setting | default | unit | what it is |\n|---|---|---|---|\n"
+        return "| setting | default | what it is |\n|---|---|---|\n"
                 + Arrays.stream(Setting.values()).map(SettingsTable::row).collect(Collectors.joining());
     }
 
     private static String row(Setting setting) {
-        String list = setting.repeatable() ? ", repeatable" : "";
-        return "| `" + setting.flag() + "` `" + setting.placeholder().replace("|", "\\|") + "`" + list + " | "
-                + setting.defaultText() + " | " + setting.unit() + " | " + setting.help() + " |\n";
+        String value = setting.placeholder().replace("|", "\\|") + (setting.repeatable() ? ",..." : "");
+        String init = Recommended.VALUES.containsKey(setting) ? "; *init:* " + Recommended.VALUES.get(setting) : "";
+        String unit = setting.unit().isEmpty() ? "" : " Unit: " + setting.unit() + ".";
+        return "| `%s: %s` | %s%s | %s%s |\n"
+                .formatted(
+                        setting.key(),
+                        value,
+                        setting.defaultText().replaceAll(",(?=\\S)", ", "),
+                        init,
+                        setting.help(),
+                        unit);
     }
 }

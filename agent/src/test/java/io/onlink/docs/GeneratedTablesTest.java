@@ -2,9 +2,11 @@ package io.onlink.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.cli.CommandsTable;
 import io.onlink.config.SettingsTable;
 import io.onlink.monitoring.AlertTable;
 import io.onlink.observe.metrics.MetricTable;
+import io.onlink.route.Outer;
 import io.onlink.status.Code;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tables of settings, metrics, alerts and problem codes in docs/ match the code. With the system property
+ * The tables of commands, settings, ports, metrics, alerts and problem codes in docs/ match the code. With the system property
  * {@code update.docs} the tables are written instead of compared.
  */
 class GeneratedTablesTest {
@@ -22,23 +24,35 @@ class GeneratedTablesTest {
 
     @Test
     void settingsAreDocumented() throws IOException {
-        check("configuration.md", "Settings", SettingsTable.markdown());
+        check("reference/settings.md", "Settings", SettingsTable.markdown());
+    }
+
+    @Test
+    void commandsAreDocumented() throws IOException {
+        check("reference/commands.md", "All commands", CommandsTable.markdown());
+    }
+
+    @Test
+    void portsAreDocumented() throws IOException {
+        check("firewalls.md", "What must pass", PortsTable.common());
+        check("reference/ports.md", "Ports", PortsTable.all());
+        assertThat(Outer.ALL).allMatch(outer -> PortsTable.all().contains("| " + outer + " |"));
     }
 
     @Test
     void metricsAreDocumented() throws IOException {
-        check("monitoring.md", "Metrics", MetricTable.render());
+        check("reference/metrics.md", "Series", MetricTable.render());
     }
 
     @Test
     void alertsAreDocumented() throws IOException {
-        check("monitoring.md", "Alerts", AlertTable.markdown());
+        check("reference/alerts.md", "Rules", AlertTable.markdown());
     }
 
     @Test
     void problemCodesAreDocumented() throws IOException {
         String rows = Stream.of(Code.values()).map(GeneratedTablesTest::row).collect(Collectors.joining());
-        check("troubleshooting.md", "Problem codes", "| code | meaning | hidden by |\n|---|---|---|\n" + rows);
+        check("reference/codes.md", "Problem codes", "| code | meaning | hidden by |\n|---|---|---|\n" + rows);
     }
 
     private static String row(Code code) {
@@ -54,6 +68,7 @@ class GeneratedTablesTest {
     private static void check(String page, String heading, String table) throws IOException {
         Path file = DOCS.resolve(page);
         String text = Files.readString(file);
+        assertThat(text).contains("\n## " + heading + "\n");
         int start = text.indexOf("\n| ", text.indexOf("\n## " + heading + "\n")) + 1;
         int blank = text.indexOf("\n\n", start);
         int end = blank < 0 ? text.length() : blank + 1;

@@ -11,6 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Links and paths in the documentation lead somewhere. */
@@ -54,6 +55,23 @@ class LinksTest {
     void everyPathExists(Path page) throws IOException {
         assertThat(found(PATH, page).map(MatchResult::group))
                 .allSatisfy(path -> assertThat(REPOSITORY.resolve(path)).exists());
+    }
+
+    /** Messages and runbooks of released versions send people to these places. */
+    @ParameterizedTest
+    @CsvSource({
+        "install.md, cni-directory",
+        "install.md, switch-to-the-package",
+        "install.md, container",
+        "nat.md, other-nat",
+        "kubernetes.md, install",
+        "security.md, grants",
+        "security.md, change-the-key-by-hand",
+        "monitoring.md, your-own-prometheus",
+        "firewalls.md, what-must-pass"
+    })
+    void releasedMessagesFindTheirSection(String page, String anchor) throws IOException {
+        assertThat(anchors(REPOSITORY.resolve("docs").resolve(page))).contains(anchor);
     }
 
     private static Stream<MatchResult> found(Pattern pattern, Path page) throws IOException {

@@ -19,7 +19,7 @@ class TransitionTableTest {
                 .map(line -> line.replaceFirst(" \\* ", ""))
                 .toList();
         assertThat(table).hasSizeGreaterThan(8);
-        assertThat(Files.readString(Path.of("../docs/failures.md")))
+        assertThat(Files.readString(Path.of("../docs/internals/failures.md")))
                 .contains("```\n" + String.join("\n", table) + "\n```");
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Faults that an operator meets; docs/failures.md describes them. */
+/** Faults that an operator meets; docs/internals/failures.md describes them. */
 @Tag("slow")
 class FaultsIT extends OnHosts {
     FaultsIT() {

@@ -2,7 +2,7 @@ package io.onlink.monitoring;
 
 import java.util.stream.Collectors;
 
-/** Renders the alert rules as the table in docs/monitoring.md. */
+/** Renders the alert rules as the table in docs/reference/alerts.md. */
 public final class AlertTable {
     private AlertTable() {}
 
@@ -15,7 +15,7 @@ public final class AlertTable {
     private static String row(Yaml alert) {
         String name = alert.text("alert");
         String after = alert.text("for").equals("0m") ? "at once" : alert.text("for");
-        return "| [" + name + "](../grafana/runbooks/" + name + ".md) | " + alert.text("labels", "severity") + " | "
+        return "| [" + name + "](../../grafana/runbooks/" + name + ".md) | " + alert.text("labels", "severity") + " | "
                 + after + " | " + alert.text("annotations", "summary") + " |\n";
     }
 }

@@ -68,7 +68,7 @@ final class CarrierChecks {
     }
 
     /**
-     * The link that docs/tunnels.md promises for these settings; empty for the tunnel. A pair without traffic passes no
+     * The link that docs/internals/carriers.md promises for these settings; empty for the tunnel. A pair without traffic passes no
      * trial.
      */
     private static String bestLink(SimHost host, SimHost peer, boolean encrypted, boolean refused) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** All metrics of the agent. The table in docs/monitoring.md is generated from this list. */
+/** All metrics of the agent. The table in docs/reference/metrics.md is generated from this list. */
 public enum Metric {
     BUILD_INFO(
             Type.INFO,

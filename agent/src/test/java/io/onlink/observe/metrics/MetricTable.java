@@ -3,7 +3,7 @@ package io.onlink.observe.metrics;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** Renders the catalogue as the table in docs/monitoring.md. */
+/** Renders the catalogue as the table in docs/reference/metrics.md. */
 public final class MetricTable {
     private MetricTable() {}
 
