@@ -118,16 +118,6 @@ cni_add() {
   done
 }
 
-# make_image: busybox.tar, a file system that runtimes can import.
-make_image() {
-  local root=$LAB_RUN/image command
-  mkdir -p "$root/bin"
-  cp "$(command -v busybox)" "$root/bin/"
-  { ldd "$root/bin/busybox" 2>/dev/null | grep -oE '/\S+' || true; } | xargs -r cp -L --parents -t "$root"
-  for command in ip ping sleep; do ln -s busybox "$root/bin/$command"; done
-  tar -C "$root" -cf "$LAB_RUN/busybox.tar" .
-}
-
 # box_address HOST 4|6 [NAME]
 box_address() { at "$1" "ip -n ${3:-box} -$2 -o address show dev eth0 scope global" | awk -F '[ /]+' '{ print $4 }'; }
 

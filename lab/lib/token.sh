@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The join token of docs/autoscaling.md, with that page's commands and a real sshd on C and D. cloud-init itself does not run.
-# To be sourced after lib.sh. All but fetch_sshd and start_sshd need cloud.sh.
+# To be sourced after lib.sh. The functions for the token need cloud.sh.
 
 # The packages are not installed on this machine, so that no service starts.
 fetch_sshd() {
@@ -21,6 +21,13 @@ start_sshd() {
     ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key
     /usr/sbin/sshd -f /dev/null -h /etc/ssh/ssh_host_ed25519_key -o PermitRootLogin='"$2"
   say "${NODE_IP[$1]} $(at "$1" 'cat /etc/ssh/ssh_host_ed25519_key.pub')" >>"$LAB_RUN/known_hosts"
+}
+
+# allow_login HOST OTHER...: root on HOST can log in to the others. After start_sshd on all of them.
+allow_login() {
+  local host
+  at "$1" 'cd ~root/.ssh; cat >known_hosts; ssh-keygen -q -t ed25519 -N "" -f id_ed25519' <"$LAB_RUN/known_hosts"
+  for host in "${@:2}"; do at "$1" 'cat ~root/.ssh/id_ed25519.pub' | at "$host" 'cat >>~root/.ssh/authorized_keys'; done
 }
 
 # documented ADDRESS: prints the commands that this address of sed selects from the page.
