@@ -95,10 +95,18 @@ final class AgentCommands {
 
     static int explain(Invocation call) throws ConfigException, StartupException {
         String word = call.value(CommandTable.ADDRESS, "");
+        boolean isAddress = word.matches("[0-9.]*|.*[:/].*");
         try {
-            return show(call, "/" + (word.matches("[0-9.]*|.*[:/].*") ? Ip.parse(word) : new NodeName(word)));
+            return show(call, "/" + (isAddress ? Ip.parse(word) : new NodeName(word)));
         } catch (IllegalArgumentException e) {
             throw StartupException.config("explain: " + e.getMessage());
+        } catch (StartupException e) {
+            if (isAddress || e.status() != StartupException.UNAVAILABLE) {
+                throw e;
+            }
+            // Scripts rely on this status for a word that leads to no address.
+            throw StartupException.config("explain: '" + word
+                    + "' is not an address, and only the agent knows the names of hosts: " + e.getMessage());
         }
     }
 
