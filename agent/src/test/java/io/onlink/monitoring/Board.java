@@ -3,6 +3,7 @@ package io.onlink.monitoring;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,47 @@ record Board(Path file, Yaml json) {
             return json.text("title");
         }
 
+        boolean is(String type) {
+            return json.text("type").equals(type);
+        }
+
+        Yaml defaults() {
+            return json.at("fieldConfig", "defaults");
+        }
+
+        List<String> expressions() {
+            return targets().stream().map(target -> target.text("expr")).toList();
+        }
+
+        /** The value mappings of all fields. */
+        List<Yaml> mappings() {
+            List<Yaml> mappings = new ArrayList<>(defaults().list("mappings"));
+            overridden("mappings", matcher -> true).forEach(value -> mappings.addAll(value.list()));
+            return mappings;
+        }
+
+        /** The fixed colour of the series with this legend; empty if Grafana chooses one. */
+        String colour(String legend) {
+            return overridden("color", matcher -> matches(matcher, legend))
+                    .map(colour -> colour.text("fixedColor"))
+                    .reduce("", (earlier, later) -> later);
+        }
+
+        private static boolean matches(Yaml matcher, String legend) {
+            String wanted = matcher.text("options");
+            return matcher.text("id").equals("byRegexp")
+                    ? legend.matches(wanted.substring(1, wanted.length() - 1))
+                    : legend.equals(wanted);
+        }
+
+        private Stream<Yaml> overridden(String id, Predicate<Yaml> matcher) {
+            return json.list("fieldConfig", "overrides").stream()
+                    .filter(override -> matcher.test(override.at("matcher")))
+                    .flatMap(override -> override.list("properties").stream())
+                    .filter(property -> property.text("id").equals(id))
+                    .map(property -> property.at("value"));
+        }
+
         List<Yaml> targets() {
             return json.list("targets");
         }
@@ -34,10 +76,24 @@ record Board(Path file, Yaml json) {
         }
     }
 
-    /** The panels, without rows. */
-    List<Panel> panels() {
+    /** All rows and panels. A collapsed row contains its panels, while those of an open row follow it. */
+    Stream<Yaml> elements() {
         return json.list("panels").stream()
-                .filter(panel -> !panel.text("type").equals("row"))
+                .flatMap(outer -> Stream.concat(Stream.of(outer), outer.list("panels").stream()));
+    }
+
+    /** The panels, also those in collapsed rows. */
+    List<Panel> panels() {
+        return withoutRows(elements());
+    }
+
+    /** The panels that are shown without a click. */
+    List<Panel> openPanels() {
+        return withoutRows(json.list("panels").stream());
+    }
+
+    private List<Panel> withoutRows(Stream<Yaml> elements) {
+        return elements.filter(panel -> !panel.text("type").equals("row"))
                 .map(panel -> new Panel(this, panel))
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.onlink.monitoring;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -10,6 +11,7 @@ import java.util.stream.Collectors;
 
 /** Finds metrics and selectors in PromQL expressions. */
 final class Promql {
+    private static final Path METRICS = Path.of("src/test/resources/metrics.txt");
     private static final Pattern SERIES =
             Pattern.compile("(?<![\\w:$\"])(up|ALERTS|(?:onlink|process|jvm)_[a-z0-9_]+)(?![\\w(:])(\\{[^}]*})?");
     private static final Pattern RECORDED = Pattern.compile("\\b(?:job|instance):[a-z0-9_:]+");
@@ -61,11 +63,25 @@ final class Promql {
 
     /** The metric families that the agent exports. */
     static Set<String> catalogue() {
-        return Yaml.text(java.nio.file.Path.of("src/test/resources/metrics.txt"))
+        return Yaml.text(METRICS)
                 .lines()
                 .filter(line -> line.startsWith("# TYPE "))
                 .map(line -> line.split(" ", -1)[2])
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The values that a label of the series has in an agent without peers. */
+    static Set<String> labelValues(String series, String label) {
+        return Pattern.compile("(?m)^" + series + "\\{.*\\b" + label + "=\"([^\"]*)")
+                .matcher(Yaml.text(METRICS))
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Whether the expression leaves out the series that are 0. */
+    static boolean hidesZeros(String expression) {
+        return expression.endsWith(" > 0") || expression.endsWith(" > 0)");
     }
 
     /** The family of a series: its name without a histogram suffix. */
