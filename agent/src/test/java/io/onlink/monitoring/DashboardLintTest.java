@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.monitoring.Board.Panel;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,6 +37,26 @@ class DashboardLintTest {
             "process_resident_memory_bytes",
             "process_start_time_seconds",
             "jvm_gc_collection_seconds_sum");
+
+    /** Lines of Grafana's grid that fit below its menus in a window of 900 pixels. */
+    private static final int FIRST_SCREEN = 19;
+
+    private static final String GREY = "#8e8e8e";
+
+    private static final Map<String, String> STATES_BY_COLOUR = Map.of(
+            "green",
+            "ok up alive join installed encrypted answered",
+            "yellow",
+            "negotiating suspected",
+            "orange",
+            "lossy black_hole held flap warn",
+            "red",
+            "error fail down missing blocked refused failed one_way protocol_4_dropped indirect_only no_keys"
+                    + " guard_drops agent_silent route_missing",
+            GREY,
+            "not_probed off peer_off leave left");
+
+    private static final Pattern LABEL = Pattern.compile("\\{\\{(\\w+)}}");
 
     static List<Board> boards() {
         return Board.all();
@@ -90,13 +113,15 @@ class DashboardLintTest {
     @ParameterizedTest
     @MethodSource("boards")
     void panelsDoNotOverlap(Board board) {
-        Set<Integer> ids = new HashSet<>();
+        assertThat(board.elements().map(element -> element.number("id"))).doesNotHaveDuplicates();
+        assertNoOverlap(board.json().list("panels"));
+        board.elements().forEach(row -> assertNoOverlap(row.list("panels")));
+    }
+
+    private static void assertNoOverlap(List<Yaml> panels) {
         Set<String> cells = new HashSet<>();
-        for (Yaml panel : board.json().list("panels")) {
+        for (Yaml panel : panels) {
             assertThat(KINDS).contains(panel.text("type"));
-            assertThat(ids.add(panel.number("id")))
-                    .as("id of %s", panel.text("title"))
-                    .isTrue();
             int left = panel.number("gridPos", "x");
             int top = panel.number("gridPos", "y");
             assertThat(left + panel.number("gridPos", "w")).isBetween(1, 24);
@@ -156,7 +181,7 @@ class DashboardLintTest {
     @MethodSource("panels")
     void legendUsesExistingLabels(Panel panel) {
         for (Yaml target : panel.targets()) {
-            Matcher named = Pattern.compile("\\{\\{(\\w+)}}").matcher(target.text("legendFormat"));
+            Matcher named = LABEL.matcher(target.text("legendFormat"));
             while (named.find()) {
                 String label = named.group(1);
                 assertThat(target.text("expr")).as(panel.toString()).containsPattern("\\b" + label + "\\b");
@@ -198,6 +223,140 @@ class DashboardLintTest {
                         .isTrue();
             }
         }
+    }
+
+    static List<Panel> graphs() {
+        return Board.allPanels().filter(panel -> panel.is("timeseries")).toList();
+    }
+
+    static List<Panel> tiles() {
+        return Board.allPanels().filter(panel -> panel.is("stat")).toList();
+    }
+
+    @Test
+    void firstScreenShowsHealthHostsRoutesAndTraffic() {
+        assertThat(boards())
+                .filteredOn(board -> board.json().text("uid").equals("onlink-mesh"))
+                .flatExtracting(Board::openPanels)
+                .filteredOn(panel ->
+                        panel.json().number("gridPos", "y") + panel.json().number("gridPos", "h") <= FIRST_SCREEN)
+                .extracting(Panel::title)
+                .contains(
+                        "Is the mesh healthy?",
+                        "Hosts",
+                        "Who reaches whom",
+                        "Hosts over time",
+                        "Routes over time",
+                        "Traffic by kind of path");
+    }
+
+    @ParameterizedTest
+    @MethodSource("boards")
+    void optionalFeaturesAndDetailsAreCollapsed(Board board) {
+        assertThat(board.elements().filter(element -> element.text("type").equals("row")))
+                .filteredOn(row -> !row.text("title").equals("Problems"))
+                .isNotEmpty()
+                .allSatisfy(row -> {
+                    assertThat(row.at("collapsed").value()).isEqualTo(true);
+                    assertThat(row.list("panels")).isNotEmpty();
+                });
+        assertThat(board.openPanels())
+                .flatExtracting(Panel::expressions)
+                .noneMatch(Pattern.compile("encrypt|relay|netlink|jvm_").asPredicate());
+    }
+
+    @Test
+    void titlesUseWordsOfNewcomers() {
+        assertThat(panels())
+                .extracting(Panel::title)
+                .noneMatch(Pattern.compile("(?i)\\b(view|verdict|carrier|claim|member|reconcil|drift)")
+                        .asPredicate());
+    }
+
+    @ParameterizedTest
+    @MethodSource("graphs")
+    void seriesHaveFixedColours(Panel graph) {
+        assertThat(legends(graph)).noneMatch(legend -> graph.colour(legend).isEmpty());
+    }
+
+    @Test
+    void stateHasOneFittingColourEverywhere() {
+        Map<String, Set<String>> colours = new HashMap<>();
+        BiConsumer<String, String> add = (state, colour) ->
+                colours.computeIfAbsent(state, unused -> new TreeSet<>()).add(colour);
+        graphs().forEach(graph -> legends(graph).forEach(legend -> add.accept(legend, graph.colour(legend))));
+        Board.allPanels()
+                .flatMap(panel -> panel.mappings().stream())
+                .filter(mapping -> mapping.text("type").equals("value"))
+                .forEach(mapping -> mapping.at("options").map().forEach((value, result) -> {
+                    Yaml shown = new Yaml(result);
+                    add.accept(value.matches("-?\\d+") ? shown.text("text") : value, shown.text("color"));
+                }));
+        assertThat(colours)
+                .allSatisfy((state, used) -> assertThat(used).as(state).hasSize(1));
+        STATES_BY_COLOUR.forEach((colour, states) -> assertThat(states.split(" ", -1))
+                .allSatisfy(state -> assertThat(colours.get(state)).as(state).containsExactly(colour)));
+    }
+
+    /** The legends that are known in advance, so not the names of hosts. */
+    private static List<String> legends(Panel graph) {
+        return graph.targets().stream()
+                .flatMap(target -> expanded(
+                        target.text("legendFormat"),
+                        Promql.series(target.text("expr")).get(0).name()))
+                .toList();
+    }
+
+    private static Stream<String> expanded(String legend, String series) {
+        Matcher label = LABEL.matcher(legend);
+        if (!label.find()) {
+            return Stream.of(legend);
+        }
+        return Promql.labelValues(series, label.group(1)).stream()
+                .filter(value -> !label.group(1).matches("node|peer|address"))
+                .flatMap(value -> expanded(legend.replace(label.group(), value), series));
+    }
+
+    @ParameterizedTest
+    @MethodSource("graphs")
+    void counterWithoutEventsShowsZero(Panel graph) {
+        // A share or a duration has no value without events.
+        if (!graph.defaults().text("unit").matches("s|percentunit")) {
+            assertThat(graph.expressions()).anyMatch(expression -> !Promql.hidesZeros(expression));
+            assertThat(graph.defaults().number("custom", "lineWidth"))
+                    .as("a bar of height 0 is invisible")
+                    .isPositive();
+            assertThat(graph.defaults().at("custom").map())
+                    .as("zeros alone get an axis up to 100")
+                    .containsKey("axisSoftMax");
+        }
+    }
+
+    /** Without the mapping, Grafana uses the colour of the lowest threshold, which is mostly green. */
+    @ParameterizedTest
+    @MethodSource("tiles")
+    void tileWithoutDataIsGrey(Panel tile) {
+        assertThat(tile.mappings())
+                .filteredOn(mapping -> mapping.text("options", "match").equals("null+nan"))
+                .extracting(mapping -> mapping.text("options", "result", "color"))
+                .containsExactly(GREY);
+    }
+
+    @Test
+    void unreachableHostGetsNoZero() {
+        assertThat(panels())
+                .filteredOn(panel -> !panel.title().matches("Is the mesh healthy\\?|Hosts down"))
+                .flatExtracting(Panel::expressions)
+                .noneMatch(Pattern.compile("vector\\(|count\\(up\\{[^}]*}\\)").asPredicate());
+    }
+
+    /** The job "All" matches every job of a Prometheus. */
+    @Test
+    void otherExportersDoNotCountAsHosts() {
+        assertThat(Board.expressions())
+                .flatExtracting(Promql::series)
+                .filteredOn(use -> use.name().equals("up"))
+                .allMatch(use -> use.selector().contains("job=~\"onlink.*\""));
     }
 
     @Test

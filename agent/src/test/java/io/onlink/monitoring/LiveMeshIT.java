@@ -9,6 +9,7 @@ import io.onlink.monitoring.Board.Panel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -193,6 +194,21 @@ class LiveMeshIT {
         assertThat(prometheus.sickRules()).isEmpty();
         everyVariableHasValues();
         everyExpressionHasAnAnswer();
+        tilesOfDeadAgentSayOnlyThatItIsDown();
+    }
+
+    private void tilesOfDeadAgentSayOnlyThatItIsDown() {
+        String dead = prometheus.query("up == 0").get(0).text("metric", "instance");
+        List<String> shown = new ArrayList<>();
+        for (Panel tile : Board.allPanels().filter(panel -> panel.is("stat")).toList()) {
+            String expression = tile.expressions().get(0).replace("$instance", dead);
+            for (Yaml series : prometheus.query(Board.substituted(expression, Prometheus.RATE_INTERVAL))) {
+                shown.add(tile.title() + " " + series.list("value").get(1).text());
+            }
+        }
+        assertThat(shown)
+                .filteredOn(tile -> !tile.matches("Alerts [1-9].*"))
+                .containsOnly("Is the mesh healthy? 6", "Hosts up 0", "Hosts down 1", "Agent 0");
     }
 
     /**
@@ -311,7 +327,7 @@ class LiveMeshIT {
         }
     }
 
-    /** A panel may be empty only if it explains what that means. */
+    /** A panel may be empty only if it explains what that means. A query that hides zeros stands beside a total. */
     private void everyExpressionHasAnAnswer() {
         Set<String> empty = new TreeSet<>();
         int lived = (int) prometheus.number("time() - min(process_start_time_seconds)");
@@ -324,7 +340,9 @@ class LiveMeshIT {
                         ? prometheus.query(expression)
                         : prometheus.range(expression, lived);
                 assertThat(series).as("%s: %s", panel, expression).hasSizeLessThanOrEqualTo(MOST_SERIES);
-                if (!mayBeEmpty && series.stream().noneMatch(LiveMeshIT::hasFigures)) {
+                if (!mayBeEmpty
+                        && !Promql.hidesZeros(expression)
+                        && series.stream().noneMatch(LiveMeshIT::hasFigures)) {
                     empty.add(panel + ": " + expression);
                 }
             }
