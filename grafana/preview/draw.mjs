@@ -7,14 +7,16 @@ import { chromium } from 'playwright-core';
 
 const HERE = import.meta.dirname;
 const DATA = process.env.DATA ?? path.join(HERE, '../../target/lab/dashboards');
+const OUT = process.env.OUT ?? HERE;
+const FONTS = process.env.FONTS ?? '/usr/share/fonts/opentype/inter';
 const BOARDS = path.join(HERE, '../dashboards');
 const PROMETHEUS = 19090;
 const PAGES = 19091;
 const TYPES = { '.js': 'text/javascript', '.css': 'text/css', '.json': 'application/json' };
 
-// The dashboard of one node shows the node that had most to repair.
-const ONE = { 'onlink-node': 'a' };
-const PAGE = '<link rel=stylesheet href=/build/preview.css><body style="margin:0;background:#111217;font-family:Inter,sans-serif;color:#ccccdc"><div id=root></div><script type=module src=/build/preview.js></script>';
+// The overview is the README's picture, so it ends after the first screen.
+const VIEWS = { 'onlink-mesh': { rows: 'none' }, 'onlink-node': { instance: 'a' } };
+const PAGE = '<!doctype html><link rel=stylesheet href=/build/preview.css><body style="margin:0;background:#111217;font-family:Inter,sans-serif;color:#ccccdc"><div id=root></div><script type=module src=/build/preview.js></script>';
 
 fs.writeFileSync(path.join(DATA, 'nothing.yml'), 'scrape_configs: []\n');
 const prometheus = spawn(process.env.PROMETHEUS ?? 'prometheus', [`--config.file=${DATA}/nothing.yml`, `--storage.tsdb.path=${DATA}/data`,
@@ -29,7 +31,8 @@ const pages = http.createServer((request, response) => {
   } else if (pathname === '/') {
     response.setHeader('content-type', 'text/html; charset=utf-8').end(PAGE);
   } else {
-    const file = pathname.startsWith('/dashboards/') ? path.join(BOARDS, path.basename(pathname)) : path.join(HERE, 'build', path.basename(pathname));
+    const directory = { '.json': BOARDS, '.woff2': FONTS }[path.extname(pathname)] ?? path.join(HERE, 'build');
+    const file = path.join(directory, path.basename(pathname).replace('.woff2', '.otf'));
     response.setHeader('content-type', TYPES[path.extname(file)] ?? 'text/plain');
     fs.createReadStream(file).on('error', () => response.writeHead(404).end()).pipe(response);
   }
@@ -54,20 +57,24 @@ async function ready() {
 
 let browser;
 try {
-  const { headStats } = await ready();
-  const end = Math.floor(headStats.maxTime / 1000) - 1;
-  const { start, healthy } = JSON.parse(fs.readFileSync(path.join(DATA, 'times.json')));
+  await ready();
+  const { from, to } = JSON.parse(fs.readFileSync(path.join(DATA, 'times.json')));
   browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu',
-    '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'] });
+    '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--disable-lcd-text',
+    '--font-render-hinting=none', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] });
   for (const file of fs.readdirSync(BOARDS).filter((name) => name.endsWith('.json'))) {
     const board = path.basename(file, '.json');
-    const [from, to] = [start, board === 'onlink-mesh' ? healthy : end];
-    const page = await browser.newPage({ viewport: { width: 1600, height: 900 } });
-    page.on('pageerror', (error) => console.log(String(error).slice(0, 500)));
-    await page.goto(`http://127.0.0.1:${PAGES}/?board=${board}&from=${from}&to=${to}&step=2&rate=10s&instance=${ONE[board] ?? '.%2B'}`);
-    await page.waitForFunction(() => ['drawn', 'failed'].includes(document.title), null, { timeout: 60000 });
-    await page.screenshot({ path: path.join(HERE, `${board}.png`), fullPage: true });
-    console.log(board, await page.title());
+    const view = new URLSearchParams({ board, from, to, instance: '.+', rows: 'saved', ...VIEWS[board] });
+    new URLSearchParams(process.env.VIEW).forEach((value, name) => view.set(name, value));
+    const page = await browser.newPage({ viewport: { width: 1600, height: 4000 }, locale: 'en-GB' });
+    page.on('pageerror', (error) => {
+      console.error(error);
+      process.exitCode = 1;
+    });
+    await page.goto(`http://127.0.0.1:${PAGES}/?${view}`);
+    await page.waitForFunction(() => document.title === 'drawn', null, { timeout: 60000 });
+    await page.locator('#board').screenshot({ path: path.join(OUT, `${board}.png`) });
+    console.log(`${board}.png`);
     await page.close();
   }
 } finally {

@@ -1,155 +1,123 @@
-// Draws one dashboard with Grafana's own panel components: /?board=onlink-mesh&from=SECONDS&to=SECONDS&step=SECONDS&rate=DURATION&instance=REGEX
+// Draws one dashboard with Grafana's own panel components: /?board=UID&from=SECONDS&to=SECONDS&instance=REGEX&rows=none|saved|open
 import { initPluginTranslations } from '@grafana/i18n';
 import React from 'react';
+import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
-import { createTheme, toDataFrame, FieldType, getDisplayProcessor, dateTime, ThemeContext } from '@grafana/data';
-import { GlobalStyles, PanelChrome, BigValue, TimeSeries, Table } from '@grafana/ui';
+import { createTheme, getDisplayProcessor, dateTime, ThemeContext } from '@grafana/data';
+import { GlobalStyles, PanelChrome, BigValue, TimeSeries, VizLegend } from '@grafana/ui';
+import { TableNG } from '@grafana/ui/unstable';
+import { frames } from './frames.js';
 
 const theme = createTheme({ colors: { mode: 'dark' } });
-const asked = new URLSearchParams(location.search);
-const [from, to, step] = ['from', 'to', 'step'].map((name) => Number(asked.get(name)));
+const asked = Object.fromEntries(new URLSearchParams(location.search));
+const [from, to] = [Number(asked.from), Number(asked.to)];
 const timeRange = { from: dateTime(from * 1000), to: dateTime(to * 1000), raw: { from: 'then', to: 'now' } };
-const WIDTH = 1600;
-const ROW = 38;
 
-async function query(target) {
-  const expr = target.expr
-    .replaceAll('$__rate_interval', asked.get('rate'))
-    .replaceAll('$__range', `${to - from}s`)
-    .replaceAll('$job', '.+')
-    .replaceAll('$instance', asked.get('instance'));
-  const time = target.instant ? `query?time=${to}` : `query_range?start=${from}&end=${to}&step=${step}`;
-  const answer = await (await fetch(`/api/v1/${time}&query=${encodeURIComponent(expr)}`)).json();
-  if (answer.status !== 'success') throw new Error(`${answer.error}: ${expr}`);
-  return answer.data.result;
-}
+// Grafana's grid, in pixels.
+const GAP = 8;
+const LINE = 38;
+const COLUMN = (window.innerWidth - GAP) / 24;
+const HEADER = 52;
 
-const legend = (format, labels) => format.replace(/\{\{\s*(\w+)\s*\}\}/g, (_, name) => labels[name] ?? '') || 'value';
-const byName = (name, type, values, config = {}) => ({ name, type, values, config });
-
-function table(series, panel) {
-  const names = [...new Set(series.flatMap((one) => Object.keys(one.metric)))].filter((name) => name !== '__name__');
-  const steps = Object.fromEntries((panel.transformations ?? []).map(({ id, options }) => [id, options]));
-  const matrix = steps.groupingToMatrix;
-  if (matrix) {
-    const of = (label) => [...new Set(series.map((one) => one.metric[label]))].sort();
-    const rows = of(matrix.rowField);
-    const cell = (row, column) => series.find((one) => one.metric[matrix.rowField] === row && one.metric[matrix.columnField] === column);
-    const figures = matrix.valueField === 'Value';
-    const content = (one) => (!one ? null : figures ? Number(one.value[1]) : one.metric[matrix.valueField]);
-    return [
-      byName(steps.organize.renameByName[`${matrix.rowField}\\${matrix.columnField}`], FieldType.string, rows),
-      ...of(matrix.columnField).map((column) =>
-        byName(column, figures ? FieldType.number : FieldType.string, rows.map((row) => content(cell(row, column))))),
-    ];
-  }
-  const { excludeByName = {}, renameByName = {}, indexByName = {} } = steps.organize ?? {};
-  const fields = [
-    ...names.map((name) => byName(name, FieldType.string, series.map((one) => one.metric[name] ?? ''))),
-    byName('Value', FieldType.number, series.map((one) => Number(one.value[1]))),
-  ];
-  return fields
-    .filter((field) => !excludeByName[field.name])
-    .sort((a, b) => (indexByName[a.name] ?? 99) - (indexByName[b.name] ?? 99))
-    .map((field) => ({ ...field, name: renameByName[field.name] ?? field.name }));
-}
-
-// The overrides that our dashboards have: by a field's name or its type or of all, of a property or of one of custom.
-function override(field, panel) {
-  for (const { matcher, properties } of panel.fieldConfig.overrides ?? []) {
-    const meant = { byName: field.name, byType: field.type, byRegexp: '/.*/' }[matcher.id];
-    if (matcher.options !== meant) continue;
-    for (const { id, value } of properties) {
-      const own = id.replace(/^custom\./, '');
-      field.config = own === id ? { ...field.config, [id]: value } : { ...field.config, custom: { ...field.config.custom, [own]: value } };
-    }
-  }
-}
-
-async function frames(panel) {
+// The periods in which a series had the same text.
+function periods({ fields: [times, field] }) {
   const all = [];
-  for (const target of panel.targets) {
-    const series = await query(target);
-    if (!series.length) continue;
-    if (target.format === 'table') {
-      all.push({ fields: table(series, panel) });
-      continue;
-    }
-    for (const { metric, value, values = [value] } of series) {
-      const name = legend(target.legendFormat, metric);
-      all.push({ name, fields: [
-        byName('Time', FieldType.time, values.map(([time]) => time * 1000)),
-        byName('Value', FieldType.number, values.map(([, figure]) => (figure === 'NaN' ? null : Number(figure))), { displayNameFromDS: name }),
-      ] });
+  times.values.forEach((time, i) => {
+    const { text, color } = field.values[i] === null ? {} : field.display(field.values[i]);
+    if (i > 0) all.at(-1).end = time;
+    if (i === 0 || all.at(-1).text !== text) all.push({ text, color, start: time, end: time });
+  });
+  return all.filter(({ text }) => text);
+}
+
+// Grafana does not export its state timeline.
+function Timeline({ panel, data, width, height }) {
+  const [left, bottom] = [28, height - 48];
+  const pitch = bottom / data.length;
+  const bar = pitch * panel.options.rowHeight;
+  const at = (time) => left + ((time / 1000 - from) / (to - from)) * (width - left - GAP);
+  const minutes = [];
+  for (let time = Math.ceil(from / 60) * 60000; at(time) < width - 16; time += 60000) minutes.push(time);
+  const colors = new Map(data.flatMap(periods).map(({ text, color }) => [text, color]));
+  return <>
+    <svg width={width} height={bottom + 22} fill={theme.colors.text.primary} fontSize={12} display="block">
+      {minutes.map((time) => <g key={time}>
+        <line x1={at(time)} x2={at(time)} y2={bottom} stroke={theme.colors.border.weak} />
+        <text x={at(time)} y={bottom + 17} textAnchor="middle">{dateTime(time).utc().format('HH:mm')}</text>
+      </g>)}
+      {data.map((frame, row) => <g key={row} transform={`translate(0 ${(row + 0.5) * pitch})`}>
+        <text x={left - GAP} y={4} textAnchor="end">{frame.fields[1].state.displayName}</text>
+        {periods(frame).map(({ start, end, color }) => <rect key={start} x={at(start)} y={-bar / 2} width={at(end) - at(start)} height={bar}
+          fill={color} opacity={panel.fieldConfig.defaults.custom.fillOpacity / 100} />)}
+      </g>)}
+    </svg>
+    <VizLegend {...panel.options.legend} items={[...colors].map(([label, color]) => ({ label, color, yAxis: 1 }))} />
+  </>;
+}
+
+function Body({ panel, data, ...size }) {
+  const { type, options, fieldConfig: { defaults } } = panel;
+  if (type === 'stat') {
+    const value = getDisplayProcessor({ field: { config: defaults }, theme })(data[0]?.fields[1].values.at(-1) ?? null);
+    return <BigValue theme={theme} {...size} value={value} colorMode={options.colorMode} graphMode="none" justifyMode="center" />;
+  }
+  if (!data.length) {
+    return <div style={{ ...size, display: 'grid', placeItems: 'center', color: theme.colors.text.secondary }}>{defaults.noValue ?? 'No data'}</div>;
+  }
+  if (type === 'table') return <div style={size}><TableNG data={data[0]} {...size} cellHeight={options.cellHeight} /></div>;
+  if (type === 'state-timeline') return <Timeline panel={panel} data={data} {...size} />;
+  return <TimeSeries frames={data} structureRev={1} timeRange={timeRange} timeZone="utc" {...size} legend={options.legend} options={{}} />;
+}
+
+function Panel({ panel, data }) {
+  const { x, y, w, h } = panel.gridPos;
+  const place = { position: 'absolute', left: x * COLUMN + GAP, top: y * LINE + HEADER, width: w * COLUMN - GAP, height: h * LINE - GAP };
+  if (panel.type === 'row') {
+    return <div style={{ ...place, display: 'flex', alignItems: 'center', gap: GAP }}>
+      <svg width={16} height={16}><path d={panel.collapsed ? 'M6 4l4 4-4 4' : 'M4 6l4 4 4-4'} fill="none" stroke="currentColor" /></svg>
+      <span style={{ fontSize: 16 }}>{panel.title}</span>
+      {panel.collapsed && <span style={{ fontSize: 12, color: theme.colors.text.secondary }}>({panel.panels.length} panels)</span>}
+    </div>;
+  }
+  return <div style={place}>
+    <PanelChrome title={panel.title} width={place.width} height={place.height} padding={['stat', 'table'].includes(panel.type) ? 'none' : 'md'}>
+      {(width, height) => <Body panel={panel} data={data} width={width} height={height} />}
+    </PanelChrome>
+  </div>;
+}
+
+const bottomOf = (panels) => Math.max(...panels.map(({ gridPos }) => gridPos.y + gridPos.h));
+
+function visible(panels) {
+  if (asked.rows === 'none') return panels.slice(0, panels.findIndex(({ type }) => type === 'row'));
+  if (asked.rows === 'saved') return panels;
+  const all = [];
+  for (const panel of panels) {
+    const shift = panel.collapsed ? bottomOf(all) - panel.gridPos.y : 0;
+    for (const one of [panel, ...(panel.panels ?? [])]) {
+      all.push({ ...one, collapsed: false, gridPos: { ...one.gridPos, y: one.gridPos.y + shift } });
     }
   }
-  return all.map((frame, index) => {
-    const drawn = toDataFrame(frame);
-    drawn.fields.forEach((field) => {
-      const { custom, ...defaults } = panel.fieldConfig.defaults;
-      field.config = { ...defaults, custom, ...field.config };
-      override(field, panel);
-      if (field.type === FieldType.time) field.config = { custom };
-      field.state = { ...field.state, seriesIndex: index };
-      field.display = getDisplayProcessor({ field, theme, timeZone: 'utc' });
-    });
-    return drawn;
-  });
-}
-
-// Grafana keeps its state timeline to itself, so this one is ours.
-function Timeline({ panel, data, width, height }) {
-  const left = 60;
-  const bar = Math.min(28, (height - 30) / data.length);
-  const at = (time) => left + ((time / 1000 - from) / (to - from)) * (width - left - 10);
-  return <svg width={width} height={height} style={{ font: '12px Inter' }}>
-    {data.map((frame, row) => <g key={frame.name}>
-      <text x={left - 8} y={row * bar + bar * 0.65} fill={theme.colors.text.secondary} textAnchor="end">{frame.name}</text>
-      {frame.fields[0].values.map((time, i) => <rect key={time} x={at(time)} y={row * bar + 2} width={at(time + step * 1000) - at(time) + 0.6} height={bar - 4}
-        fill={frame.fields[1].display(frame.fields[1].values[i]).color} />)}
-    </g>)}
-    {[0, 0.25, 0.5, 0.75, 1].map((part) => <text key={part} x={left + part * (width - left - 60)} y={height - 6} fill={theme.colors.text.secondary}>
-      {dateTime((from + part * (to - from)) * 1000).utc().format('HH:mm:ss')}</text>)}
-  </svg>;
-}
-
-function Body({ panel, data, width, height }) {
-  const { options, fieldConfig } = panel;
-  if (!data.length) return <div style={{ padding: 16, color: theme.colors.text.secondary }}>{fieldConfig.defaults.noValue ?? 'No data'}</div>;
-  if (panel.type === 'timeseries') return <TimeSeries frames={data} structureRev={1} timeRange={timeRange} timeZone="utc" width={width} height={height} legend={options.legend} options={{}} />;
-  if (panel.type === 'state-timeline') return <Timeline panel={panel} data={data} width={width} height={height} />;
-  if (panel.type === 'table') return <Table data={data[0]} width={width} height={height} />;
-  const field = data[0].fields.find(({ type }) => type === FieldType.number);
-  const shown = field.display(field.values[field.values.length - 1]);
-  return <BigValue theme={theme} width={width} height={height} value={shown} colorMode={options.colorMode} graphMode="none" justifyMode="center" />;
-}
-
-function Board({ board, data }) {
-  const cell = WIDTH / 24;
-  const rows = Math.max(...board.panels.map(({ gridPos }) => gridPos.y + gridPos.h));
-  return <ThemeContext.Provider value={theme}><GlobalStyles />
-    <div style={{ position: 'relative', width: WIDTH, height: rows * ROW + 60, background: theme.colors.background.canvas }}>
-      <div style={{ position: 'absolute', left: 12, top: 14, fontSize: 20 }}>{board.title}</div>
-      <div style={{ position: 'absolute', right: 12, top: 18, fontSize: 13, color: theme.colors.text.secondary }}>
-        {board.description} Drawn with Grafana's panel components.</div>
-      {board.panels.map((panel) => {
-        const { x, y, w, h } = panel.gridPos;
-        const place = { position: 'absolute', left: x * cell + 4, top: y * ROW + 52, width: w * cell - 8, height: h * ROW - 8 };
-        if (panel.type === 'row') return <div key={panel.id} style={{ ...place, fontSize: 16, paddingTop: 4 }}>{panel.title}</div>;
-        return <div key={panel.id} style={place}>
-          <PanelChrome title={panel.title} width={place.width} height={place.height}>
-            {(width, height) => <Body panel={panel} data={data[panel.id]} width={width} height={height} />}
-          </PanelChrome></div>;
-      })}
-    </div></ThemeContext.Provider>;
+  return all;
 }
 
 async function main() {
   await initPluginTranslations('onlink', [async () => ({})]);
-  const board = await (await fetch(`/dashboards/${asked.get('board')}.json`)).json();
-  const data = {};
-  for (const panel of board.panels) if (panel.type !== 'row') data[panel.id] = await frames(panel);
-  createRoot(document.getElementById('root')).render(<Board board={board} data={data} />);
+  const root = createRoot(document.getElementById('root'));
+  const render = (content) => root.render(<ThemeContext.Provider value={theme}><GlobalStyles />{content}</ThemeContext.Provider>);
+  // The styles name the fonts. They come first, because a canvas is not drawn again when its font arrives.
+  flushSync(() => render(null));
+  await Promise.all([400, 500].map((weight) => document.fonts.load(`${weight} 12px Inter`)));
+  const board = await (await fetch(`/dashboards/${asked.board}.json`)).json();
+  const panels = visible(board.panels);
+  const data = await Promise.all(panels.map((panel) => panel.targets && frames(panel, { from, to, instance: asked.instance }, theme)));
+  render(
+    <div id="board" style={{ position: 'relative', height: bottomOf(panels) * LINE + HEADER, background: theme.colors.background.canvas }}>
+      <div style={{ position: 'absolute', left: 16, top: 12, fontSize: 20 }}>{board.title}</div>
+      <div style={{ position: 'absolute', right: 16, top: 18, fontSize: 13, color: theme.colors.text.secondary }}>
+        Data of a lab run, drawn with Grafana's panel components</div>
+      {panels.map((panel, i) => <Panel key={panel.id} panel={panel} data={data[i]} />)}
+    </div>);
   setTimeout(() => { document.title = 'drawn'; }, 2500);
 }
-main().catch((e) => { document.body.innerText = String(e.stack); document.title = 'failed'; });
+main();
