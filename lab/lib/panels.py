@@ -1,7 +1,7 @@
 """Sends known traffic, and checks the dashboards' queries against a Prometheus on 127.0.0.1.
 
 panels.py send SECONDS CARRIER,FROM,TO,ADDRESS...   sends UDP between namespaces; prints the bytes for each carrier as JSON
-panels.py traffic DIRECTORY START END SENT          compares the panel "Traffic by carrier" with that JSON
+panels.py traffic DIRECTORY START END SENT          compares the panel "Traffic by kind of path" with that JSON
 panels.py data DIRECTORY START END                  prints the queries that have had no data
 
 DIRECTORY has the dashboards. START and END are seconds since 1970. The exit status is 1 if a check fails.
@@ -44,7 +44,7 @@ def send(seconds: int, flows: list[list[str]]) -> None:
     start = time.monotonic()
     while (elapsed := time.monotonic() - start) < seconds:
         for number, (carrier, sender, receiver, payload) in enumerate(ends):
-            for _ in range(round(16 + 8 * math.sin(elapsed / (7 + 3 * number)))):
+            for _ in range(round(10 + 4 * math.sin(elapsed / (7 + 3 * number)))):
                 sender.sendto(payload, receiver.getsockname())
                 sent[carrier] += PACKET_BYTES
         time.sleep(0.1)
@@ -53,9 +53,11 @@ def send(seconds: int, flows: list[list[str]]) -> None:
 
 def queries(directory: str) -> Iterator[tuple[str, str]]:
     for file in sorted(Path(directory).glob("*.json")):
-        for panel in json.loads(file.read_text())["panels"]:
-            for target in panel.get("targets", []):
-                yield panel["title"], target["expr"]
+        for outer in json.loads(file.read_text())["panels"]:
+            # A collapsed row contains its panels.
+            for panel in [outer, *outer.get("panels", [])]:
+                for target in panel.get("targets", []):
+                    yield panel["title"], target["expr"]
 
 
 def series(expression: str, start: str, end: str) -> list[dict[str, Any]]:
@@ -68,7 +70,7 @@ def series(expression: str, start: str, end: str) -> list[dict[str, Any]]:
 
 
 def traffic(directory: str, start: str, end: str, sent: dict[str, int]) -> bool:
-    found = series(dict(queries(directory))["Traffic by carrier"], start, end)
+    found = series(dict(queries(directory))["Traffic by kind of path"], start, end)
     shown = {
         one["metric"]["carrier"]: sum(float(bits) for _, bits in one["values"]) * STEP_SECONDS / 8 for one in found
     }

@@ -67,8 +67,9 @@ class PromtoolIT {
         series(test, "onlink_membership_view_info{job=\"onlink-west\", instance=\"x\", hash=\"other\"}", "_x11 1x30");
         test.append("    promql_expr_test:\n");
         for (Panel panel : Board.allPanels().toList()) {
-            if (panel.json().text("type").equals("stat") && panel.title().matches("Views|Is the mesh healthy\\?")) {
-                boolean views = panel.title().equals("Views");
+            if (panel.json().text("type").equals("stat")
+                    && panel.title().matches("Do the hosts agree\\?|Is the mesh healthy\\?")) {
+                boolean views = panel.title().equals("Do the hosts agree?");
                 expect(test, panel, "5m", views ? 1 : 0);
                 expect(test, panel, "20m", 2);
                 expect(test, panel, "25m", views ? 2 : 7);
