@@ -214,7 +214,8 @@ final class JoinCommand {
                     "the invitation has the key " + fingerprint(invited.get(0)) + ", but this host has settings for"
                             + " another mesh, with the key "
                             + fingerprint(HostFiles.keys(keyFile).get(0)) + " in " + keyFile
-                            + " (or for the same mesh, if the host that invites was restored from a backup; then let another member invite)",
+                            + " (or for the same mesh, if the host that invites was restored from a backup; then let another member invite,"
+                            + " or see docs/backups.md)",
                     settings);
         }
         return relation;

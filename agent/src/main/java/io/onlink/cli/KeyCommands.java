@@ -80,7 +80,7 @@ final class KeyCommands {
         String approval = commands.approve(commands.run("describe/" + name + "/" + commands.signs()));
         Job removal = commands.plan("remove/" + name + "/" + then + "/" + approval);
         if (removal.statement.isPresent()) {
-            if (!yes && !commands.confirm("Give the new key to these hosts?")) {
+            if (!yes && !commands.confirm("Give the new key to the hosts in the table?")) {
                 throw new StartupException(
                         1,
                         name

@@ -151,7 +151,9 @@ public final class LoopStatus implements Subsystem {
         Problem problem = Code.PEER_SILENT
                 .error(peer.name() + ": " + PeerStatus.silence(state))
                 .about(peer.name())
-                .advise("check the host " + peer.nodeIp() + ", and run 'systemctl status onlink' there");
+                .advise(
+                        "check the host " + peer.nodeIp()
+                                + ", and run 'systemctl status onlink' there; if its agent runs, let the gossip port pass the firewalls in between, UDP and TCP");
         return state == PeerState.REACHABLE ? problem.asNote() : problem;
     }
 }
