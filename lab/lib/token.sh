@@ -19,7 +19,7 @@ start_sshd() {
     id sshd >/dev/null 2>&1 || useradd --system sshd
     usermod -p "*" root
     ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key
-    /usr/sbin/sshd -f /dev/null -h /etc/ssh/ssh_host_ed25519_key -o PermitRootLogin='"$2"
+    /usr/sbin/sshd -f /dev/null -h /etc/ssh/ssh_host_ed25519_key -o "Subsystem=sftp internal-sftp" -o PermitRootLogin='"$2"
   say "${NODE_IP[$1]} $(at "$1" 'cat /etc/ssh/ssh_host_ed25519_key.pub')" >>"$LAB_RUN/known_hosts"
 }
 
