@@ -10,12 +10,10 @@ const interop = {
   setup(build) {
     build.onLoad({ filter: /node_modules\/@grafana\/.*\.mjs$/ }, async ({ path: file }) => {
       const text = await fs.promises.readFile(file, 'utf8');
-      const contents = text.replace(
-        /^import (\w+)( from |, \{[^}]*\} from )'([^']+)';/gm,
-        (line, name, rest, module) =>
-          OURS.test(module)
-            ? line
-            : `${line.replace('import ' + name, 'import __' + name)}\nconst ${name} = (__${name} && __${name}.default) || __${name};`,
+      const contents = text.replace(/^import (\w+)( from |, \{[^}]*\} from )'([^']+)';/gm, (line, name, _rest, module) =>
+        OURS.test(module)
+          ? line
+          : `${line.replace(`import ${name}`, `import __${name}`)}\nconst ${name} = (__${name} && __${name}.default) || __${name};`,
       );
       return { contents, loader: 'js', resolveDir: path.dirname(file) };
     });
@@ -29,6 +27,7 @@ await esbuild.build({
   format: 'esm',
   platform: 'browser',
   loader: { '.svg': 'dataurl', '.ttf': 'dataurl' },
+  jsx: 'automatic',
   define: { 'process.env.NODE_ENV': '"production"', global: 'window' },
   plugins: [interop],
   logLevel: 'error',

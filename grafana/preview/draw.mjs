@@ -16,27 +16,35 @@ const TYPES = { '.js': 'text/javascript', '.css': 'text/css', '.json': 'applicat
 
 // The overview is the README's picture, so it ends after the first screen.
 const VIEWS = { 'onlink-mesh': { rows: 'none' }, 'onlink-node': { instance: 'a' } };
-const PAGE = '<!doctype html><link rel=stylesheet href=/build/preview.css><body style="margin:0;background:#111217;font-family:Inter,sans-serif;color:#ccccdc"><div id=root></div><script type=module src=/build/preview.js></script>';
+const PAGE =
+  '<!doctype html><link rel=stylesheet href=/build/preview.css><body style="margin:0;background:#111217;font-family:Inter,sans-serif;color:#ccccdc"><div id=root></div><script type=module src=/build/preview.js></script>';
 
 fs.writeFileSync(path.join(DATA, 'nothing.yml'), 'scrape_configs: []\n');
-const prometheus = spawn(process.env.PROMETHEUS ?? 'prometheus', [`--config.file=${DATA}/nothing.yml`, `--storage.tsdb.path=${DATA}/data`,
-  `--web.listen-address=127.0.0.1:${PROMETHEUS}`], { stdio: 'ignore' });
+const prometheus = spawn(
+  process.env.PROMETHEUS ?? 'prometheus',
+  [`--config.file=${DATA}/nothing.yml`, `--storage.tsdb.path=${DATA}/data`, `--web.listen-address=127.0.0.1:${PROMETHEUS}`],
+  { stdio: 'ignore' },
+);
 process.on('exit', () => prometheus.kill());
 prometheus.on('exit', (status) => status && process.exit(status)); // another one has the port, or has these data
 
-const pages = http.createServer((request, response) => {
-  const { pathname } = new URL(request.url, 'http://localhost');
-  if (pathname.startsWith('/api/')) {
-    http.get(`http://127.0.0.1:${PROMETHEUS}${request.url}`, (answer) => answer.pipe(response));
-  } else if (pathname === '/') {
-    response.setHeader('content-type', 'text/html; charset=utf-8').end(PAGE);
-  } else {
-    const directory = { '.json': BOARDS, '.woff2': FONTS }[path.extname(pathname)] ?? path.join(HERE, 'build');
-    const file = path.join(directory, path.basename(pathname).replace('.woff2', '.otf'));
-    response.setHeader('content-type', TYPES[path.extname(file)] ?? 'text/plain');
-    fs.createReadStream(file).on('error', () => response.writeHead(404).end()).pipe(response);
-  }
-}).listen(PAGES, '127.0.0.1');
+const pages = http
+  .createServer((request, response) => {
+    const { pathname } = new URL(request.url, 'http://localhost');
+    if (pathname.startsWith('/api/')) {
+      http.get(`http://127.0.0.1:${PROMETHEUS}${request.url}`, (answer) => answer.pipe(response));
+    } else if (pathname === '/') {
+      response.setHeader('content-type', 'text/html; charset=utf-8').end(PAGE);
+    } else {
+      const directory = { '.json': BOARDS, '.woff2': FONTS }[path.extname(pathname)] ?? path.join(HERE, 'build');
+      const file = path.join(directory, path.basename(pathname).replace('.woff2', '.otf'));
+      response.setHeader('content-type', TYPES[path.extname(file)] ?? 'text/plain');
+      fs.createReadStream(file)
+        .on('error', () => response.writeHead(404).end())
+        .pipe(response);
+    }
+  })
+  .listen(PAGES, '127.0.0.1');
 
 async function api(question) {
   const answer = await fetch(`http://127.0.0.1:${PROMETHEUS}/api/v1/${question}`);
@@ -59,13 +67,24 @@ let browser;
 try {
   await ready();
   const { from, to } = JSON.parse(fs.readFileSync(path.join(DATA, 'times.json')));
-  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu',
-    '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--disable-lcd-text',
-    '--font-render-hinting=none', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] });
+  browser = await chromium.launch({
+    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+    args: [
+      '--no-sandbox',
+      '--disable-gpu',
+      '--no-first-run',
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--disable-sync',
+      '--disable-lcd-text',
+      '--font-render-hinting=none',
+      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+    ],
+  });
   for (const file of fs.readdirSync(BOARDS).filter((name) => name.endsWith('.json'))) {
     const board = path.basename(file, '.json');
     const view = new URLSearchParams({ board, from, to, instance: '.+', rows: 'saved', ...VIEWS[board] });
-    new URLSearchParams(process.env.VIEW).forEach((value, name) => view.set(name, value));
+    for (const [name, value] of new URLSearchParams(process.env.VIEW)) view.set(name, value);
     const page = await browser.newPage({ viewport: { width: 1600, height: 4000 }, locale: 'en-GB' });
     page.on('pageerror', (error) => {
       console.error(error);

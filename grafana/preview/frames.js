@@ -22,11 +22,27 @@ const number = (text) => (Number.isNaN(Number(text)) ? null : Number(text));
 
 function table(series, valueName) {
   const labels = [...new Set(series.flatMap(({ metric }) => Object.keys(metric)))].sort();
-  return toDataFrame({ fields: [
-    column('Time', FieldType.time, series.map(({ value }) => value[0] * 1000)),
-    ...labels.map((label) => column(label, FieldType.string, series.map(({ metric }) => metric[label] ?? ''))),
-    column(valueName, FieldType.number, series.map(({ value }) => number(value[1]))),
-  ] });
+  return toDataFrame({
+    fields: [
+      column(
+        'Time',
+        FieldType.time,
+        series.map(({ value }) => value[0] * 1000),
+      ),
+      ...labels.map((label) =>
+        column(
+          label,
+          FieldType.string,
+          series.map(({ metric }) => metric[label] ?? ''),
+        ),
+      ),
+      column(
+        valueName,
+        FieldType.number,
+        series.map(({ value }) => number(value[1])),
+      ),
+    ],
+  });
 }
 
 // A step without a sample is a gap in the line.
@@ -34,10 +50,21 @@ function line({ metric, value, values = [value] }, target, { from, to }) {
   const name = target.legendFormat.replace(/\{\{(\w+)\}\}/g, (_, label) => metric[label] ?? '');
   const times = target.instant ? [to] : Array.from({ length: (to - from) / STEP_SECONDS + 1 }, (_, i) => from + i * STEP_SECONDS);
   const samples = new Map(values);
-  return toDataFrame({ fields: [
-    column('Time', FieldType.time, times.map((time) => time * 1000)),
-    column('Value', FieldType.number, times.map((time) => number(samples.get(time))), { displayNameFromDS: name }),
-  ] });
+  return toDataFrame({
+    fields: [
+      column(
+        'Time',
+        FieldType.time,
+        times.map((time) => time * 1000),
+      ),
+      column(
+        'Value',
+        FieldType.number,
+        times.map((time) => number(samples.get(time))),
+        { displayNameFromDS: name },
+      ),
+    ],
+  });
 }
 
 function configure(field, frame, all, { defaults, overrides }) {
