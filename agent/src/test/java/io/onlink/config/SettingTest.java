@@ -28,7 +28,7 @@ class SettingTest {
     void tableHasARowForEachSetting() {
         assertThat(SettingsTable.markdown().lines())
                 .hasSize(Setting.values().length + 2)
-                .contains("| `--bind` `ADDRESS` | node-ip |  | The local address on which gossip listens. |");
+                .contains("| `bind: ADDRESS` | node-ip | The local address on which gossip listens. |");
     }
 
     @ParameterizedTest
