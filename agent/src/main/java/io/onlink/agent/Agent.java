@@ -21,6 +21,7 @@ import io.onlink.route.Dump;
 import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,6 +104,7 @@ public final class Agent {
     private Status status = Status.STARTING;
     private PeerView view = PeerView.EMPTY;
     private List<Hop> hops = List.of();
+    private PeerIndex index = PeerIndex.NONE;
     private OptionalLong linksDueAt = OptionalLong.empty();
     private long restUntil;
     private OptionalLong newsDueAt = OptionalLong.empty();
@@ -317,6 +319,7 @@ public final class Agent {
             status = status(null, e.text());
         }
         linksDueAt = result != null && result.tunnelUp() ? context.reconciler.dueAt() : OptionalLong.empty();
+        index = index.updated(hops, heard.alive());
         long end = context.clock.getAsLong();
         restUntil = end + REST.toNanos() * view.peers().size();
         slowDownRepairs(trigger, result, end - start, end);
@@ -330,6 +333,7 @@ public final class Agent {
                 repairs,
                 newMtu,
                 new PassReport.News(heard.alive(), members.peers(), heard.left(), gossipAt, departures, rejections),
+                index,
                 context.paths);
         wasGood = result != null && result.good();
         conflicts = report.conflicts();

@@ -9,6 +9,7 @@ import io.onlink.mesh.Rejection;
 import io.onlink.route.Change;
 import io.onlink.route.Failure;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import java.util.Collection;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param repairs changes that undid what another program did
  * @param newMtu the tunnel's new MTU, if the underlay's MTU has changed
  * @param news what gossip reported before the pass
+ * @param peers the peers and their agents; after a failed pass, with the hops of the pass before
  * @param paths what probes and encryption know about the paths
  */
 public record PassReport(
@@ -43,6 +45,7 @@ public record PassReport(
         List<Change> repairs,
         Optional<Change.SetMtu> newMtu,
         News news,
+        PeerIndex peers,
         PathFacts paths) {
     /** Subnets without a route because another program has a route to the same destination. */
     public Set<Prefix> conflicts() {

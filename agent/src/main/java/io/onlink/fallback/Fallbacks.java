@@ -14,6 +14,8 @@ import io.onlink.route.Fallback;
 import io.onlink.route.Fallback.Need;
 import io.onlink.route.Hop;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerEntry;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
 import io.onlink.route.UdpEndpoint;
@@ -47,7 +49,7 @@ public final class Fallbacks {
     private final Map<NodeName, Pairing> pairings = new HashMap<>();
     private final AtomicReference<Optional<Pass>> news = new AtomicReference<>(Optional.empty());
 
-    private Peers peers = Peers.NONE;
+    private PeerIndex peers = PeerIndex.NONE;
 
     /** The endpoints of the relay link, by the destinations behind them. */
     private Map<Prefix, UdpEndpoint> installed = Map.of();
@@ -82,7 +84,7 @@ public final class Fallbacks {
      */
     public record Surroundings(PathFacts facts, BiConsumer<Advertisement, byte[]> send, Runnable passSoon) {}
 
-    private record Pass(List<Hop> hops, Dump dump, Set<Prefix> missing, List<Advertisement> alive) {}
+    private record Pass(PeerIndex peers, Dump dump, Set<Prefix> missing) {}
 
     public Fallbacks(Self self, Relay relay, Surroundings outside, RandomGenerator random) {
         this.self = self;
@@ -98,15 +100,14 @@ public final class Fallbacks {
     }
 
     /** Takes the result of a pass, for the next {@link #tick}. Any thread. */
-    public void observe(ReconcileResult result, List<Advertisement> alive) {
-        news.set(Optional.of(
-                new Pass(result.hops(), result.dump(), result.missing().keySet(), alive)));
+    public void observe(ReconcileResult result, PeerIndex index) {
+        news.set(Optional.of(new Pass(index, result.dump(), result.missing().keySet())));
     }
 
     private void takeNews() {
         news.getAndSet(Optional.empty()).ifPresent(pass -> {
-            peers = new Peers(pass.hops, pass.alive);
-            pairings.keySet().removeIf(name -> !peers.has(name));
+            peers = pass.peers;
+            pairings.keySet().removeIf(name -> peers.named(name).isEmpty());
             Map<Prefix, UdpEndpoint> endpoints = new HashMap<>();
             pass.dump
                     .link(Device.RELAY_LINK)
@@ -124,7 +125,7 @@ public final class Fallbacks {
     public boolean tick(long now) {
         takeNews();
         sent = 0;
-        for (Peers.Entry peer : peers.all()) {
+        for (PeerEntry peer : peers.all()) {
             if (shares(peer, Feature.WIREGUARD) || shares(peer, Feature.RELAYED)) {
                 step(peer, now);
             } else {
@@ -132,16 +133,16 @@ public final class Fallbacks {
             }
         }
         boolean relaying = relay.expire(
-                address -> peers.at(address).flatMap(Peers.Entry::agent).isPresent(), now);
+                address -> peers.atTunnel(address).flatMap(PeerEntry::agent).isPresent(), now);
         publish();
         return !pairings.isEmpty() || relaying;
     }
 
-    private boolean shares(Peers.Entry peer, Feature feature) {
+    private boolean shares(PeerEntry peer, Feature feature) {
         return self.features.contains(feature) && peer.has(feature);
     }
 
-    private void step(Peers.Entry peer, long now) {
+    private void step(PeerEntry peer, long now) {
         boolean first = shares(peer, Feature.WIREGUARD) && (self.always || outside.facts.lacksEsp(peer.peer()));
         Need wanted = needOf(peer).or(first ? Need.WIREGUARD : Need.NONE);
         if (wanted == Need.NONE && !pairings.containsKey(peer.name()) && !peer.hasWireGuardWay()) {
@@ -165,14 +166,14 @@ public final class Fallbacks {
         }
     }
 
-    private Pairing pairing(Peers.Entry peer, long now) {
+    private Pairing pairing(PeerEntry peer, long now) {
         Pairing pairing = pairings.computeIfAbsent(peer.name(), name -> new Pairing(now));
         peer.agent().ifPresent(run -> pairing.heard(run, now));
         return pairing;
     }
 
     /** A path that is down tries all fallbacks at once. One that is relayed goes on trying the better ones. */
-    private Need needOf(Peers.Entry peer) {
+    private Need needOf(PeerEntry peer) {
         if (peer.uses(Device.RELAY_LINK)) {
             return Need.RELAY;
         }
@@ -185,7 +186,7 @@ public final class Fallbacks {
         return peer.uses(Device.WIREGUARD_LINK) ? Need.WIREGUARD : Need.NONE;
     }
 
-    private void askRelays(Peers.Entry peer, Pairing pairing, long now) {
+    private void askRelays(PeerEntry peer, Pairing pairing, long now) {
         Ipv4 own = self.address.orElse(null);
         Ipv4 other = pairing.address().orElse(null);
         if (own != null && other != null && sent < MAX_MESSAGES) {
@@ -197,7 +198,7 @@ public final class Fallbacks {
         }
     }
 
-    private void send(Peers.Entry to, Message message) {
+    private void send(PeerEntry to, Message message) {
         to.agent().ifPresent(run -> {
             sent++;
             outside.send.accept(run, MessageCodec.encode(message, self.keys, self.boot, run.boot()));
@@ -207,7 +208,7 @@ public final class Fallbacks {
     /** Takes a message from the run with this boot id. One of an unknown run is dropped: its sender repeats it. A {@link #tick} must follow. */
     public void receive(long boot, byte[] payload, long now) {
         takeNews();
-        Peers.Entry from = peers.withBoot(boot).orElse(null);
+        PeerEntry from = peers.ofRun(boot).orElse(null);
         Message message = from == null
                 ? null
                 : from.agent()
@@ -228,8 +229,8 @@ public final class Fallbacks {
         }
     }
 
-    private void grant(Peers.Entry from, Message.Request request, long now) {
-        Peers.Entry other = peers.at(request.peer()).orElse(null);
+    private void grant(PeerEntry from, Message.Request request, long now) {
+        PeerEntry other = peers.atTunnel(request.peer()).orElse(null);
         Ipv4 own = self.address.orElse(null);
         if (own == null
                 || other == null
@@ -244,14 +245,14 @@ public final class Fallbacks {
                 .ifPresent(port -> send(from, new Message.Answer(request.peer(), new UdpEndpoint(own, port))));
     }
 
-    private boolean owns(Peers.Entry peer, Ipv4 address) {
-        return peers.at(address)
+    private boolean owns(PeerEntry peer, Ipv4 address) {
+        return peers.atTunnel(address)
                 .filter(owner -> owner.name().equals(peer.name()))
                 .isPresent();
     }
 
-    private void answered(Peers.Entry from, Message.Answer answer, long now) {
-        Peers.Entry peer = peers.at(answer.peer()).orElse(null);
+    private void answered(PeerEntry from, Message.Answer answer, long now) {
+        PeerEntry peer = peers.atTunnel(answer.peer()).orElse(null);
         Pairing pairing = peer == null ? null : pairings.get(peer.name());
         if (peer != null && pairing != null && owns(from, answer.relay().address())) {
             pairing.relayAnswered(from.name(), answer.relay(), now);

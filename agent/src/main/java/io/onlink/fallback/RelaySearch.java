@@ -5,6 +5,8 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerEntry;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.Trial;
 import io.onlink.route.UdpEndpoint;
 import io.onlink.route.carrier.Relayed;
@@ -77,10 +79,10 @@ final class RelaySearch {
      *
      * @param installed the endpoint in the kernel. It is the relay of an earlier run, or the one that the peer's packets come from
      */
-    List<Peers.Entry> due(
-            Peers.Entry peer,
+    List<PeerEntry> due(
+            PeerEntry peer,
             Optional<UdpEndpoint> installed,
-            Peers peers,
+            PeerIndex peers,
             PathFacts facts,
             RandomGenerator random,
             long now) {
@@ -88,7 +90,7 @@ final class RelaySearch {
         if (node(installed, peers).isPresent() && (relay.isEmpty() || trial == Trial.STABLE)) {
             relay = installed;
         }
-        Optional<Peers.Entry> present = node(relay, peers);
+        Optional<PeerEntry> present = node(relay, peers);
         long boot = peer.agent().map(Advertisement::boot).orElse(0L);
         // Trials have failed while the peer's agent restarted.
         provingSince = trial.passes() ? OptionalLong.empty() : boot == run ? provingSince : OptionalLong.of(now);
@@ -114,31 +116,31 @@ final class RelaySearch {
         }
         askedAt = OptionalLong.of(now);
         rounds++;
-        List<Peers.Entry> ask = new ArrayList<>(present.stream().toList());
+        List<PeerEntry> ask = new ArrayList<>(present.stream().toList());
         if (searching) {
-            List<Peers.Entry> all = new ArrayList<>(peers.all());
+            List<PeerEntry> all = new ArrayList<>(peers.all());
             all.removeIf(one -> !one.has(Feature.RELAYS)
                     || one.agent().isEmpty()
                     || one.name().equals(peer.name())
                     || ask.contains(one)
                     || isAvoided(one.name(), now)
                     || !one.direct(facts).passes());
-            asked.keySet().removeIf(name -> !peers.has(name));
-            failures.keySet().removeIf(name -> !peers.has(name));
+            asked.keySet().removeIf(name -> peers.named(name).isEmpty());
+            failures.keySet().removeIf(name -> peers.named(name).isEmpty());
             ask.addAll(next(all, random));
         }
         return ask;
     }
 
-    private static Optional<Peers.Entry> node(Optional<UdpEndpoint> port, Peers peers) {
-        return port.flatMap(known -> peers.at(known.address())).filter(one -> one.has(Feature.RELAYS));
+    private static Optional<PeerEntry> node(Optional<UdpEndpoint> port, PeerIndex peers) {
+        return port.flatMap(known -> peers.atTunnel(known.address())).filter(one -> one.has(Feature.RELAYS));
     }
 
     /** Those that were asked least go first. The random order spreads the pairs. */
-    private List<Peers.Entry> next(List<Peers.Entry> all, RandomGenerator random) {
+    private List<PeerEntry> next(List<PeerEntry> all, RandomGenerator random) {
         Collections.shuffle(all, new Random(random.nextLong()));
         all.sort(Comparator.comparing(one -> asked.getOrDefault(one.name(), 0)));
-        List<Peers.Entry> some = all.subList(0, Math.min(all.size(), ASKED_AT_ONCE));
+        List<PeerEntry> some = all.subList(0, Math.min(all.size(), ASKED_AT_ONCE));
         some.forEach(one -> asked.merge(one.name(), 1, Integer::sum));
         return some;
     }

@@ -7,13 +7,13 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.KernelException;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.Plan;
 import io.onlink.route.Protection;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
 import io.onlink.status.PairStatus;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,13 +47,13 @@ public final class EspProtection implements Protection {
 
     private long peersAt;
     private volatile Plan plan = Plan.EMPTY;
-    private volatile Observed observed = new Observed(List.of(), Set.of(), PathFacts.NONE, true);
+    private volatile Observed observed = new Observed(PeerIndex.NONE, Set.of(), PathFacts.NONE, true);
     private volatile Map<Ipv4, EspPeer> lastPeers = Map.of();
 
     /** Endpoints that nothing unencrypted can be sent to. Belongs to the loop's thread. */
     private Set<Ipv4> secured = Set.of();
 
-    private record Observed(List<Advertisement> alive, Set<Ipv4> onVti, PathFacts paths, boolean linger) {}
+    private record Observed(PeerIndex index, Set<Ipv4> onVti, PathFacts paths, boolean linger) {}
 
     /** Called after each pass, before the next one begins. */
     public interface Listener {
@@ -120,18 +120,16 @@ public final class EspProtection implements Protection {
      * Takes the state after a pass of the loop.
      *
      * @param result null if the pass has failed
-     * @param alive the agents that gossip hears
      * @param expelling whether hosts without routes lose their keys at once
      */
-    public void observe(
-            @Nullable ReconcileResult result, List<Advertisement> alive, PathFacts paths, boolean expelling) {
+    public void observe(@Nullable ReconcileResult result, PeerIndex index, PathFacts paths, boolean expelling) {
         Set<Ipv4> onVti = result == null
                 ? observed.onVti
                 : result.hops().stream()
                         .filter(hop -> hop.way().carrier().features().contains(Feature.VTI))
                         .map(hop -> hop.way().endpoint())
                         .collect(Collectors.toUnmodifiableSet());
-        observed = new Observed(alive, onVti, paths, !expelling || result == null || !result.tunnelUp());
+        observed = new Observed(index, onVti, paths, !expelling || result == null || !result.tunnelUp());
         news.set(true);
     }
 
@@ -186,19 +184,15 @@ public final class EspProtection implements Protection {
     Map<Ipv4, EspPeer> peers() {
         Plan planned = plan;
         Observed now = observed;
-        Map<NodeName, List<Advertisement>> runs =
-                now.alive.stream().collect(Collectors.groupingBy(Advertisement::name));
+
         Map<Ipv4, EspPeer> all = new HashMap<>();
         planned.endpoints().forEach(endpoint -> all.put(endpoint, EspPeer.SILENT));
         for (Plan.Candidates to : planned.peers()) {
             NodeName name = to.peer().name();
             boolean down = Stream.of(Family.values()).anyMatch(family -> now.paths.inUse(name, family) == Trial.FAILS);
+            Advertisement agent = now.index.agentOf(to.peer()).orElse(null);
             for (Ipv4 endpoint : to.endpoints()) {
-                Advertisement newest = runs.getOrDefault(name, List.of()).stream()
-                        .filter(run -> run.nodeIp().equals(endpoint))
-                        .reduce((one, other) -> other.supersedes(one) ? other : one)
-                        .orElse(null);
-                all.put(endpoint, new EspPeer(newest, requires(to), down, now.onVti.contains(endpoint)));
+                all.put(endpoint, new EspPeer(agent, requires(to), down, now.onVti.contains(endpoint)));
             }
         }
         return all;

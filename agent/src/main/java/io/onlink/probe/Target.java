@@ -4,14 +4,13 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Hop;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,16 +20,14 @@ import java.util.Set;
  *
  * @param hop how packets go there. Its MTU is that of the routes, which may be from the agent's previous run
  * @param addresses the tunnel addresses of its subnets of one family, not empty; its tunnel has one of them, usually the first
- * @param alive whether gossip considers it alive
+ * @param alive whether gossip hears its agent
  * @param routed whether its routes are in the kernel
  * @param lacksKeys whether no packet may pass until the key exchange has finished
  */
 public record Target(Hop hop, List<Ip> addresses, boolean alive, boolean routed, boolean lacksKeys) {
     /** The peers to probe with one family after a pass. */
-    public static List<Target> after(
-            ReconcileResult result, List<Advertisement> heard, PathFacts facts, Family family) {
-        Set<NodeName> alive = new HashSet<>(2 * heard.size());
-        heard.forEach(run -> alive.add(run.name()));
+    public static List<Target> after(ReconcileResult result, PeerIndex peers, PathFacts facts, Family family) {
+
         Set<Prefix> missing = result.missing().keySet();
         List<Target> targets = new ArrayList<>(result.hops().size());
         for (Hop hop : result.hops()) {
@@ -44,7 +41,8 @@ public record Target(Hop hop, List<Ip> addresses, boolean alive, boolean routed,
                 }
                 boolean lacksKeys = hop.way().wireGuard().isEmpty()
                         && facts.lacksKeys(peer, hop.way().endpoint());
-                targets.add(new Target(hop, List.copyOf(addresses), alive.contains(peer.name()), routed, lacksKeys));
+                targets.add(new Target(
+                        hop, List.copyOf(addresses), peers.agentOf(peer).isPresent(), routed, lacksKeys));
             }
         }
         return targets;

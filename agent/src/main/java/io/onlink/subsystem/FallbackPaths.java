@@ -165,7 +165,7 @@ public final class FallbackPaths implements Subsystem {
         if (result == null || running == null) {
             return;
         }
-        running.observe(result, report.news().alive());
+        running.observe(result, report.peers());
         wake();
         warn(result.hops());
         lacksModule = config.probe()

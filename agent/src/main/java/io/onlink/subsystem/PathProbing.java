@@ -27,11 +27,12 @@ import io.onlink.probe.ProbeThread;
 import io.onlink.probe.Prober;
 import io.onlink.probe.Target;
 import io.onlink.route.Fallback;
-import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.route.LinkCounters;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerEntry;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
@@ -44,7 +45,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,8 +81,7 @@ public final class PathProbing implements Subsystem {
     private volatile List<String> tunnels = List.of();
 
     private volatile Map<Family, ProbeThread> probers = Map.of();
-    private volatile List<Advertisement> alive = List.of();
-    private volatile List<Hop> hops = List.of();
+    private volatile PeerIndex peers = PeerIndex.NONE;
     private volatile @Nullable Membership gossip;
     private Forwarding forwarding = Forwarding.UNCHECKED;
 
@@ -114,9 +113,9 @@ public final class PathProbing implements Subsystem {
         ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(
                 others.changed,
                 others.dropped,
-                name -> alive.stream()
-                        .filter(peer -> peer.name().equals(name))
-                        .forEach(peer -> sockets.send(peer, FrameType.HEARD, new byte[0])),
+                name -> peers.named(name)
+                        .flatMap(PeerEntry::agent)
+                        .ifPresent(peer -> sockets.send(peer, FrameType.HEARD, new byte[0])),
                 others.authenticated,
                 () -> {
                     troubled.run();
@@ -215,9 +214,9 @@ public final class PathProbing implements Subsystem {
 
     /** The agent with this boot id reports that it receives our probes. The message is empty. */
     private boolean heardThere(Ipv4 from, long boot, byte[] payload) {
-        alive.stream()
-                .filter(peer -> peer.boot() == boot && payload.length == 0)
-                .forEach(peer -> probers.values().forEach(prober -> prober.heardThere(peer.name())));
+        peers.ofRun(boot)
+                .filter(any -> payload.length == 0)
+                .ifPresent(peer -> probers.values().forEach(prober -> prober.heardThere(peer.name())));
         return payload.length == 0;
     }
 
@@ -252,12 +251,11 @@ public final class PathProbing implements Subsystem {
     /** Tells the probers which peers have routes. */
     @Override
     public void afterPass(PassReport report) {
-        alive = report.news().alive();
+        peers = report.peers();
         ReconcileResult result = report.result();
         if (result == null) {
             return;
         }
-        hops = result.hops();
         tunnels = result.tunnelLinks(config.tunnel());
         int mtu = result.dump().link(config.tunnel()).map(Link::mtu).orElse(0);
         boolean allLinks = !result.dump().devices().isEmpty()
@@ -265,7 +263,7 @@ public final class PathProbing implements Subsystem {
                         .anyMatch(route -> !route.via().isTunnel());
         probers.forEach((family, prober) -> {
             prober.allLinks(allLinks);
-            prober.peers(Target.after(result, alive, report.paths(), family), mtu);
+            prober.peers(Target.after(result, peers, report.paths(), family), mtu);
         });
     }
 
@@ -293,7 +291,7 @@ public final class PathProbing implements Subsystem {
         List<PathStatus> measured = probers.values().stream()
                 .flatMap(prober -> prober.troubled().stream())
                 .toList();
-        problems.ping(measured, alive, Objects.requireNonNull(gossip));
+        problems.ping(measured, peers, Objects.requireNonNull(gossip));
         log.update(problems(measured.stream()
                 .map(problems::judged)
                 .filter(path -> !problems.isOpen(path))
@@ -324,13 +322,9 @@ public final class PathProbing implements Subsystem {
                 .map(ProbeThread::problem)
                 .filter(text -> !text.isEmpty())
                 .forEach(text -> all.add(Code.NO_PROBES.error(text)));
-        Map<NodeName, Ipv4> endpoints = new HashMap<>();
-        if (!paths.isEmpty()) {
-            hops.forEach(hop -> endpoints.put(hop.peer().name(), hop.way().endpoint()));
-        }
         for (PathStatus path : worst(paths)) {
-            Optional.ofNullable(endpoints.get(path.peer()))
-                    .flatMap(endpoint -> PathProblems.of(path, endpoint, config.pathMtu()))
+            peers.named(path.peer())
+                    .flatMap(entry -> PathProblems.of(path, entry.peer().nodeIp(), config.pathMtu()))
                     .ifPresent(all::add);
         }
         return all;

@@ -5,6 +5,8 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
+import io.onlink.route.PeerEntry;
+import io.onlink.route.PeerIndex;
 import io.onlink.status.Code;
 import io.onlink.status.PathStatus;
 import io.onlink.status.PathVerdict;
@@ -39,15 +41,17 @@ final class PathProblems {
     }
 
     /** Reads the results of the last pings, and sends the next ones. To be called every few seconds, by one thread. */
-    void ping(List<PathStatus> paths, List<Advertisement> alive, Membership gossip) {
+    void ping(List<PathStatus> paths, PeerIndex index, Membership gossip) {
         Set<NodeName> names = paths.stream()
                 .filter(PathProblems::isUnexplained)
                 .map(PathStatus::peer)
                 .collect(Collectors.toSet());
         pinged.forEach(peer -> unanswered.put(peer.name(), gossip.unansweredPings(peer)));
         unanswered.keySet().retainAll(names);
-        List<Advertisement> peers = new ArrayList<>(alive);
-        peers.removeIf(peer -> !names.contains(peer.name()));
+        List<Advertisement> peers = names.stream()
+                .sorted()
+                .flatMap(name -> index.named(name).flatMap(PeerEntry::agent).stream())
+                .collect(Collectors.toCollection(ArrayList::new));
         Collections.rotate(peers, turn -= PINGS_AT_ONCE);
         pinged = peers.stream().limit(PINGS_AT_ONCE).toList();
         pinged.forEach(gossip::ping);

@@ -2,6 +2,7 @@ package io.onlink.agent;
 
 import io.onlink.route.Change;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class Reports {
                 List.of(),
                 Optional.empty(),
                 news,
+                PeerIndex.NONE,
                 PathFacts.NONE);
     }
 
@@ -47,6 +49,7 @@ public final class Reports {
                 repairs,
                 Optional.empty(),
                 new PassReport.News(List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
+                PeerIndex.NONE,
                 PathFacts.NONE);
     }
 }

@@ -160,7 +160,7 @@ final class WiredAgent implements AutoCloseable {
     private void probe(Family family) {
         Prober prober = new Prober(random, now);
         observers.add(report -> {
-            prober.peers(Target.after(report.result(), heard.alive(), report.paths(), family), 1480, now);
+            prober.peers(Target.after(report.result(), report.peers(), report.paths(), family), 1480, now);
             prober.tick(now);
         });
         subsystems.add(new Subsystem() {
@@ -188,7 +188,7 @@ final class WiredAgent implements AutoCloseable {
                 random);
         EspProtection protection = new EspProtection(esp, () -> now, result -> {});
         observers.add(report -> {
-            protection.observe(report.result(), heard.alive(), report.paths(), false);
+            protection.observe(report.result(), report.peers(), report.paths(), false);
             try {
                 // With require, one failed pair would keep back the routes of all new peers.
                 assertThat(protection.pass().pairs().values()).noneMatch(pair -> pair.kind() == PairStatus.Kind.FAILED);

@@ -17,6 +17,8 @@ import io.onlink.route.Fallback;
 import io.onlink.route.Fallback.Need;
 import io.onlink.route.Hops;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerIndex;
+import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
 import io.onlink.route.UdpEndpoint;
 import java.util.ArrayList;
@@ -152,11 +154,14 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
     private void pass(Host... others) {
         PeerView view = new PeerView(peers.stream().map(Host::peer).toList(), List.of());
         relay.widen(Hops.plan(view));
+        ReconcileResult result = Hops.result(view, List.of(), List.of(), true);
         fallbacks.observe(
-                Hops.result(view, List.of(), List.of(), true),
-                Stream.concat(peers.stream(), Stream.of(others))
-                        .map(Host::claim)
-                        .toList());
+                result,
+                new PeerIndex(
+                        result.hops(),
+                        Stream.concat(peers.stream(), Stream.of(others))
+                                .map(Host::claim)
+                                .toList()));
         fallbacks.tick(now);
     }
 

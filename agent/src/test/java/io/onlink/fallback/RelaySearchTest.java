@@ -15,6 +15,8 @@ import io.onlink.route.Fallback.Need;
 import io.onlink.route.Hop;
 import io.onlink.route.Hops;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerEntry;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.Trial;
 import io.onlink.route.UdpEndpoint;
 import java.util.ArrayList;
@@ -41,12 +43,12 @@ class RelaySearchTest implements PathFacts {
     private final RelaySearch search = pairing.search;
     private boolean agentOfZRuns = true;
     private long numbers;
-    private Peers peers = peers("z", "b", "c");
+    private PeerIndex peers = peers("z", "b", "c");
     private Optional<UdpEndpoint> installed = Optional.empty();
     private Trial trial = Trial.UNKNOWN;
     private long now;
 
-    private static Peers peers(String... names) {
+    private static PeerIndex peers(String... names) {
         List<Hop> hops = new ArrayList<>();
         List<Advertisement> alive = new ArrayList<>();
         for (String name : names) {
@@ -60,7 +62,7 @@ class RelaySearchTest implements PathFacts {
             hops.add(Hops.ipip(peer));
             alive.add(Advertisements.of(peer.name(), number, 1, peer.nodeIp(), 5114, peer.subnets(), 0, ""));
         }
-        return new Peers(hops, alive);
+        return new PeerIndex(hops, alive);
     }
 
     private static UdpEndpoint port(String name) {
@@ -79,7 +81,7 @@ class RelaySearchTest implements PathFacts {
 
     private List<String> askedAfter(int seconds) {
         now += seconds * SECOND;
-        List<Peers.Entry> asked = search.due(peers.all().iterator().next(), installed, peers, this, new Random(1), now);
+        List<PeerEntry> asked = search.due(peers.all().iterator().next(), installed, peers, this, new Random(1), now);
         pairing.offer(OFFER, () -> ++numbers, now);
         if (pairing.due(now).isPresent() && agentOfZRuns) {
             pairing.receive(new Message.Tell(1, numbers, false, OFFER), now);
@@ -140,8 +142,8 @@ class RelaySearchTest implements PathFacts {
         agrees("b");
         trial = Trial.PASSES;
         askedAfter(1);
-        Peers all = peers;
-        peers = new Peers(
+        PeerIndex all = peers;
+        peers = new PeerIndex(
                 all.all().stream().flatMap(peer -> peer.hops().stream()).toList(),
                 all.all().stream()
                         .skip(1)

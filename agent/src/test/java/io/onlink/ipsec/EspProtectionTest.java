@@ -16,6 +16,7 @@ import io.onlink.route.Hops;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.Plan;
 import io.onlink.route.Route;
 import io.onlink.route.Trial;
@@ -71,7 +72,10 @@ class EspProtectionTest {
     void newestRunAtTheRoutedAddressGetsKeysAlsoAfterAFailedPass() throws KernelException {
         protection.widen(Hops.plan(VIEW));
         protection.observe(
-                null, List.of(run(1, B.nodeIp()), run(2, B.nodeIp()), run(3, ELSEWHERE)), PathFacts.NONE, false);
+                null,
+                new PeerIndex(List.of(), List.of(run(1, B.nodeIp()), run(2, B.nodeIp()), run(3, ELSEWHERE))),
+                PathFacts.NONE,
+                false);
         assertThat(protection.peers().get(B.nodeIp()).agent()).isEqualTo(run(2, B.nodeIp()));
     }
 
@@ -100,7 +104,7 @@ class EspProtectionTest {
         prefer.widen(planWith(Feature.ENCRYPT_REQUIRED));
 
         prefer.widen(Hops.plan(VIEW));
-        prefer.observe(null, List.of(run(1, B.nodeIp())), PathFacts.NONE, false);
+        prefer.observe(null, new PeerIndex(List.of(), List.of(run(1, B.nodeIp()))), PathFacts.NONE, false);
         prefer.pass();
 
         assertThat(plainTextIsBlocked()).isFalse();
@@ -118,7 +122,7 @@ class EspProtectionTest {
     @Test
     void peerThatTurnsRequireOnIsNotRefused() throws KernelException {
         EspProtection prefer = prefer(result -> {});
-        prefer.observe(null, List.of(run(1, B.nodeIp())), PathFacts.NONE, false);
+        prefer.observe(null, new PeerIndex(List.of(), List.of(run(1, B.nodeIp()))), PathFacts.NONE, false);
         prefer.widen(planWith(Feature.ENCRYPT_REQUIRED));
 
         assertThat(prefer.pass().pairs().get(B.nodeIp()).kind()).isEqualTo(PairStatus.Kind.PEER_OFF);
@@ -130,7 +134,7 @@ class EspProtectionTest {
         protection.widen(Hops.plan(VIEW));
         protection.observe(
                 null,
-                List.of(),
+                new PeerIndex(List.of(), List.of()),
                 new PathFacts() {
                     @Override
                     public Trial inUse(NodeName peer, Family family) {

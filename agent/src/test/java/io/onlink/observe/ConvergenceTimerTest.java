@@ -11,6 +11,7 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
 import io.onlink.route.Change;
 import io.onlink.route.Failure;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,7 @@ class ConvergenceTimerTest {
                 report.repairs(),
                 report.newMtu(),
                 report.news(),
+                PeerIndex.NONE,
                 report.paths());
     }
 

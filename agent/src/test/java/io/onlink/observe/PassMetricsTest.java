@@ -23,6 +23,7 @@ import io.onlink.route.FakeKernel;
 import io.onlink.route.Hops;
 import io.onlink.route.KernelException;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
@@ -215,7 +216,7 @@ class PassMetricsTest {
         PassReport report = report("event", view, refused, false);
         passMetrics.count(report);
         assertThat(shown("onlink_peer_route_installed")).isEmpty();
-        assertThat(Target.after(refused, List.of(), PathFacts.NONE, Family.IPV4))
+        assertThat(Target.after(refused, PeerIndex.NONE, PathFacts.NONE, Family.IPV4))
                 .extracting(Target::routed)
                 .containsExactly(false);
     }

@@ -70,7 +70,7 @@ final class ModelProbes implements PathFacts {
         }
         Map<NodeName, Path> before = paths;
         paths = new LinkedHashMap<>();
-        for (Target target : Target.after(result, report.news().alive(), this, Family.IPV4)) {
+        for (Target target : Target.after(result, report.peers(), this, Family.IPV4)) {
             Path path = before.get(target.hop().peer().name());
             Way way = target.hop().way();
             if (path == null

@@ -55,7 +55,7 @@ final class SimEncryption implements EspReconciler.Network {
     }
 
     void afterPass(PassReport report) {
-        protection.observe(report.result(), report.news().alive(), report.paths(), false);
+        protection.observe(report.result(), report.peers(), report.paths(), false);
         wake();
     }
 

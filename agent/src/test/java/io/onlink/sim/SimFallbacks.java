@@ -32,8 +32,7 @@ final class SimFallbacks {
     }
 
     void afterPass(PassReport report) {
-        Optional.ofNullable(report.result())
-                .ifPresent(result -> fallbacks.observe(result, report.news().alive()));
+        Optional.ofNullable(report.result()).ifPresent(result -> fallbacks.observe(result, report.peers()));
         wake();
     }
 

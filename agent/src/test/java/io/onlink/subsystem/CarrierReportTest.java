@@ -22,6 +22,7 @@ import io.onlink.route.Fallback;
 import io.onlink.route.Hop;
 import io.onlink.route.Link;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerIndex;
 import io.onlink.route.Plan;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Table;
@@ -100,6 +101,7 @@ class CarrierReportTest implements PathFacts {
                 List.of(),
                 Optional.empty(),
                 null,
+                PeerIndex.NONE,
                 this));
         assertThat(Statuses.of(report).problems())
                 .as("while the pair may still move")

@@ -18,6 +18,7 @@ import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.route.Hops;
 import io.onlink.route.KernelException;
 import io.onlink.route.PathFacts;
+import io.onlink.route.PeerIndex;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -47,7 +48,7 @@ class EncryptionMessagesTest implements EspReconciler.Network {
     @BeforeEach
     void meetB() throws KernelException {
         protection.widen(Hops.plan(new PeerView(List.of(new Peer(b.name(), b.nodeIp(), b.subnets())), List.of())));
-        protection.observe(null, List.of(b), PathFacts.NONE, false);
+        protection.observe(null, new PeerIndex(List.of(), List.of(b)), PathFacts.NONE, false);
         protection.pass();
     }
 

@@ -6,6 +6,9 @@ import io.onlink.gossip.Membership;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
+import io.onlink.mesh.Peer;
+import io.onlink.route.Hops;
+import io.onlink.route.PeerIndex;
 import io.onlink.status.Code;
 import io.onlink.status.PathStatus;
 import io.onlink.status.PathVerdict;
@@ -29,7 +32,10 @@ class PathProblemsTest {
 
     private PathStatus after(int reviews, PathVerdict verdict) {
         for (int i = 0; i < reviews; i++) {
-            problems.ping(List.of(path(verdict)), List.of(B), gossip);
+            problems.ping(
+                    List.of(path(verdict)),
+                    new PeerIndex(List.of(Hops.ipip(new Peer(B.name(), B.nodeIp(), B.subnets()))), List.of(B)),
+                    gossip);
         }
         return problems.judged(path(verdict));
     }
