@@ -14,8 +14,11 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.route.Carriers;
 import io.onlink.route.Dump;
 import io.onlink.route.Kernel;
@@ -78,18 +81,23 @@ public final class Node {
         this.keys = settings.nodeKey().map(pair -> RunKeys.of(pair, random));
         Advertisement first = new Advertisement(
                         settings.name(),
-                        keys.map(RunKeys::boot).orElseGet(() -> random.nextLong() | 1),
-                        generation,
-                        settings.links().nodeIp(),
-                        settings.gossipPort(),
-                        subnets,
-                        seniority,
-                        settings.version(),
-                        settings.grant(),
-                        false,
-                        Reservations.NONE,
-                        Stream.concat(settings.features().stream(), carriers.features().stream())
-                                .collect(Collectors.toSet()))
+                        new Run(
+                                keys.map(RunKeys::boot).orElseGet(() -> random.nextLong() | 1),
+                                generation,
+                                settings.gossipPort(),
+                                settings.version(),
+                                Optional.empty()),
+                        new Claim(
+                                settings.links().nodeIp(),
+                                subnets,
+                                seniority,
+                                settings.grant(),
+                                false,
+                                Reservations.NONE),
+                        new Capabilities(
+                                Stream.concat(settings.features().stream(), carriers.features().stream())
+                                        .collect(Collectors.toSet()),
+                                Attachment.NONE))
                 .attached(new Attachment(List.of(), 0, 0, 0, settings.site()));
         this.self = keys.map(run -> first.identified(new Identity(run.node().key(), 0, Ipv4.ANY)))
                 .orElse(first);

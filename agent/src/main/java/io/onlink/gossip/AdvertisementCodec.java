@@ -8,10 +8,13 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.Site;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKey;
@@ -40,7 +43,7 @@ public final class AdvertisementCodec {
                 .setNodeIp(advertisement.publicIp().bits())
                 .setGossipPort(advertisement.gossipPort())
                 .setSeniority(advertisement.seniority())
-                .setVersion(advertisement.version())
+                .setVersion(advertisement.run().version())
                 .setEstablished(advertisement.established())
                 .setFeatures(Feature.encode(advertisement.features()));
         message.setGrant(ByteString.copyFrom(advertisement.grant().ipv4Part()));
@@ -65,12 +68,13 @@ public final class AdvertisementCodec {
                         .setOwner(held.owner().text())
                         .setSubnet(prefix(held.subnet()))));
         advertisement
+                .run()
                 .identity()
                 .ifPresent(identity -> message.setNodeKey(
                                 ByteString.copyFrom(identity.key().bytes()))
                         .setRevision(identity.revision())
                         .setGossipIp(identity.gossipIp().bits()));
-        int room = MAX_BYTES - (advertisement.identity().isPresent() ? Identity.SIGNATURE_FIELD : 0);
+        int room = MAX_BYTES - (advertisement.run().identity().isPresent() ? Identity.SIGNATURE_FIELD : 0);
         byte[] bytes = message.build().toByteArray();
         if (bytes.length <= room) {
             return bytes;
@@ -152,31 +156,34 @@ public final class AdvertisementCodec {
         }
         return new Advertisement(
                 new NodeName(message.getName()),
-                message.getBootId(),
-                message.getGeneration(),
-                new Ipv4(message.getNodeIp()),
-                message.getGossipPort(),
-                subnets,
-                message.getSeniority(),
-                message.getVersion(),
-                grant,
-                message.getEstablished(),
-                new Reservations(
-                        message.hasWanted() ? Optional.of(prefix(message.getWanted())) : Optional.empty(),
-                        message.getHeldList().stream()
-                                .map(held ->
-                                        new Reservations.Held(new NodeName(held.getOwner()), prefix(held.getSubnet())))
-                                .toList()),
-                Feature.decode(message.getFeatures()),
-                new Attachment(
-                        message.getLansList().stream()
-                                .map(AdvertisementCodec::prefix)
-                                .toList(),
-                        message.getMtu(),
-                        message.getHttpPort(),
-                        message.getCluster(),
-                        site(message)),
-                identity(message, bytes));
+                new Run(
+                        message.getBootId(),
+                        message.getGeneration(),
+                        message.getGossipPort(),
+                        message.getVersion(),
+                        identity(message, bytes)),
+                new Claim(
+                        new Ipv4(message.getNodeIp()),
+                        subnets,
+                        message.getSeniority(),
+                        grant,
+                        message.getEstablished(),
+                        new Reservations(
+                                message.hasWanted() ? Optional.of(prefix(message.getWanted())) : Optional.empty(),
+                                message.getHeldList().stream()
+                                        .map(held -> new Reservations.Held(
+                                                new NodeName(held.getOwner()), prefix(held.getSubnet())))
+                                        .toList())),
+                new Capabilities(
+                        Feature.decode(message.getFeatures()),
+                        new Attachment(
+                                message.getLansList().stream()
+                                        .map(AdvertisementCodec::prefix)
+                                        .toList(),
+                                message.getMtu(),
+                                message.getHttpPort(),
+                                message.getCluster(),
+                                site(message))));
     }
 
     private static Site site(io.onlink.proto.v1.Advertisement message) {

@@ -5,8 +5,12 @@ import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.Site;
 import io.onlink.mesh.grant.GrantToken;
 import java.nio.ByteBuffer;
@@ -87,17 +91,9 @@ public final class NatProbe {
             throws MembershipException, InterruptedException {
         Advertisement nobody = new Advertisement(
                 new NodeName("join"),
-                new SecureRandom().nextLong() | 1,
-                1,
-                Ipv4.ANY,
-                port,
-                List.of(),
-                0,
-                "",
-                GrantToken.NONE,
-                false,
-                Reservations.NONE,
-                Set.of());
+                new Run(new SecureRandom().nextLong() | 1, 1, port, "", Optional.empty()),
+                new Claim(Ipv4.ANY, List.of(), 0, GrantToken.NONE, false, Reservations.NONE),
+                new Capabilities(Set.of(), Attachment.NONE));
         GossipSockets sockets =
                 new GossipSockets(new GossipSettings(bind, port, List.of(), nobody, keys, List.of(), Optional.empty()));
         Set<Sighting> seen = new CopyOnWriteArraySet<>();

@@ -224,7 +224,7 @@ public final class NodeKeyCheck {
         }
 
         private boolean isSuccessor(Advertisement claim, Advertisement known) {
-            return claim.key().equals(known.key()) && claim.follows(known) && isSigned(claim);
+            return claim.key().equals(known.key()) && claim.run().follows(known.run()) && isSigned(claim);
         }
 
         /** Whether the known node at the claim's node IP, if there is one, allows it. */
@@ -268,7 +268,7 @@ public final class NodeKeyCheck {
             if (known == null
                     || known.nodeIp().equals(claim.nodeIp())
                     || known.key().isEmpty()
-                    || known.hasGivenUp()
+                    || known.claim().hasGivenUp()
                     || isSuccessor(claim, known)) {
                 return true;
             }
@@ -324,7 +324,7 @@ public final class NodeKeyCheck {
             }
             boolean valid = signed != null
                     ? signed
-                    : claim.identity().filter(Identity::isSigned).isPresent();
+                    : claim.run().identity().filter(Identity::isSigned).isPresent();
             checked.put(claim, valid);
             return valid;
         }

@@ -53,7 +53,7 @@ public record Member(
                 kind,
                 node.boot(),
                 node.subnets(),
-                node.version(),
+                node.run().version(),
                 node.features(),
                 httpPort,
                 Optional.empty());

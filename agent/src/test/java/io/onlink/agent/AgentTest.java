@@ -206,8 +206,15 @@ class AgentTest {
     @Test
     void aRestartKeepsTheRankOfTheClaim() throws InterruptedException {
         Advertisement former = Claims.one("a 172.16.165.33 10.42.1.0/24 @3");
-        Advertisement old =
-                Advertisements.of(former.name(), 1234, 8, former.nodeIp(), 5114, former.subnets(), 3, former.version());
+        Advertisement old = Advertisements.of(
+                former.name(),
+                1234,
+                8,
+                former.nodeIp(),
+                5114,
+                former.subnets(),
+                3,
+                former.run().version());
         List<Advertisement> alive = new ArrayList<>(Claims.of("b 172.16.165.244 10.42.2.0/24 @6"));
         alive.add(old);
         events.gossip(new MembershipSnapshot(alive, Set.of(), List.of(), true));
@@ -367,8 +374,15 @@ class AgentTest {
     @ValueSource(longs = {2, 1L << 61})
     void aRestartSupersedesThePreviousRun(long generation) throws InterruptedException {
         Advertisement a = Claims.one("a 172.16.165.33 10.42.1.0/24 @3");
-        Advertisement former =
-                Advertisements.of(a.name(), 1234, generation, a.nodeIp(), 5114, a.subnets(), 3, a.version());
+        Advertisement former = Advertisements.of(
+                a.name(),
+                1234,
+                generation,
+                a.nodeIp(),
+                5114,
+                a.subnets(),
+                3,
+                a.run().version());
         events.gossip(new MembershipSnapshot(List.of(former), Set.of(), List.of(), true));
         step(0);
         assertThat(driven.advertised.get(0).supersedes(former)).isTrue();

@@ -7,6 +7,9 @@ import io.onlink.gossip.RunKeys;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.KnownNode;
@@ -15,6 +18,7 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
 import io.onlink.mesh.Removal;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.grant.Grants;
@@ -86,17 +90,9 @@ class HostileMemberTest {
         Advertisement is = Claims.one(line);
         return new Advertisement(
                 is.name(),
-                boot,
-                generation,
-                is.nodeIp(),
-                5114,
-                is.subnets(),
-                is.seniority(),
-                "test",
-                grant,
-                true,
-                Reservations.NONE,
-                Set.of());
+                new Run(boot, generation, 5114, "test", Optional.empty()),
+                new Claim(is.nodeIp(), is.subnets(), is.seniority(), grant, true, Reservations.NONE),
+                new Capabilities(Set.of(), Attachment.NONE));
     }
 
     /** As gossip delivers it. */

@@ -43,7 +43,7 @@ public final class LoopSettings {
                 resync,
                 cachedPeersMaxAge,
                 true,
-                self.version(),
+                self.run().version(),
                 self.features(),
                 0,
                 0,

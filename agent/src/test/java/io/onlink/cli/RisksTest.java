@@ -8,9 +8,13 @@ import io.onlink.config.ConfigReader;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.AuthorityKey;
 import io.onlink.mesh.grant.GrantToken;
@@ -42,17 +46,15 @@ class RisksTest {
     private static Risks.Mesh mesh(String word) {
         Advertisement b = new Advertisement(
                 new NodeName("b"),
-                1,
-                1,
-                Ipv4.parse("192.0.2.2"),
-                5114,
-                List.of(Prefix.parse("10.42.200.0/24")),
-                1,
-                "0",
-                GrantToken.NONE,
-                true,
-                Reservations.NONE,
-                word.equals("strict") ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of());
+                new Run(1, 1, 5114, "0", Optional.empty()),
+                new Claim(
+                        Ipv4.parse("192.0.2.2"),
+                        List.of(Prefix.parse("10.42.200.0/24")),
+                        1,
+                        GrantToken.NONE,
+                        true,
+                        Reservations.NONE),
+                new Capabilities(word.equals("strict") ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of(), Attachment.NONE));
         boolean alone = word.equals("alone");
         return new Risks.Mesh(
                 List.of(Prefix.parse("10.42.1.0/24")),

@@ -13,14 +13,19 @@ import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.log.LogLines;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.Grants;
 import io.onlink.thread.InputFaults;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -39,17 +44,15 @@ class BadAdvertisementsTest {
     private static final Grants GRANTS = Grants.of("ours");
     private static final Advertisement GOOD = new Advertisement(
             new NodeName("b"),
-            2,
-            1,
-            Ipv4.parse("172.16.165.244"),
-            5114,
-            List.of(Prefix.parse("10.42.2.0/24")),
-            1,
-            "test",
-            GRANTS.token("b 172.16.165.244 10.42.2.0/24"),
-            true,
-            Reservations.NONE,
-            Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT));
+            new Run(2, 1, 5114, "test", Optional.empty()),
+            new Claim(
+                    Ipv4.parse("172.16.165.244"),
+                    List.of(Prefix.parse("10.42.2.0/24")),
+                    1,
+                    GRANTS.token("b 172.16.165.244 10.42.2.0/24"),
+                    true,
+                    Reservations.NONE),
+            new Capabilities(Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT), Attachment.NONE));
 
     @TempDir
     private Path state;

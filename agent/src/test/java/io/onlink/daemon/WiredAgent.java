@@ -25,13 +25,17 @@ import io.onlink.ipsec.KeyMessage;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
 import io.onlink.mesh.ChoiceOptions;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reachability;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.SubnetChoice;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.GrantToken;
@@ -107,17 +111,9 @@ final class WiredAgent implements AutoCloseable {
         ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority);
         Advertisement self = new Advertisement(
                 new NodeName("a"),
-                6,
-                1,
-                NODE_IP,
-                5114,
-                config.subnets(),
-                1,
-                "test",
-                grant,
-                true,
-                Reservations.NONE,
-                Set.of());
+                new Run(6, 1, 5114, "test", Optional.empty()),
+                new Claim(NODE_IP, config.subnets(), 1, grant, true, Reservations.NONE),
+                new Capabilities(Set.of(), Attachment.NONE));
         Reconciler reconciler = new Reconciler(
                         kernel,
                         links,

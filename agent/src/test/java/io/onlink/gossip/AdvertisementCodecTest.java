@@ -10,11 +10,14 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.Grant;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.grant.Grants;
@@ -93,19 +96,9 @@ class AdvertisementCodecTest {
     private static Advertisement largest(List<Prefix> subnets, GrantToken grant) {
         return new Advertisement(
                 new NodeName("n".repeat(63)),
-                -1,
-                -1,
-                Ipv4.parse("172.16.165.33"),
-                65535,
-                subnets,
-                -1,
-                "v".repeat(64),
-                grant,
-                true,
-                Reservations.NONE,
-                EnumSet.allOf(Feature.class),
-                new Attachment(List.of(), 0, 65_535, -1),
-                Optional.empty());
+                new Run(-1, -1, 65535, "v".repeat(64), Optional.empty()),
+                new Claim(Ipv4.parse("172.16.165.33"), subnets, -1, grant, true, Reservations.NONE),
+                new Capabilities(EnumSet.allOf(Feature.class), new Attachment(List.of(), 0, 65_535, -1)));
     }
 
     @Test
@@ -139,17 +132,15 @@ class AdvertisementCodecTest {
     void carriesGrantsUpToTheMaximumLength() {
         Advertisement granted = new Advertisement(
                 EXAMPLE.name(),
-                1,
-                1,
-                EXAMPLE.nodeIp(),
-                5114,
-                EXAMPLE.subnets(),
-                3,
-                "0.1.0",
-                GrantToken.of(new byte[] {1, 2, 3}),
-                true,
-                Reservations.NONE,
-                Set.of());
+                new Run(1, 1, 5114, "0.1.0", Optional.empty()),
+                new Claim(
+                        EXAMPLE.nodeIp(),
+                        EXAMPLE.subnets(),
+                        3,
+                        GrantToken.of(new byte[] {1, 2, 3}),
+                        true,
+                        Reservations.NONE),
+                new Capabilities(Set.of(), Attachment.NONE));
         assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(granted)))
                 .isEqualTo(granted);
         assertRejected(
@@ -239,7 +230,11 @@ class AdvertisementCodecTest {
         NodeKeyPair keys = NodeKeyPair.generate(new SplittableRandom(1));
         Advertisement claim = Claims.one("b 172.16.0.2 10.42.2.0/24").identified(new Identity(keys.key(), 3, Ipv4.ANY));
         byte[] signed = AdvertisementCodec.sign(AdvertisementCodec.encode(claim), keys);
-        assertThat(AdvertisementCodec.decode(signed).identity().orElseThrow().isSigned())
+        assertThat(AdvertisementCodec.decode(signed)
+                        .run()
+                        .identity()
+                        .orElseThrow()
+                        .isSigned())
                 .isTrue();
 
         IntStream.range(0, signed.length).forEach(at -> {

@@ -130,7 +130,14 @@ class GossipDriverTest extends LoopbackMesh {
         Node one = start(1, Node.seed(1, port));
         Advertisement twin = Node.claim(2, 7, 1, port);
         twin = Advertisements.of(
-                one.self.name(), 7, 1, twin.nodeIp(), port, twin.subnets(), twin.seniority(), twin.version());
+                one.self.name(),
+                7,
+                1,
+                twin.nodeIp(),
+                port,
+                twin.subnets(),
+                twin.seniority(),
+                twin.run().version());
         start(twin, Node.seed(1, port));
 
         eventually().untilAsserted(() -> assertThat(one.members()).containsExactly("n1 127.0.1.2 [10.42.2.0/24]"));

@@ -63,11 +63,12 @@ class ReleasedFramesTest {
     @Test
     void signedAdvertisementIsUnchanged() throws IOException {
         Advertisement h1 = Recorded.h1();
-        assertThat(h1.name() + " " + h1.nodeIp() + " " + h1.subnets() + " " + h1.version())
+        assertThat(h1.name() + " " + h1.nodeIp() + " " + h1.subnets() + " "
+                        + h1.run().version())
                 .isEqualTo("h1 198.51.100.1 [10.42.1.0/24, fd42:0:0:1::/64] 0.3.0");
         assertThat(h1.features()).containsExactlyInAnyOrder(Feature.REPORTS, Feature.DETOURS, Feature.RELAYS);
         assertThat(h1.attachment().site().network()).isEqualTo("lab");
-        assertThat(h1.identity().orElseThrow().isSigned()).isTrue();
+        assertThat(h1.run().identity().orElseThrow().isSigned()).isTrue();
         assertThat(Recorded.authority().verify(h1.grant()).grant()).isNotNull();
         assertThat(AdvertisementCodec.sign(AdvertisementCodec.encode(h1), Recorded.nodeKey()))
                 .isEqualTo(Recorded.advertisement());

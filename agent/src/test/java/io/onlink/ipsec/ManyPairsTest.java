@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.route.KernelException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -34,17 +39,9 @@ class ManyPairsTest implements EspReconciler.Network {
     private final Map<Ipv4, EspPeer> peers = IntStream.range(0, 1000)
             .mapToObj(i -> new Advertisement(
                     new NodeName("h" + i),
-                    i + 1,
-                    1,
-                    new Ipv4(0xac140001 + i),
-                    5114,
-                    List.of(),
-                    1,
-                    "test",
-                    GrantToken.NONE,
-                    true,
-                    Reservations.NONE,
-                    REQUIRE))
+                    new Run(i + 1, 1, 5114, "test", Optional.empty()),
+                    new Claim(new Ipv4(0xac140001 + i), List.of(), 1, GrantToken.NONE, true, Reservations.NONE),
+                    new Capabilities(REQUIRE, Attachment.NONE)))
             .collect(Collectors.toMap(Advertisement::nodeIp, run -> new EspPeer(run, true, false, false)));
     private final List<Ipv4> told = new ArrayList<>();
 

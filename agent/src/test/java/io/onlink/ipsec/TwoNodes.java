@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
@@ -16,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -148,17 +153,9 @@ final class TwoNodes {
             }
             self = new Advertisement(
                     name,
-                    random.nextLong(),
-                    1,
-                    nodeIp,
-                    5114,
-                    List.of(),
-                    1,
-                    "test",
-                    GrantToken.NONE,
-                    false,
-                    Reservations.NONE,
-                    features);
+                    new Run(random.nextLong(), 1, 5114, "test", Optional.empty()),
+                    new Claim(nodeIp, List.of(), 1, GrantToken.NONE, false, Reservations.NONE),
+                    new Capabilities(features, Attachment.NONE));
             woken = true;
             within(20, () -> heard = other().self);
         }

@@ -5,6 +5,9 @@ import io.onlink.gossip.FrameType;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
+import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Exclusions;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Forgetting;
@@ -14,6 +17,7 @@ import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.state.StoredKeys;
@@ -74,17 +78,15 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         running = true;
         claim = new Advertisement(
                         name,
-                        boot,
-                        1,
-                        Ipv4.parse("172.16.0." + (number + 1)),
-                        5114,
-                        List.of(Prefix.parse("10.42." + number + ".0/24")),
-                        1,
-                        "test",
-                        GrantToken.NONE,
-                        false,
-                        Reservations.NONE,
-                        features)
+                        new Run(boot, 1, 5114, "test", Optional.empty()),
+                        new Claim(
+                                Ipv4.parse("172.16.0." + (number + 1)),
+                                List.of(Prefix.parse("10.42." + number + ".0/24")),
+                                1,
+                                GrantToken.NONE,
+                                false,
+                                Reservations.NONE),
+                        new Capabilities(features, Attachment.NONE))
                 .identified(new Identity(keys.key(), 0, Ipv4.ANY));
         Link link = link(boot);
         Self self =

@@ -4,6 +4,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.GrantToken;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Advertisements in a mesh without an authority. */
@@ -21,16 +22,8 @@ public final class Advertisements {
             String version) {
         return new Advertisement(
                 name,
-                boot,
-                generation,
-                nodeIp,
-                gossipPort,
-                subnets,
-                seniority,
-                version,
-                GrantToken.NONE,
-                false,
-                Reservations.NONE,
-                Set.of());
+                new Run(boot, generation, gossipPort, version, Optional.empty()),
+                new Claim(nodeIp, subnets, seniority, GrantToken.NONE, false, Reservations.NONE),
+                new Capabilities(Set.of(), Attachment.NONE));
     }
 }

@@ -57,16 +57,9 @@ public final class Claims {
         Advertisement claim = one(line);
         return new Advertisement(
                 claim.name(),
-                claim.boot(),
-                1,
-                claim.nodeIp(),
-                5114,
-                claim.subnets(),
-                claim.seniority(),
-                "test",
-                GrantToken.NONE,
-                false,
-                Reservations.NONE,
-                Set.of(Feature.EPHEMERAL));
+                new Run(claim.boot(), 1, 5114, "test", Optional.empty()),
+                new Claim(
+                        claim.nodeIp(), claim.subnets(), claim.seniority(), GrantToken.NONE, false, Reservations.NONE),
+                new Capabilities(Set.of(Feature.EPHEMERAL), Attachment.NONE));
     }
 }

@@ -4,6 +4,7 @@ import io.onlink.gossip.AdvertisementCodec;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKeyPair;
+import java.util.Optional;
 import java.util.Set;
 
 /** Builds a claim with a node key, as gossip delivers it. */
@@ -50,17 +51,14 @@ public final class KeyedClaim {
     public Advertisement signedBy(NodeKeyPair signer) {
         Advertisement claim = new Advertisement(
                         plain.name(),
-                        boot,
-                        generation,
-                        plain.nodeIp(),
-                        plain.gossipPort(),
-                        plain.subnets(),
-                        plain.seniority(),
-                        plain.version(),
-                        grant,
-                        true,
-                        Reservations.NONE,
-                        features)
+                        new Run(
+                                boot,
+                                generation,
+                                plain.gossipPort(),
+                                plain.run().version(),
+                                Optional.empty()),
+                        new Claim(plain.nodeIp(), plain.subnets(), plain.seniority(), grant, true, Reservations.NONE),
+                        new Capabilities(features, Attachment.NONE))
                 .identified(new Identity(keys.key(), 0, Ipv4.ANY));
         return AdvertisementCodec.decode(AdvertisementCodec.sign(AdvertisementCodec.encode(claim), signer));
     }

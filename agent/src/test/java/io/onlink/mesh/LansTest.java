@@ -129,7 +129,10 @@ class LansTest {
         GrantToken grant = signer.token(
                 new Grant("b", List.of(b.nodeIp()), List.of(b.subnets().get(0), Prefix.parse(granted))));
         Advertisement claim = new Advertisement(
-                b.name(), 1, 1, b.nodeIp(), 5114, b.subnets(), 1, "", grant, true, Reservations.NONE, Set.of());
+                b.name(),
+                new Run(1, 1, 5114, "", Optional.empty()),
+                new Claim(b.nodeIp(), b.subnets(), 1, grant, true, Reservations.NONE),
+                new Capabilities(Set.of(), Attachment.NONE));
         assertThat(ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.of(signer.authority()))
                         .mayOffer(claim, LAN))
                 .isEqualTo(may);

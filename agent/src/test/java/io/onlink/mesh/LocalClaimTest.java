@@ -24,7 +24,14 @@ class LocalClaimTest {
     /** An advertisement of a former run of this node. */
     private static Advertisement formerRun(long generation, long seniority) {
         return Advertisements.of(
-                SELF.name(), 7, generation, SELF.nodeIp(), 5114, SELF.subnets(), seniority, SELF.version());
+                SELF.name(),
+                7,
+                generation,
+                SELF.nodeIp(),
+                5114,
+                SELF.subnets(),
+                seniority,
+                SELF.run().version());
     }
 
     private void receive(Advertisement member) {
@@ -70,17 +77,15 @@ class LocalClaimTest {
         Grants ours = Grants.of("ours");
         Advertisement self = new Advertisement(
                 SELF.name(),
-                SELF.boot(),
-                1,
-                SELF.nodeIp(),
-                5114,
-                SELF.subnets(),
-                0,
-                "test",
-                ours.token("a 172.16.165.33 10.42.1.0/24"),
-                false,
-                Reservations.NONE,
-                Set.of());
+                new Run(SELF.boot(), 1, 5114, "test", Optional.empty()),
+                new Claim(
+                        SELF.nodeIp(),
+                        SELF.subnets(),
+                        0,
+                        ours.token("a 172.16.165.33 10.42.1.0/24"),
+                        false,
+                        Reservations.NONE),
+                new Capabilities(Set.of(), Attachment.NONE));
         DrivenAgent agent = new DrivenAgent(0, false, self, Optional.of(ours.authority()));
         Advertisement senior = Claims.one("x 172.16.165.9 10.42.9.0/24 @" + ClaimPolicy.MAX_COUNT);
         agent.events.gossip(new MembershipSnapshot(

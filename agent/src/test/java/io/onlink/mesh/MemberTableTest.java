@@ -53,7 +53,14 @@ class MemberTableTest {
 
     private static Advertisement run(Advertisement of, long boot, long generation, String nodeIp) {
         return Advertisements.of(
-                of.name(), boot, generation, Ipv4.parse(nodeIp), 5114, of.subnets(), of.seniority(), of.version());
+                of.name(),
+                boot,
+                generation,
+                Ipv4.parse(nodeIp),
+                5114,
+                of.subnets(),
+                of.seniority(),
+                of.run().version());
     }
 
     @Test

@@ -167,19 +167,17 @@ class OwnershipTest {
         Advertisement claim = Claims.one(line);
         return new Advertisement(
                 claim.name(),
-                claim.boot(),
-                claim.generation(),
-                claim.nodeIp(),
-                5114,
-                claim.subnets(),
-                claim.seniority(),
-                "test",
-                grant.isEmpty()
-                        ? io.onlink.mesh.grant.GrantToken.NONE
-                        : Grants.of("ours").token(grant),
-                false,
-                Reservations.NONE,
-                Set.of());
+                new Run(claim.boot(), claim.generation(), 5114, "test", Optional.empty()),
+                new Claim(
+                        claim.nodeIp(),
+                        claim.subnets(),
+                        claim.seniority(),
+                        grant.isEmpty()
+                                ? io.onlink.mesh.grant.GrantToken.NONE
+                                : Grants.of("ours").token(grant),
+                        false,
+                        Reservations.NONE),
+                new Capabilities(Set.of(), Attachment.NONE));
     }
 
     @Test
@@ -196,17 +194,9 @@ class OwnershipTest {
                 stolen,
                 new Advertisement(
                         clone.name(),
-                        99,
-                        99,
-                        clone.nodeIp(),
-                        5114,
-                        clone.subnets(),
-                        1,
-                        "test",
-                        clone.grant(),
-                        false,
-                        Reservations.NONE,
-                        Set.of())));
+                        new Run(99, 99, 5114, "test", Optional.empty()),
+                        new Claim(clone.nodeIp(), clone.subnets(), 1, clone.grant(), false, Reservations.NONE),
+                        new Capabilities(Set.of(), Attachment.NONE))));
         Ownership decided = Ownership.of(signed, claims, Set.of());
         assertThat(decided.owners().values())
                 .extracting(p -> p.name() + " via " + p.nodeIp() + " " + p.subnets())

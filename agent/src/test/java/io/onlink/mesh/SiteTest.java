@@ -62,17 +62,9 @@ class SiteTest {
                 new Grant("b", Stream.of(addresses.split(" ")).map(Ipv4::parse).toList(), B.subnets());
         Advertisement claim = new Advertisement(
                         B.name(),
-                        1,
-                        1,
-                        B.nodeIp(),
-                        5114,
-                        B.subnets(),
-                        1,
-                        "",
-                        Grants.of("ours").token(grant),
-                        true,
-                        Reservations.NONE,
-                        Set.of())
+                        new Run(1, 1, 5114, "", Optional.empty()),
+                        new Claim(B.nodeIp(), B.subnets(), 1, Grants.of("ours").token(grant), true, Reservations.NONE),
+                        new Capabilities(Set.of(), Attachment.NONE))
                 .attached(B.attachment());
         ClaimPolicy rules = ClaimPolicies.of(
                 List.of(Prefix.parse("10.42.0.0/16")),

@@ -20,10 +20,13 @@ import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Attachment;
+import io.onlink.mesh.Capabilities;
+import io.onlink.mesh.Claim;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Reservations;
+import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.probe.Packet;
@@ -76,19 +79,20 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
         run = RunKeys.of(NodeKeyPair.generate(new SplittableRandom(number)), mesh.random);
         self = new Advertisement(
                 new NodeName(String.format(Locale.ROOT, "worker-%05d", number)),
-                run.boot(),
-                1,
-                nodeIp,
-                PORT,
-                List.of(new Prefix(new Ipv4(SUBNETS + (number << 8)), 24)),
-                number + 1L,
-                "0.3.0",
-                GrantToken.NONE,
-                true,
-                Reservations.NONE,
-                features,
-                new Attachment(List.of(), 1480, 5115),
-                Optional.of(new Identity(run.node().key(), 0, Ipv4.ANY)));
+                new Run(
+                        run.boot(),
+                        1,
+                        PORT,
+                        "0.3.0",
+                        Optional.of(new Identity(run.node().key(), 0, Ipv4.ANY))),
+                new Claim(
+                        nodeIp,
+                        List.of(new Prefix(new Ipv4(SUBNETS + (number << 8)), 24)),
+                        number + 1L,
+                        GrantToken.NONE,
+                        true,
+                        Reservations.NONE),
+                new Capabilities(features, new Attachment(List.of(), 1480, 5115)));
         contact = new Contact(nodeIp, PORT, self.boot());
         EspSettings settings = new EspSettings(nodeIp, true, features, TEST_PORT, List.of(), List.of());
         keys = features.contains(Feature.ENCRYPT) ? new EspReconciler(settings, esp.kernel, this, mesh.random) : null;
