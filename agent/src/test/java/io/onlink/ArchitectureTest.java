@@ -64,6 +64,7 @@ class ArchitectureTest {
             "status",
             "mesh",
             "crypto",
+            "message",
             "config",
             "http",
             "thread",
@@ -152,7 +153,7 @@ class ArchitectureTest {
 
     /** These packages read no files, open no sockets and start no threads. */
     @ParameterizedTest
-    @ValueSource(strings = {"inet", "status", "mesh", "mesh.grant", "route", "guard", "gossip.swim"})
+    @ValueSource(strings = {"inet", "status", "mesh", "mesh.grant", "route", "guard", "gossip.swim", "message"})
     void pureCodeDoesNoInputOrOutput(String name) {
         classes()
                 .that()
@@ -172,6 +173,7 @@ class ArchitectureTest {
                         "io.onlink.route",
                         "io.onlink.status",
                         "io.onlink.guard",
+                        "io.onlink.message",
                         "io.onlink.gossip.swim")
                 .check(MAIN);
     }

@@ -3,9 +3,11 @@ package io.onlink.fallback;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
+import io.onlink.message.Retry;
 import io.onlink.route.Fallback;
 import io.onlink.route.Fallback.Need;
 import io.onlink.route.UdpEndpoint;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -19,11 +21,7 @@ final class Pairing {
     /** How long a need outlasts its reason, and a pairing its needs. A path has no result just after it has changed its carrier. */
     static final long LINGER = TimeUnit.SECONDS.toNanos(8);
 
-    /** Short enough for gossip to take a detour, see {@code gossip.Detours}. */
-    private static final long RETRY = TimeUnit.MILLISECONDS.toNanos(450);
-
-    private static final long SLOW_RETRY = TimeUnit.SECONDS.toNanos(5);
-    private static final int FAST_RETRIES = 20;
+    private static final Retry RETRY = new Retry(Duration.ofMillis(450), 20, Duration.ofSeconds(5));
 
     final RelaySearch search = new RelaySearch();
 
@@ -117,7 +115,7 @@ final class Pairing {
             return Optional.empty();
         }
         owesReply = false;
-        retryAt = now + (retries++ < FAST_RETRIES ? RETRY : SLOW_RETRY);
+        retryAt = now + RETRY.nanosAfter(retries++);
         return Optional.of(new Message.Tell(sequence, theirSequence, !acknowledged, ours));
     }
 

@@ -4,12 +4,14 @@ import io.onlink.inet.Family;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
+import io.onlink.message.Retry;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerEntry;
 import io.onlink.route.PeerIndex;
 import io.onlink.route.Trial;
 import io.onlink.route.UdpEndpoint;
 import io.onlink.route.carrier.Relayed;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,9 +30,7 @@ import java.util.random.RandomGenerator;
  */
 final class RelaySearch {
     private static final int ASKED_AT_ONCE = 3;
-    private static final long ROUND = TimeUnit.MILLISECONDS.toNanos(900);
-    private static final long SLOW_ROUND = TimeUnit.SECONDS.toNanos(5);
-    private static final int FAST_ROUNDS = 15;
+    private static final Retry RETRY = new Retry(Duration.ofMillis(900), 15, Duration.ofSeconds(5));
 
     /** How long a new relay has for its first trial: WireGuard repeats a lost handshake after 5 s. */
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(9);
@@ -110,7 +110,7 @@ final class RelaySearch {
                             new Failure(1, now),
                             (before, next) -> new Failure(Math.min(MAX_FAILURES, before.count + 1), now)));
         }
-        long pause = !searching ? Relay.LEASE / 3 : rounds < FAST_ROUNDS ? ROUND : SLOW_ROUND;
+        long pause = searching ? RETRY.nanosAfter(rounds) : Relay.LEASE / 3;
         if (now - askedAt.orElse(now - pause) < pause) {
             return List.of();
         }

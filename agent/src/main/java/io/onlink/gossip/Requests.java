@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.onlink.crypto.TokenBucket;
+import io.onlink.message.Round;
 import io.onlink.proto.v1.Reply;
 import io.onlink.proto.v1.Request;
 import io.onlink.status.Report;
@@ -11,13 +12,10 @@ import io.onlink.thread.InputFaults;
 import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,19 +48,16 @@ public final class Requests implements AutoCloseable {
 
     private static final int MAX_FIELDS = 16;
     private static final int MAX_ASKERS = 64;
-    private static final Duration REPEAT = Duration.ofMillis(600);
 
     /** 7,500 requests a second: the replies must fit into the socket's buffer. */
-    private static final Duration TICK = Duration.ofMillis(20);
-
-    private static final int PER_TICK = 150;
+    private static final Round.Pace PACE = new Round.Pace(150, Duration.ofMillis(600), 4);
 
     private final Sender sender;
     private final Function<Question, byte[]> pages;
     private final Worker worker = new Worker("onlink-requests");
     private final Worker renderer = new Worker("onlink-replies");
     private final Semaphore waiting = new Semaphore(BURST);
-    private final Map<Long, Round> rounds = new ConcurrentHashMap<>();
+    private final Map<Long, Call> calls = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
 
     /** These three belong to the thread of gossip. */
@@ -134,13 +129,13 @@ public final class Requests implements AutoCloseable {
      * @return the answers by boot id, when all have come or after {@link #PATIENCE}; empty if too many calls are under way
      */
     public synchronized Optional<CompletionStage<Map<Long, Answer>>> ask(Collection<Long> boots, Question question) {
-        if (rounds.size() >= MAX_ROUNDS) {
+        if (calls.size() >= MAX_ROUNDS) {
             return Optional.empty();
         }
-        Round round = new Round(lastId.incrementAndGet(), boots, question);
-        rounds.put(round.id, round);
-        worker.execute(round::step);
-        return Optional.of(round.result);
+        Call call = new Call(lastId.incrementAndGet(), boots, question);
+        calls.put(call.id, call);
+        worker.execute(call::step);
+        return Optional.of(call.result);
     }
 
     /** Returns false if the message is malformed. */
@@ -215,8 +210,8 @@ public final class Requests implements AutoCloseable {
         } catch (IOException e) {
             return false;
         }
-        Round round = rounds.get(reply.getId());
-        return round == null || round.take(boot, reply);
+        Call call = calls.get(reply.getId());
+        return call == null || call.take(boot, reply);
     }
 
     @Override
@@ -226,35 +221,29 @@ public final class Requests implements AutoCloseable {
     }
 
     /** One call of {@link #ask}. */
-    private final class Round {
+    private final class Call {
         final long id;
         final CompletableFuture<Map<Long, Answer>> result = new CompletableFuture<>();
 
         private final long start = System.nanoTime();
-        private final byte[] request;
+
         private final int maxBytes;
         private final Map<Long, Answer> answered = new ConcurrentHashMap<>();
-        /** Those that have not answered, or were busy. */
-        private final Set<Long> open = ConcurrentHashMap.newKeySet();
-        /** When each is asked next, the earliest first. */
-        private final Queue<Due> due = new ArrayDeque<>();
+        private final Round<Long> round;
 
         /** Of the answers so far. Belongs to the thread of gossip. */
         private int bytes;
 
-        private record Due(long boot, long at) {}
-
-        Round(long id, Collection<Long> boots, Question question) {
+        Call(long id, Collection<Long> boots, Question question) {
             this.id = id;
-            this.request = Request.newBuilder()
+            byte[] request = Request.newBuilder()
                     .setId(id)
                     .setPage(question.page.code)
                     .setMaxPaths(question.maxPaths)
                     .build()
                     .toByteArray();
             this.maxBytes = question.page == Page.REPORT ? ReportCodec.maxBytes(question.maxPaths) : MAX_BYTES;
-            open.addAll(boots);
-            boots.forEach(boot -> due.add(new Due(boot, start)));
+            this.round = new Round<>(boots, PACE, (boot, attempt) -> sender.send(boot, FrameType.REQUEST, request));
         }
 
         boolean take(long boot, Reply reply) {
@@ -265,7 +254,7 @@ public final class Requests implements AutoCloseable {
                     .filter(known -> known.code == reply.getOutcome())
                     .findFirst()
                     .orElse(Outcome.UNKNOWN);
-            if (open.contains(boot)) {
+            if (round.awaits(boot)) {
                 ByteString body = outcome == Outcome.OK ? reply.getBody() : ByteString.EMPTY;
                 boolean fits = bytes + body.size() <= MAX_ROUND_BYTES;
                 bytes += fits ? body.size() : 0;
@@ -273,7 +262,7 @@ public final class Requests implements AutoCloseable {
                         boot,
                         fits ? new Answer(outcome, body.toByteArray()) : new Answer(Outcome.TOO_LARGE, new byte[0]));
                 if (outcome != Outcome.BUSY) {
-                    open.remove(boot);
+                    round.answered(boot);
                 }
             }
             return true;
@@ -281,21 +270,12 @@ public final class Requests implements AutoCloseable {
 
         void step() {
             long now = System.nanoTime();
-            if (open.isEmpty() || now - start >= PATIENCE.toNanos()) {
-                rounds.remove(id);
+            if (now - start < PATIENCE.toNanos() && round.tick(now)) {
+                worker.after(Round.TICK, this::step);
+            } else {
+                calls.remove(id);
                 result.complete(Map.copyOf(answered));
-                return;
             }
-            int sent = 0;
-            while (sent < PER_TICK && !due.isEmpty() && now - due.element().at >= 0) {
-                long boot = due.remove().boot;
-                if (open.contains(boot)) {
-                    sender.send(boot, FrameType.REQUEST, request);
-                    due.add(new Due(boot, now + REPEAT.toNanos()));
-                    sent++;
-                }
-            }
-            worker.after(TICK, this::step);
         }
     }
 }

@@ -1,14 +1,13 @@
 package io.onlink.ipsec;
 
+import io.onlink.message.Retry;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The messages between this agent and one run of a peer: keeps the peer's newest, repeats ours until acknowledged. */
 final class KeyChannel {
-    private static final long RETRY = TimeUnit.SECONDS.toNanos(1);
-    private static final long SLOW_RETRY = TimeUnit.SECONDS.toNanos(10);
-    private static final int FAST_RETRIES = 15;
+    private static final Retry RETRY = new Retry(Duration.ofSeconds(1), 15, Duration.ofSeconds(10));
 
     /** The peer's boot id. */
     final long boot;
@@ -77,7 +76,7 @@ final class KeyChannel {
             answeredPolls++;
         }
         if (changed || retry) {
-            retryAt = timers.after(retries++ < FAST_RETRIES ? RETRY : SLOW_RETRY);
+            retryAt = timers.after(RETRY.nanosAfter(retries++));
         } else if (!owesReply) {
             return Optional.empty();
         }

@@ -5,20 +5,20 @@ import io.onlink.crypto.KeyBox;
 import io.onlink.gossip.FrameType;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.key.Purpose;
+import io.onlink.message.Round;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
 import io.onlink.status.Problem;
 import io.onlink.status.Report;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,8 +29,6 @@ public final class Orders {
     private static final Duration REPEAT = Duration.ofMillis(500);
 
     /** 2,500 orders a second: the receipts have to be verified as fast. */
-    private static final Duration TICK = Duration.ofMillis(20);
-
     private static final int PER_TICK = 50;
 
     private final Self self;
@@ -38,7 +36,7 @@ public final class Orders {
     private final Recipient own;
     private final Link link;
     private final RandomGenerator random;
-    private final List<Round> rounds = new ArrayList<>();
+    private final List<Delivery> deliveries = new ArrayList<>();
 
     /** Outside of tests, the generator must be a secure one. */
     public Orders(Self self, Hosts hosts, Recipient own, Link link, RandomGenerator random) {
@@ -65,17 +63,17 @@ public final class Orders {
             Function<Host, Signed> order,
             Duration patience,
             Consumer<Map<NodeName, Receipt>> done) {
-        Round round = new Round(order, patience, done);
-        rounds.add(round);
+        Delivery delivery = new Delivery(to, order, patience, done);
+        deliveries.add(delivery);
         if (to.contains(self.host())) {
-            own.handle(round.start(self.host()).order.toByteArray()).ifPresent(this::receive);
+            own.handle(delivery.letterTo(self.host()).order.toByteArray()).ifPresent(this::receive);
+            Receipt receipt = delivery.receipts.get(self.name());
+            if (receipt == null || !receipt.getRefusal().isEmpty()) {
+                delivery.finish();
+                return;
+            }
         }
-        if (round.receipts.values().stream()
-                        .allMatch(receipt -> receipt.getRefusal().isEmpty())
-                && round.open.isEmpty()) {
-            to.stream().filter(host -> !host.equals(self.host())).forEach(round.unsent::add);
-        }
-        round.tick();
+        delivery.tick();
     }
 
     /** Takes a frame with a receipt. It counts only with the signature of the key that the host had when the round began. */
@@ -83,69 +81,69 @@ public final class Orders {
         Signed signed = Wire.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
         Receipt receipt =
                 Wire.parse(Receipt.parser(), signed.getBody().toByteArray()).orElse(Receipt.getDefaultInstance());
-        for (Round round : rounds) {
-            Letter letter = Wire.name(receipt.getSender()).map(round.open::get).orElse(null);
-            if (letter != null
-                    && letter.hash.equals(receipt.getOrder())
-                    && Wire.isFrom(letter.to, signed, Purpose.RECEIPT)) {
-                round.open.remove(letter.to.name());
-                round.take(letter.to.name(), receipt);
-            }
+        for (Delivery delivery : deliveries) {
+            Wire.name(receipt.getSender())
+                    .flatMap(delivery::awaitedFrom)
+                    .filter(letter ->
+                            letter.hash.equals(receipt.getOrder()) && Wire.isFrom(letter.to, signed, Purpose.RECEIPT))
+                    .ifPresent(letter -> delivery.take(letter.to, receipt));
         }
     }
 
-    private static final class Letter {
-        final Host to;
-        /** Its body can be long, and is shared. */
-        final Signed order;
+    /** The order for one host. Its receipt must repeat the hash. The body of the order can be long, so letters share it. */
+    private record Letter(Host to, Signed order, ByteString hash) {}
 
-        final ByteString hash;
-        long dueAt;
-        int sent;
+    /** One call of {@link #send}. */
+    private final class Delivery {
+        /** The letters that have no receipt yet. */
+        private final Map<NodeName, Letter> open = new HashMap<>();
 
-        Letter(Host to, Signed order, long dueAt) {
-            this.to = to;
-            this.order = order;
-            this.hash = Wire.hash(order.toByteArray());
-            this.dueAt = dueAt;
-        }
-    }
-
-    private final class Round {
-        final Queue<Host> unsent = new ArrayDeque<>();
-
-        /** The earliest first. */
-        final Queue<Letter> queue = new ArrayDeque<>();
-
-        final Map<NodeName, Letter> open = new HashMap<>();
         final Map<NodeName, Receipt> receipts = new HashMap<>();
 
         /** Thousands of hosts may send the same long list. */
         private final Set<NodeName> others = new HashSet<>();
 
         private final Function<Host, Signed> order;
-        private final long attempts;
+        private final Round<Host> round;
         private final Consumer<Map<NodeName, Receipt>> done;
 
-        Round(Function<Host, Signed> order, Duration patience, Consumer<Map<NodeName, Receipt>> done) {
+        Delivery(
+                Collection<Host> to,
+                Function<Host, Signed> order,
+                Duration patience,
+                Consumer<Map<NodeName, Receipt>> done) {
             this.order = order;
-            this.attempts = patience.dividedBy(REPEAT);
             this.done = done;
+            List<Host> peers =
+                    to.stream().filter(host -> !host.equals(self.host())).toList();
+            this.round = new Round<>(
+                    peers,
+                    new Round.Pace(PER_TICK, REPEAT, patience.dividedBy(REPEAT)),
+                    (host, attempt) -> transmit(host));
         }
 
-        Letter start(Host host) {
-            Letter letter = new Letter(host, order.apply(host), link.now());
-            open.put(host.name(), letter);
-            return letter;
+        /** Signs the order when the host's turn has come, so that a large mesh does not block the thread. */
+        Letter letterTo(Host host) {
+            return open.computeIfAbsent(host.name(), name -> {
+                Signed signed = order.apply(host);
+                return new Letter(host, signed, Wire.hash(signed.toByteArray()));
+            });
         }
 
-        /** Keeps a short copy. Of its {@code others}, that has those that no earlier one had. */
-        void take(NodeName sender, Receipt receipt) {
+        Optional<Letter> awaitedFrom(NodeName name) {
+            return Optional.ofNullable(open.get(name))
+                    .filter(letter -> letter.to.equals(self.host()) || round.awaits(letter.to));
+        }
+
+        /** Keeps a short copy of the receipt. The copy lists only those other hosts that no earlier receipt has listed. */
+        void take(Host sender, Receipt receipt) {
+            open.remove(sender.name());
+            round.answered(sender);
             List<NodeName> news = Wire.names(receipt.getOthers()).stream()
                     .filter(name -> others.size() < 2 * Hosts.MAX_HOSTS && others.add(name))
                     .toList();
             receipts.put(
-                    sender,
+                    sender.name(),
                     Receipt.newBuilder()
                             .setRefusal(Problem.printable(Report.clipped(receipt.getRefusal(), Report.MAX_TEXT)))
                             .setSuperseded(receipt.getSuperseded())
@@ -161,43 +159,26 @@ public final class Orders {
         }
 
         void tick() {
-            for (int sent = 0; sent < PER_TICK && (isDue() || !unsent.isEmpty()); ) {
-                if (!isDue()) {
-                    transmit(start(unsent.remove()));
-                    sent++;
-                    continue;
-                }
-                Letter letter = queue.remove();
-                if (letter.sent >= attempts) {
-                    open.remove(letter.to.name());
-                } else if (open.containsKey(letter.to.name())) {
-                    transmit(letter);
-                    sent++;
-                }
-            }
-            if (unsent.isEmpty() && (open.isEmpty() || queue.isEmpty())) {
-                rounds.remove(this);
-                done.accept(receipts);
+            if (round.tick(link.now())) {
+                link.after(Round.TICK, this::tick);
             } else {
-                link.after(TICK, this::tick);
+                finish();
             }
         }
 
-        private boolean isDue() {
-            return !queue.isEmpty() && link.now() - queue.element().dueAt >= 0;
+        void finish() {
+            deliveries.remove(this);
+            done.accept(receipts);
         }
 
-        /** The host's agent may have restarted. */
-        private void transmit(Letter letter) {
-            long boot = hosts.find(letter.to.name())
-                    .filter(host -> host.node().key().equals(letter.to.node().key()))
+        /** Looks up the boot id for each attempt, because the host's agent may have restarted. */
+        private void transmit(Host to) {
+            long boot = hosts.find(to.name())
+                    .filter(host -> host.node().key().equals(to.node().key()))
                     .map(Host::boot)
                     .filter(run -> run != 0)
-                    .orElse(letter.to.boot());
-            link.send(boot, FrameType.ORDER, letter.order.toByteArray());
-            letter.sent++;
-            letter.dueAt = link.now() + REPEAT.toNanos();
-            queue.add(letter);
+                    .orElse(to.boot());
+            link.send(boot, FrameType.ORDER, letterTo(to).order.toByteArray());
         }
     }
 }
