@@ -5,6 +5,7 @@ import io.onlink.config.Suggestions;
 import io.onlink.control.Survey.Host;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.gossip.ReportCodec;
 import io.onlink.gossip.Requests;
 import io.onlink.gossip.Requests.Answer;
@@ -121,8 +122,12 @@ public final class MeshApi implements Subsystem {
     }
 
     @Override
-    public void start(GossipSockets sockets, Membership membership) {
-        requests.listen(sockets);
+    public void start(Messenger messenger, Membership membership) {
+        requests.listen(messenger);
+    }
+
+    @Override
+    public void useSockets(GossipSockets sockets, Membership membership) {
         otherKeys = () -> sockets.counters().unknownKeys().keySet();
     }
 

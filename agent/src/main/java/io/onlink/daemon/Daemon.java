@@ -18,6 +18,7 @@ import io.onlink.gossip.GossipDriver;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.MembershipException;
+import io.onlink.gossip.Messenger;
 import io.onlink.host.HostsFile;
 import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.http.Response;
@@ -415,8 +416,10 @@ public final class Daemon implements ControlApi.Agent {
             driver.awaitDiscovery();
         }
         driver.start();
+        Messenger messenger = new Messenger(sockets, driver);
         for (Subsystem subsystem : subsystems.all()) {
-            subsystem.start(sockets, driver);
+            subsystem.useSockets(sockets, driver);
+            subsystem.start(messenger, driver);
         }
     }
 

@@ -8,6 +8,7 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.mesh.key.WireGuardKey;
 import io.onlink.mesh.key.WireGuardKeyPair;
+import io.onlink.message.Attempt;
 import io.onlink.route.Device;
 import io.onlink.route.Dump;
 import io.onlink.route.Fallback;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -79,10 +79,14 @@ public final class Fallbacks {
     /**
      * The rest of the agent.
      *
-     * @param send sends a message to a run of a peer; it can be lost
      * @param passSoon asks for a pass, because {@link #with} has changed
      */
-    public record Surroundings(PathFacts facts, BiConsumer<Advertisement, byte[]> send, Runnable passSoon) {}
+    public record Surroundings(PathFacts facts, Sender sender, Runnable passSoon) {}
+
+    /** Sends a message to a run of a peer. The message can be lost. */
+    public interface Sender {
+        void send(Advertisement to, byte[] message, Attempt attempt);
+    }
 
     private record Pass(PeerIndex peers, Dump dump, Set<Prefix> missing) {}
 
@@ -159,7 +163,8 @@ public final class Fallbacks {
         pairing.offer(
                 new Offer(need, first, wireGuard.key(), self.address, pairing.search.relay()), () -> ++numbers, now);
         if (peer.agent().isPresent() && sent < MAX_MESSAGES) {
-            pairing.due(now).ifPresent(message -> send(peer, message));
+            Attempt attempt = pairing.attempt(now);
+            pairing.due(now).ifPresent(message -> send(peer, message, attempt));
         }
         if (pairing.isOver(now) && !peer.hasWireGuardWay()) {
             pairings.remove(peer.name());
@@ -194,14 +199,14 @@ public final class Fallbacks {
                     Optional.ofNullable(installed.get(peer.peer().subnets().get(0)));
             pairing.search
                     .due(peer, endpoint, peers, outside.facts, random, now)
-                    .forEach(one -> send(one, new Message.Request(own, other)));
+                    .forEach(one -> send(one, new Message.Request(own, other), pairing.search.attempt(one.name())));
         }
     }
 
-    private void send(PeerEntry to, Message message) {
+    private void send(PeerEntry to, Message message, Attempt attempt) {
         to.agent().ifPresent(run -> {
             sent++;
-            outside.send.accept(run, MessageCodec.encode(message, self.keys, self.boot, run.boot()));
+            outside.sender.send(run, MessageCodec.encode(message, self.keys, self.boot, run.boot()), attempt);
         });
     }
 
@@ -242,7 +247,8 @@ public final class Fallbacks {
         }
         boolean reachable = from.direct(outside.facts) != Trial.FAILS && other.direct(outside.facts) != Trial.FAILS;
         relay.grant(request.sender(), request.peer(), reachable, now)
-                .ifPresent(port -> send(from, new Message.Answer(request.peer(), new UdpEndpoint(own, port))));
+                .ifPresent(port ->
+                        send(from, new Message.Answer(request.peer(), new UdpEndpoint(own, port)), Attempt.REPLY));
     }
 
     private boolean owns(PeerEntry peer, Ipv4 address) {

@@ -3,6 +3,7 @@ package io.onlink.fallback;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
+import io.onlink.message.Attempt;
 import io.onlink.message.Retry;
 import io.onlink.route.Fallback;
 import io.onlink.route.Fallback.Need;
@@ -106,6 +107,14 @@ final class Pairing {
             owesReply |= tell.wantsReply();
             activeAt = now;
         }
+    }
+
+    /** Why the message of the next {@link #due} is sent. */
+    Attempt attempt(long now) {
+        if (acknowledged) {
+            return Attempt.REPLY;
+        }
+        return retries > 0 && now - retryAt >= 0 ? Attempt.REPEAT : Attempt.FIRST;
     }
 
     /** The message to send now. */

@@ -4,6 +4,7 @@ import io.onlink.inet.Family;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
+import io.onlink.message.Attempt;
 import io.onlink.message.Retry;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerEntry;
@@ -130,6 +131,11 @@ final class RelaySearch {
             ask.addAll(next(all, random));
         }
         return ask;
+    }
+
+    /** Whether a peer that {@link #due} has returned is asked again. The renewal of a working relay is no repeat. */
+    Attempt attempt(NodeName peer) {
+        return searching && rounds > 1 && asked.getOrDefault(peer, 0) > 1 ? Attempt.REPEAT : Attempt.FIRST;
     }
 
     private static Optional<PeerEntry> node(Optional<UdpEndpoint> port, PeerIndex peers) {

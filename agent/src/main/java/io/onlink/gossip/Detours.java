@@ -2,6 +2,7 @@ package io.onlink.gossip;
 
 import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
+import io.onlink.message.Attempt;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -37,9 +38,6 @@ final class Detours {
     /** A question that comes this long after an unanswered one is a new one. */
     private static final long FORGOTTEN = TimeUnit.SECONDS.toNanos(12);
 
-    /** The same frame after a longer time is a renewal. */
-    private static final long RETRY_WITHIN = TimeUnit.SECONDS.toNanos(6);
-
     static final long LIFETIME = TimeUnit.SECONDS.toNanos(30);
 
     private static final int HEADER_BYTES = 16;
@@ -73,9 +71,6 @@ final class Detours {
     /** When the first question was sent since the member was last heard, by boot id. */
     private final Map<Long, Long> waitingSince = new LinkedHashMap<>();
 
-    /** When questions other than pings were last sent. */
-    private final Map<Question, Long> askedAt = new LinkedHashMap<>();
-
     /** The last helper that worked for each member. */
     private final Map<Long, Detour> known = new LinkedHashMap<>();
 
@@ -83,8 +78,6 @@ final class Detours {
     private @Nullable Detour latest;
 
     private record Detour(long member, long helper, long at) {}
-
-    private record Question(long member, int hash) {}
 
     /** What the driver knows. */
     interface Members {
@@ -119,24 +112,19 @@ final class Detours {
         }
     }
 
-    /**
-     * Sends copies of a frame that has gone directly, if that may not be enough.
-     *
-     * @param question whether the receiver answers it, and the sender repeats it until then
-     */
-    void sent(Contact to, FrameType type, Supplier<byte[]> payload, boolean question) {
+    /** Sends copies of a frame that has gone directly, if that may not be enough. */
+    void sent(Contact to, FrameType type, Supplier<byte[]> payload, Attempt attempt) {
         if (to.boot() == 0 || !PASSABLE.contains(type)) {
             return;
         }
         long now = clock.getAsLong();
+        boolean question = attempt != Attempt.REPLY;
         if (question && now - waitingSince.getOrDefault(to.boot(), now - FORGOTTEN) >= FORGOTTEN) {
             waitingSince.put(to.boot(), now);
             trim(waitingSince.keySet(), MAX_KNOWN);
         }
-        boolean retry = question
-                && type != FrameType.MEMBERSHIP
-                && isRetry(new Question(to.boot(), Arrays.hashCode(payload.get())), now);
-        boolean needed = retry || (question && isOverdue(to.boot()));
+        // Over a one-way path the member is heard all the time, so only a repeat shows that it gets no questions.
+        boolean needed = attempt == Attempt.REPEAT || (question && isOverdue(to.boot()));
         Set<Long> helpers = needed ? toTry(to.boot()) : inUse(to.boot());
         byte[] frame = null;
         for (long helper : helpers) {
@@ -146,17 +134,6 @@ final class Detours {
                 members.send(place, frame);
             }
         }
-    }
-
-    /** Over a one-way path, the member can be heard all the time, although it gets no question. */
-    private boolean isRetry(Question question, long now) {
-        long age = now - askedAt.getOrDefault(question, now - RETRY_WITHIN);
-        if (age >= PATIENCE) {
-            askedAt.remove(question);
-            askedAt.put(question, now);
-            trim(askedAt.keySet(), MAX_KNOWN);
-        }
-        return age >= PATIENCE && age < RETRY_WITHIN;
     }
 
     private boolean isOverdue(long boot) {

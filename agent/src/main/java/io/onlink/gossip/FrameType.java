@@ -8,7 +8,7 @@ public enum FrameType {
     MEMBERSHIP(6),
 
     /** Empty. Tells the receiver that its tunnel probes arrive here, although it does not get the replies. */
-    HEARD(7),
+    HEARD(7, 0),
 
     /** A message of the key exchange. Only for agents that advertise {@code KEY_EXCHANGE}. */
     KEYS(8),
@@ -27,14 +27,22 @@ public enum FrameType {
     /** A frame that another member passes on, see {@link Detours}. Only for agents that advertise {@code DETOURS}. */
     DETOUR(15),
     /** A message of the package {@code fallback}. Only for agents that advertise {@code WIREGUARD}, {@code RELAYED} or {@code RELAYS}. */
-    FALLBACK(16);
+    FALLBACK(16, 512);
 
     private static final FrameType[] ALL = values();
 
     final int code;
 
+    /** The {@link Messenger} counts a longer payload as malformed. */
+    final int maxBytes;
+
     FrameType(int code) {
+        this(code, FrameCodec.MAX_FRAME);
+    }
+
+    FrameType(int code, int maxBytes) {
         this.code = code;
+        this.maxBytes = maxBytes;
     }
 
     static @Nullable FrameType ofCode(int code) {

@@ -14,6 +14,7 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.MembershipSnapshot;
+import io.onlink.message.Attempt;
 import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -181,13 +182,11 @@ public final class GossipDriver implements Membership {
 
         @Override
         public @Nullable Contact helper(long boot) {
-            Member member = swim.member(boot);
-            return member != null
-                            && atomix.advertisement(boot)
-                                    .filter(run -> run.features().contains(Feature.DETOURS))
-                                    .isPresent()
-                    ? near.of(member.contact())
-                    : null;
+            return atomix.advertisement(boot)
+                    .filter(run -> run.features().contains(Feature.DETOURS))
+                    .flatMap(run -> addressOf(boot))
+                    .map(near::of)
+                    .orElse(null);
         }
 
         @Override
@@ -271,7 +270,7 @@ public final class GossipDriver implements Membership {
                                 send.to(),
                                 FrameType.MEMBERSHIP,
                                 () -> GossipCodec.encode(send.message()),
-                                send.message() instanceof Message.Ping);
+                                send.message() instanceof Message.Ping ? Attempt.FIRST : Attempt.REPLY);
                     }
                 }
             }
@@ -443,19 +442,22 @@ public final class GossipDriver implements Membership {
     @Override
     public void ping(Advertisement peer) {
         unansweredPings.merge(peer.boot(), 1, Integer::sum);
-        io.execute(() ->
-                io.send(new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot()), new Message.Ping(0, List.of())));
+        io.execute(() -> addressOf(peer.boot()).ifPresent(to -> io.send(near.of(to), new Message.Ping(0, List.of()))));
     }
 
-    @Override
-    public void send(long boot, FrameType type, byte[] payload) {
-        io.execute(() -> Optional.ofNullable(swim.member(boot)).ifPresent(member -> {
-            io.send(near.of(member.contact()), type, payload);
+    /** See {@link Messenger#send}. */
+    public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
+        io.execute(() -> addressOf(boot).ifPresent(to -> {
+            io.send(near.of(to), type, payload);
             if (detours != null) {
-                detours.sent(
-                        member.contact(), type, () -> payload, type != FrameType.REPLY && type != FrameType.RECEIPT);
+                detours.sent(to, type, () -> payload, attempt);
             }
         }));
+    }
+
+    /** Where a member says that its gossip listens. That differs from its node IP if it has the setting {@code bind}. */
+    private Optional<Contact> addressOf(long boot) {
+        return Optional.ofNullable(swim.member(boot)).map(Member::contact);
     }
 
     @Override

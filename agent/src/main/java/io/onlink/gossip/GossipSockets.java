@@ -38,7 +38,7 @@ public final class GossipSockets implements GossipIo {
     private final GossipSettings settings;
     private volatile Function<Advertisement, CompletableFuture<Boolean>> tunnel = peer -> new CompletableFuture<>();
     private volatile Predicate<Advertisement> relayed = peer -> false;
-    private final Map<FrameType, Handler> handlers = new ConcurrentHashMap<>();
+    private final Map<FrameType, Messenger.Receiver> handlers = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
     private @Nullable AddressCheck addressCheck;
 
@@ -106,25 +106,14 @@ public final class GossipSockets implements GossipIo {
         });
     }
 
-    /** Receives the messages of one type, on the event loop. */
-    public interface Handler {
-        /**
-         * Takes a message from the run with this boot id.
-         *
-         * @return false if it is malformed
-         */
-        boolean receive(Ipv4 from, long boot, byte[] payload);
-    }
-
     /** Sets the receiver of a type other than {@link FrameType#MEMBERSHIP}. Without one, such messages are ignored. */
-    public void handle(FrameType type, Handler handler) {
+    void handle(FrameType type, Messenger.Receiver handler) {
         handlers.put(type, handler);
     }
 
-    /** Sends a message to this run of a peer, in their sealed session. It can be lost. Any thread. */
-    public void send(Advertisement peer, FrameType type, byte[] payload) {
-        Contact to = new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot());
-        execute(() -> send(to, type, payload));
+    /** Any thread. */
+    void countMalformed() {
+        stats.refused(RejectReason.CONTENT);
     }
 
     @Override
@@ -167,7 +156,7 @@ public final class GossipSockets implements GossipIo {
                 to.message(source, codec.decode(frame.payload()));
             } catch (MalformedGossipException e) {
                 LOG.debug("{}: {}", source, e.getMessage());
-                stats.refused(RejectReason.CONTENT);
+                countMalformed();
             }
         } else if (frame.type() == FrameType.WHERE) {
             NatProbe.answers(source, site).forEach(answer -> send(source, FrameType.SEEN, answer));
@@ -176,7 +165,7 @@ public final class GossipSockets implements GossipIo {
             if (!(frame.type() == FrameType.DETOUR
                     ? to.detour(source, frame.payload())
                     : deliver(source, frame.type(), frame.payload()))) {
-                stats.refused(RejectReason.CONTENT);
+                countMalformed();
             }
         }
     }

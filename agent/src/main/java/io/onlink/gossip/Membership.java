@@ -81,9 +81,6 @@ public interface Membership extends AutoCloseable {
         return 0;
     }
 
-    /** Sends a message to the gossip address of the run with this boot id, if that is a member. It can be lost. Any thread. */
-    default void send(long boot, FrameType type, byte[] payload) {}
-
     /** Announces to every member that this node leaves. Returns when that is sent, after 1 s at most. */
     void leave();
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.onlink.crypto.TokenBucket;
+import io.onlink.message.Attempt;
 import io.onlink.message.Round;
 import io.onlink.proto.v1.Reply;
 import io.onlink.proto.v1.Request;
@@ -106,9 +107,9 @@ public final class Requests implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // neither compared nor changed
     public record Answer(Outcome outcome, byte[] body) {}
 
-    /** {@link Membership#send}. */
+    /** {@link Messenger#send}. */
     public interface Sender {
-        void send(long boot, FrameType type, byte[] payload);
+        void send(long boot, FrameType type, byte[] payload, Attempt attempt);
     }
 
     /** {@code pages} renders the pages of this agent. */
@@ -117,10 +118,10 @@ public final class Requests implements AutoCloseable {
         this.pages = pages;
     }
 
-    /** From now on it gets the requests and replies that arrive at these sockets. */
-    public void listen(GossipSockets sockets) {
-        sockets.handle(FrameType.REQUEST, (from, boot, payload) -> request(boot, payload));
-        sockets.handle(FrameType.REPLY, (from, boot, payload) -> reply(boot, payload));
+    /** From now on it gets the requests and replies that arrive. */
+    public void listen(Messenger messenger) {
+        messenger.listen(FrameType.REQUEST, (from, boot, payload) -> request(boot, payload));
+        messenger.listen(FrameType.REPLY, (from, boot, payload) -> reply(boot, payload));
     }
 
     /**
@@ -199,7 +200,7 @@ public final class Requests implements AutoCloseable {
                 .setOutcome(outcome.code)
                 .setBody(body)
                 .build();
-        sender.send(boot, FrameType.REPLY, reply.toByteArray());
+        sender.send(boot, FrameType.REPLY, reply.toByteArray(), Attempt.REPLY);
     }
 
     /** Returns false if the message is malformed. A reply that comes too late is not. */
@@ -243,7 +244,8 @@ public final class Requests implements AutoCloseable {
                     .build()
                     .toByteArray();
             this.maxBytes = question.page == Page.REPORT ? ReportCodec.maxBytes(question.maxPaths) : MAX_BYTES;
-            this.round = new Round<>(boots, PACE, (boot, attempt) -> sender.send(boot, FrameType.REQUEST, request));
+            this.round =
+                    new Round<>(boots, PACE, (boot, attempt) -> sender.send(boot, FrameType.REQUEST, request, attempt));
         }
 
         boolean take(long boot, Reply reply) {

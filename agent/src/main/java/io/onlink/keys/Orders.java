@@ -5,6 +5,7 @@ import io.onlink.crypto.KeyBox;
 import io.onlink.gossip.FrameType;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.key.Purpose;
+import io.onlink.message.Attempt;
 import io.onlink.message.Round;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
@@ -116,10 +117,8 @@ public final class Orders {
             this.done = done;
             List<Host> peers =
                     to.stream().filter(host -> !host.equals(self.host())).toList();
-            this.round = new Round<>(
-                    peers,
-                    new Round.Pace(PER_TICK, REPEAT, patience.dividedBy(REPEAT)),
-                    (host, attempt) -> transmit(host));
+            this.round =
+                    new Round<>(peers, new Round.Pace(PER_TICK, REPEAT, patience.dividedBy(REPEAT)), this::transmit);
         }
 
         /** Signs the order when the host's turn has come, so that a large mesh does not block the thread. */
@@ -172,13 +171,13 @@ public final class Orders {
         }
 
         /** Looks up the boot id for each attempt, because the host's agent may have restarted. */
-        private void transmit(Host to) {
+        private void transmit(Host to, Attempt attempt) {
             long boot = hosts.find(to.name())
                     .filter(host -> host.node().key().equals(to.node().key()))
                     .map(Host::boot)
                     .filter(run -> run != 0)
                     .orElse(to.boot());
-            link.send(boot, FrameType.ORDER, letterTo(to).order.toByteArray());
+            link.send(boot, FrameType.ORDER, letterTo(to).order.toByteArray(), attempt);
         }
     }
 }

@@ -3,8 +3,8 @@ package io.onlink.kubernetes;
 import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
-import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.ProcFiles;
@@ -126,7 +126,7 @@ public final class Cluster implements Subsystem {
     }
 
     @Override
-    public void start(GossipSockets sockets, Membership membership) {
+    public void start(Messenger messenger, Membership membership) {
         use(membership);
         job.runWithin(Duration.ZERO);
     }

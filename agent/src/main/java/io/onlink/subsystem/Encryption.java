@@ -5,8 +5,8 @@ import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.EphemeralKey;
-import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.http.Response;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
@@ -218,9 +218,9 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     }
 
     @Override
-    public void start(GossipSockets sockets, Membership membership) {
+    public void start(Messenger messenger, Membership membership) {
         if (thread != null) {
-            thread.start(sockets);
+            thread.start(messenger);
         }
     }
 

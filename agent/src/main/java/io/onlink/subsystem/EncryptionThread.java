@@ -2,6 +2,7 @@ package io.onlink.subsystem;
 
 import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipSockets;
+import io.onlink.gossip.Messenger;
 import io.onlink.inet.Ipv4;
 import io.onlink.ipsec.EspProtection;
 import io.onlink.ipsec.EspReconciler;
@@ -11,6 +12,7 @@ import io.onlink.linux.xfrm.Segmentation;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.linux.xfrm.XfrmEvents;
 import io.onlink.mesh.Advertisement;
+import io.onlink.message.Attempt;
 import io.onlink.route.KernelException;
 import io.onlink.status.PairStatus;
 import io.onlink.thread.InputFaults;
@@ -57,7 +59,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     private final DatagramChannel testSocket;
     private final Thread thread = Worker.thread("onlink-encrypt", this::run);
 
-    private volatile @Nullable GossipSockets gossip;
+    private volatile @Nullable Messenger gossip;
     private volatile long ownBoot;
     private volatile boolean closed;
     private volatile long nextPass = System.nanoTime();
@@ -104,10 +106,10 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         }
     }
 
-    void start(GossipSockets sockets) {
-        ownBoot = sockets.keys().orElseThrow().boot();
-        gossip = sockets;
-        sockets.handle(
+    void start(Messenger messenger) {
+        ownBoot = messenger.keys().boot();
+        gossip = messenger;
+        messenger.listen(
                 FrameType.KEYS, (from, boot, payload) -> receive(protection, ownBoot, this::wake, from, boot, payload));
         thread.start();
     }
@@ -177,13 +179,14 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
 
     @Override
     public void send(Advertisement to, KeyMessage message) {
-        GossipSockets sockets = gossip;
-        if (sockets != null) {
+        Messenger messenger = gossip;
+        if (messenger != null) {
             // Always signed: a member could have shown this host the peer's claim without its key.
-            sockets.send(
-                    to,
+            messenger.send(
+                    to.boot(),
                     FrameType.KEYS,
-                    message.signed(sockets.keys().orElseThrow().node(), ownBoot, to.boot()));
+                    message.signed(messenger.keys().node(), ownBoot, to.boot()),
+                    message.wantsReply() ? Attempt.FIRST : Attempt.REPLY);
         }
     }
 

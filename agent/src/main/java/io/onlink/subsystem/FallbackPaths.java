@@ -6,8 +6,8 @@ import io.onlink.config.Config;
 import io.onlink.fallback.Fallbacks;
 import io.onlink.fallback.Relay;
 import io.onlink.gossip.FrameType;
-import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.gossip.RunKeys;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
@@ -34,7 +34,6 @@ import io.onlink.status.Problem;
 import io.onlink.thread.Job;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +41,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +49,6 @@ import org.slf4j.LoggerFactory;
 
 /** Connects {@link Fallbacks} and the {@link Relay} to the agent. Has a thread only while one of them has something to do. */
 public final class FallbackPaths implements Subsystem {
-    /** Most messages that wait for the thread. Their senders repeat the others. */
-    private static final int MAX_WAITING = 1000;
-
-    private static final int MAX_MESSAGE_BYTES = 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(FallbackPaths.class);
 
@@ -66,7 +59,6 @@ public final class FallbackPaths implements Subsystem {
     private final Relay relay;
     private final ProblemLog problems;
     private final Job job = new Job("onlink-fallback", this::run);
-    private final BlockingQueue<Received> inbox = new ArrayBlockingQueue<>(MAX_WAITING);
 
     private PathFacts facts = PathFacts.NONE;
 
@@ -77,9 +69,6 @@ public final class FallbackPaths implements Subsystem {
     private volatile Map<NodeName, Way> relayed = Map.of();
 
     private volatile boolean lacksModule;
-
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Received(long boot, byte[] payload) {}
 
     /** {@code passSoon} asks for a pass. */
     public FallbackPaths(Config config, TunnelSettings links, Carriers carriers, Runnable passSoon, History history) {
@@ -116,11 +105,11 @@ public final class FallbackPaths implements Subsystem {
     }
 
     @Override
-    public void start(GossipSockets sockets, Membership membership) {
+    public void start(Messenger messenger, Membership membership) {
         if (!config.carriers().usesWireGuard()) {
             return;
         }
-        RunKeys keys = sockets.keys().orElseThrow();
+        RunKeys keys = messenger.keys();
         fallbacks = new Fallbacks(
                 new Fallbacks.Self(
                         new NodeName(config.nodeName()),
@@ -131,13 +120,14 @@ public final class FallbackPaths implements Subsystem {
                         config.carriers().wireGuard() == CarrierSettings.WireGuard.ALWAYS),
                 relay,
                 new Fallbacks.Surroundings(
-                        facts, (to, message) -> membership.send(to.boot(), FrameType.FALLBACK, message), passSoon),
+                        facts,
+                        (to, message, attempt) -> messenger.send(to.boot(), FrameType.FALLBACK, message, attempt),
+                        passSoon),
                 new SecureRandom());
-        sockets.handle(FrameType.FALLBACK, (from, boot, payload) -> {
-            if (payload.length <= MAX_MESSAGE_BYTES && inbox.offer(new Received(boot, payload))) {
-                wake();
-            }
-            return payload.length <= MAX_MESSAGE_BYTES;
+        messenger.listen(FrameType.FALLBACK, job::execute, (from, boot, payload) -> {
+            Objects.requireNonNull(fallbacks).receive(boot, payload, System.nanoTime());
+            wake();
+            return true;
         });
     }
 
@@ -149,11 +139,7 @@ public final class FallbackPaths implements Subsystem {
     }
 
     private void run() {
-        Fallbacks running = Objects.requireNonNull(fallbacks);
-        List<Received> messages = new ArrayList<>();
-        inbox.drainTo(messages);
-        messages.forEach(message -> running.receive(message.boot, message.payload, System.nanoTime()));
-        if (running.tick(System.nanoTime())) {
+        if (Objects.requireNonNull(fallbacks).tick(System.nanoTime())) {
             job.runWithin(Fallbacks.TICK);
         }
     }

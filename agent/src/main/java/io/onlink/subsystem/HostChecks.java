@@ -1,8 +1,8 @@
 package io.onlink.subsystem;
 
 import io.onlink.agent.PassReport;
-import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.host.Forwarding;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
@@ -70,7 +70,7 @@ public final class HostChecks implements Subsystem {
     }
 
     @Override
-    public void start(GossipSockets sockets, Membership membership) {
+    public void start(Messenger messenger, Membership membership) {
         overloadDelay = membership::overloadDelay;
     }
 

@@ -142,7 +142,7 @@ public final class KeyReloader implements Subsystem, KeyStore {
     }
 
     @Override
-    public synchronized void start(GossipSockets gossip, Membership membership) {
+    public synchronized void useSockets(GossipSockets gossip, Membership membership) {
         if (sockets == null) {
             onHangup(() -> thread.execute(() -> read("SIGHUP")));
             thread.every(Duration.ofSeconds(CHECK_SECONDS), this::check);

@@ -2,8 +2,8 @@ package io.onlink.subsystem;
 
 import io.onlink.agent.PassReport;
 import io.onlink.gossip.FrameType;
-import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.keys.Coordinator;
 import io.onlink.keys.Forgettings;
 import io.onlink.keys.Hosts;
@@ -20,6 +20,7 @@ import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
 import io.onlink.mesh.key.NodeKey;
+import io.onlink.message.Attempt;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.state.ListFile;
@@ -36,17 +37,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the rotation of the mesh key and the removal of hosts to the agent. They have a thread of their own. */
 public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
-    /** Most bytes of frames that wait for the thread. A short frame counts as {@link #MIN_FRAME}. */
-    private static final int MAX_WAITING = 4 << 20;
-
-    private static final int MIN_FRAME = 1024;
 
     private static final Set<Departure.Cause> FOR_GOOD =
             EnumSet.of(Departure.Cause.LEFT, Departure.Cause.DELETED, Departure.Cause.REMOVED);
@@ -55,14 +51,14 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     private static final InstantSource CLOCK = InstantSource.system();
 
     private final Worker thread = new Worker("onlink-orders");
-    private final Semaphore waiting = new Semaphore(MAX_WAITING);
+
     private final Self self;
     private final KeyStore store;
     private final Exclusions exclusions;
     private final Path directory;
     private final Loop loop;
     private final History history;
-    private volatile @Nullable Membership gossip;
+    private volatile @Nullable Messenger gossip;
     private final List<ListFile<?>> files = new CopyOnWriteArrayList<>();
     private volatile List<NodeName> gone = List.of();
     private volatile boolean complete;
@@ -119,31 +115,18 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     }
 
     @Override
-    public void start(GossipSockets sockets, Membership membership) {
-        gossip = membership;
-        sockets.handle(
-                FrameType.ORDER,
-                (from, boot, frame) -> enqueue(
-                        frame,
-                        () -> parts().own()
-                                .handle(frame)
-                                .ifPresent(receipt -> send(boot, FrameType.RECEIPT, receipt))));
-        sockets.handle(
-                FrameType.RECEIPT,
-                (from, boot, frame) -> enqueue(frame, () -> parts().orders().receive(frame)));
-    }
-
-    /** The sender repeats what is dropped. */
-    private boolean enqueue(byte[] frame, Runnable task) {
-        int size = Math.max(MIN_FRAME, frame.length);
-        if (waiting.tryAcquire(size)) {
-            thread.execute(() -> {
-                waiting.release(size);
-                task.run();
-                wakeLoop();
-            });
-        }
-        return true;
+    public void start(Messenger messenger, Membership membership) {
+        gossip = messenger;
+        messenger.listen(FrameType.ORDER, thread::execute, (from, boot, frame) -> {
+            parts().own().handle(frame).ifPresent(receipt -> send(boot, FrameType.RECEIPT, receipt, Attempt.REPLY));
+            wakeLoop();
+            return true;
+        });
+        messenger.listen(FrameType.RECEIPT, thread::execute, (from, boot, frame) -> {
+            parts().orders().receive(frame);
+            wakeLoop();
+            return true;
+        });
     }
 
     @Override
@@ -258,10 +241,10 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     }
 
     @Override
-    public void send(long boot, FrameType type, byte[] payload) {
-        Membership membership = gossip;
-        if (membership != null) {
-            membership.send(boot, type, payload);
+    public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
+        Messenger messenger = gossip;
+        if (messenger != null) {
+            messenger.send(boot, type, payload, attempt);
         }
     }
 

@@ -4,8 +4,8 @@ import io.onlink.agent.PassReport;
 import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.config.StartupException;
-import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.guard.DroppedSource;
 import io.onlink.guard.Guard;
 import io.onlink.guard.GuardCounts;
@@ -135,7 +135,7 @@ public final class PacketGuard implements Subsystem {
     }
 
     @Override
-    public void start(GossipSockets sockets, Membership membership) throws KernelException {
+    public void start(Messenger messenger, Membership membership) throws KernelException {
         replaceOthers();
         if (guard != null) {
             watch = guard.watch(changed);

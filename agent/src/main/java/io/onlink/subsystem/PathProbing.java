@@ -6,6 +6,7 @@ import io.onlink.crypto.Keyring;
 import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.guard.DroppedSource;
 import io.onlink.guard.GuardCounts;
 import io.onlink.host.Forwarding;
@@ -18,6 +19,7 @@ import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
+import io.onlink.message.Attempt;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
@@ -106,16 +108,16 @@ public final class PathProbing implements Subsystem {
         troubled = callback;
     }
 
-    /** Also lets gossip ask hosts through the tunnel, and slow the probes down under overload. */
+    /** Also lets gossip slow the probes down under overload. */
     @Override
-    public synchronized void start(GossipSockets sockets, Membership membership) {
+    public synchronized void start(Messenger messenger, Membership membership) {
         gossip = membership;
         ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(
                 others.changed,
                 others.dropped,
                 name -> peers.named(name)
                         .flatMap(PeerEntry::agent)
-                        .ifPresent(peer -> sockets.send(peer, FrameType.HEARD, new byte[0])),
+                        .ifPresent(peer -> messenger.send(peer.boot(), FrameType.HEARD, new byte[0], Attempt.REPLY)),
                 others.authenticated,
                 () -> {
                     troubled.run();
@@ -135,10 +137,15 @@ public final class PathProbing implements Subsystem {
         if (!started.isEmpty()) {
             traffic.runWithin(Flows.INTERVAL);
         }
+        messenger.listen(FrameType.HEARD, this::heardThere);
+    }
+
+    /** Lets gossip ask hosts through the tunnel. */
+    @Override
+    public void useSockets(GossipSockets sockets, Membership membership) {
         sockets.tunnel(peer -> ask(sockets, peer));
         sockets.relayed(peer ->
                 target(peer.name()).filter(one -> one.hop().way().isRelayed()).isPresent());
-        sockets.handle(FrameType.HEARD, this::heardThere);
     }
 
     /** What the probes, the kernel, {@code keys} and the agreements with peers say about paths. */
@@ -214,10 +221,9 @@ public final class PathProbing implements Subsystem {
 
     /** The agent with this boot id reports that it receives our probes. The message is empty. */
     private boolean heardThere(Ipv4 from, long boot, byte[] payload) {
-        peers.ofRun(boot)
-                .filter(any -> payload.length == 0)
-                .ifPresent(peer -> probers.values().forEach(prober -> prober.heardThere(peer.name())));
-        return payload.length == 0;
+        peers.ofRun(boot).ifPresent(peer -> probers.values().forEach(prober -> prober.heardThere(peer.name())));
+
+        return true;
     }
 
     /** Asks a host for an answer through the tunnel, with the first family that both have; there is none without one. */

@@ -78,7 +78,7 @@ public final class PublicAddress implements Subsystem {
     }
 
     @Override
-    public void start(GossipSockets sockets, Membership membership) {
+    public void useSockets(GossipSockets sockets, Membership membership) {
         if (advertised.isPresent() || (config.autoPublicIp() && nodeIp.isPrivate())) {
             sockets.checkAddress(membership, this::found);
         }

@@ -3,8 +3,8 @@ package io.onlink.subsystem;
 import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
 import io.onlink.config.Seed;
-import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.PeerState;
@@ -106,7 +106,7 @@ public final class SeedReport implements Subsystem {
     }
 
     @Override
-    public void start(GossipSockets sockets, Membership membership) {
+    public void start(Messenger messenger, Membership membership) {
         gossip = membership;
         job.runWithin(WARN_AFTER);
     }

@@ -4,6 +4,7 @@ import io.onlink.agent.PassReport;
 import io.onlink.crypto.Keyring;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
+import io.onlink.gossip.Messenger;
 import io.onlink.observe.metrics.Readings;
 import io.onlink.observe.metrics.Source;
 import io.onlink.route.KernelException;
@@ -16,7 +17,10 @@ import java.io.IOException;
  */
 public interface Subsystem extends Source, AutoCloseable {
     /** Gossip runs, and the loop is about to. With {@code subnet: auto}, subsystems that exist by then get it twice. */
-    default void start(GossipSockets sockets, Membership membership) throws KernelException {}
+    default void start(Messenger messenger, Membership membership) throws KernelException {}
+
+    /** Called before each {@link #start}, for the subsystems that configure or watch the sockets of gossip. */
+    default void useSockets(GossipSockets sockets, Membership membership) {}
 
     /** On the loop's thread; never waits. */
     default void afterPass(PassReport report) {}

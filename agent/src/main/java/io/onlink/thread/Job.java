@@ -33,6 +33,11 @@ public final class Job implements AutoCloseable {
         }
     }
 
+    /** Runs other work on the same thread, between two runs of the task. */
+    public void execute(Runnable work) {
+        worker.execute(work);
+    }
+
     /** False if an earlier request has replaced this one. */
     private synchronized boolean begin(long at) {
         boolean current = dueAt.equals(OptionalLong.of(at));

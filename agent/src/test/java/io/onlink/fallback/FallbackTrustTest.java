@@ -139,7 +139,8 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         fallbacks = new Fallbacks(
                 new Fallbacks.Self(a.name, a.boot, a.keys, Optional.of(a.address), a.features, always),
                 relay,
-                new Fallbacks.Surroundings(this, this::deliver, () -> passesAskedFor++),
+                new Fallbacks.Surroundings(
+                        this, (to, payload, attempt) -> deliver(to, payload), () -> passesAskedFor++),
                 random);
         pass();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
+import io.onlink.message.Attempt;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,14 +64,14 @@ class DetoursTest {
         return new Detours(() -> ++now, members, new Random(1));
     }
 
-    private String send(long from, long to, FrameType type, boolean question) {
+    private String send(long from, long to, FrameType type, Attempt attempt) {
         log.clear();
-        nodes.get(from).sent(at(to), type, () -> new byte[1], question);
+        nodes.get(from).sent(at(to), type, () -> new byte[1], attempt);
         return String.join(", ", log);
     }
 
     private String ask() {
-        return send(1, 3, FrameType.MEMBERSHIP, true);
+        return send(1, 3, FrameType.MEMBERSHIP, Attempt.FIRST);
     }
 
     private String askTwice() {
@@ -91,35 +92,35 @@ class DetoursTest {
     @Test
     void repeatedQuestionAndItsAnswerTakeOne() {
         assertThat(askTwice()).isEqualTo("1>2, 2>3, 3 has it from 192.0.2.1");
-        assertThat(send(3, 1, FrameType.MEMBERSHIP, false)).isEqualTo("3>2, 2>1, 1 has it from 192.0.2.3");
+        assertThat(send(3, 1, FrameType.MEMBERSHIP, Attempt.REPLY)).isEqualTo("3>2, 2>1, 1 has it from 192.0.2.3");
         assertThat(ask()).startsWith("1>2");
     }
 
     @Test
     void otherFramesOverAOneWayPathAreNoAnswer() {
-        assertThat(send(1, 3, FrameType.FALLBACK, true)).isEmpty();
+        assertThat(send(1, 3, FrameType.FALLBACK, Attempt.FIRST)).isEmpty();
         now += Detours.PATIENCE;
         nodes.get(1L).heard(at(3));
-        assertThat(send(1, 3, FrameType.FALLBACK, true)).isEqualTo("1>2, 2>3, 3 has it from 192.0.2.1");
+        assertThat(send(1, 3, FrameType.FALLBACK, Attempt.REPEAT)).isEqualTo("1>2, 2>3, 3 has it from 192.0.2.1");
     }
 
     @Test
     void requestThatIsRenewedTakesNoDetour() {
-        assertThat(send(1, 3, FrameType.FALLBACK, true)).isEmpty();
+        assertThat(send(1, 3, FrameType.FALLBACK, Attempt.FIRST)).isEmpty();
         nodes.get(1L).heard(at(3));
         now += TimeUnit.SECONDS.toNanos(10);
-        assertThat(send(1, 3, FrameType.FALLBACK, true)).isEmpty();
+        assertThat(send(1, 3, FrameType.FALLBACK, Attempt.FIRST)).isEmpty();
     }
 
     @Test
     void detourDoesNotKeepItselfAlive() {
         askTwice();
         for (int i = 0; i < 3; i++) {
-            assertThat(send(3, 1, FrameType.MEMBERSHIP, false)).isNotEmpty();
-            assertThat(send(1, 3, FrameType.MEMBERSHIP, false)).isNotEmpty();
+            assertThat(send(3, 1, FrameType.MEMBERSHIP, Attempt.REPLY)).isNotEmpty();
+            assertThat(send(1, 3, FrameType.MEMBERSHIP, Attempt.REPLY)).isNotEmpty();
             now += Detours.LIFETIME / 3 + 1;
         }
-        assertThat(send(3, 1, FrameType.MEMBERSHIP, false)).isEmpty();
+        assertThat(send(3, 1, FrameType.MEMBERSHIP, Attempt.REPLY)).isEmpty();
         assertThat(ask()).isEmpty();
     }
 
@@ -128,9 +129,9 @@ class DetoursTest {
         askTwice();
         helpers.add(4L);
         nodes.put(4L, node(4));
-        assertThat(send(3, 4, FrameType.MEMBERSHIP, false)).startsWith("3>2");
+        assertThat(send(3, 4, FrameType.MEMBERSHIP, Attempt.REPLY)).startsWith("3>2");
         nodes.get(3L).heard(at(1));
-        assertThat(send(3, 4, FrameType.MEMBERSHIP, false)).isEmpty();
+        assertThat(send(3, 4, FrameType.MEMBERSHIP, Attempt.REPLY)).isEmpty();
     }
 
     @Test
@@ -144,7 +145,7 @@ class DetoursTest {
     @Test
     void keyExchangeIsNeverPassedOn() {
         askTwice();
-        assertThat(send(1, 3, FrameType.KEYS, true)).isEmpty();
+        assertThat(send(1, 3, FrameType.KEYS, Attempt.REPEAT)).isEmpty();
         byte[] frame = ByteBuffer.allocate(16)
                 .put((byte) 1)
                 .put((byte) FrameType.KEYS.code)

@@ -34,7 +34,7 @@ final class Node implements AutoCloseable, Membership.Listener {
     final GossipDriver membership;
     final List<String> probes = new CopyOnWriteArrayList<>();
     final List<Advertisement> confirmed = new CopyOnWriteArrayList<>();
-    final List<Long> heardBy = new CopyOnWriteArrayList<>();
+
     final List<MembershipSnapshot> reports = new CopyOnWriteArrayList<>();
     final Set<String> threads = ConcurrentHashMap.newKeySet();
     volatile MembershipSnapshot gossip = MembershipSnapshot.NONE;

@@ -90,7 +90,7 @@ class ReleasedFramesTest {
         Reply reply = Reply.parseFrom(Recorded.payload("reply"));
         BlockingQueue<byte[]> sent = new LinkedBlockingQueue<>();
         List<Requests.Question> asked = new ArrayList<>();
-        try (Requests requests = new Requests((boot, type, payload) -> sent.add(payload), question -> {
+        try (Requests requests = new Requests((boot, type, payload, attempt) -> sent.add(payload), question -> {
             asked.add(question);
             return reply.getBody().toByteArray();
         })) {

@@ -41,13 +41,13 @@ class RequestsTest {
     private Requests asker;
 
     private Requests asked(Function<Question, byte[]> pages) {
-        return new Requests((to, type, payload) -> replies.add(payload), pages);
+        return new Requests((to, type, payload, attempt) -> replies.add(payload), pages);
     }
 
     /** An agent whose requests get the reply that the function makes of the receiver and the empty reply; null for none. */
     private Requests asker(BiFunction<Long, Reply.Builder, Reply.Builder> network) {
         asker = new Requests(
-                (to, type, payload) -> {
+                (to, type, payload, attempt) -> {
                     Reply.Builder reply = network.apply(
                             to, Reply.newBuilder().setId(parse(payload).getId()));
                     if (reply != null) {
@@ -146,7 +146,7 @@ class RequestsTest {
     @Test
     void oneMemberCannotUseUpAllAnswers() throws Exception {
         try (Requests requests = new Requests(
-                (to, type, payload) -> {
+                (to, type, payload, attempt) -> {
                     if (to == ASKER) {
                         replies.add(payload);
                     }

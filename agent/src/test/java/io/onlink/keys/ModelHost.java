@@ -20,6 +20,7 @@ import io.onlink.mesh.Reservations;
 import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.message.Attempt;
 import io.onlink.state.StoredKeys;
 import java.io.IOException;
 import java.time.Duration;
@@ -112,7 +113,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     private Link link(long boot) {
         return new Link() {
             @Override
-            public void send(long to, FrameType type, byte[] payload) {
+            public void send(long to, FrameType type, byte[] payload, Attempt attempt) {
                 mesh.send(ModelHost.this, to, type, payload);
             }
 

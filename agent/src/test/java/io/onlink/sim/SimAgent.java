@@ -155,7 +155,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                         relay,
                         new Fallbacks.Surroundings(
                                 probes,
-                                (to, message) -> membership.send(to.boot(), FrameType.FALLBACK, message),
+                                (to, message, attempt) ->
+                                        membership.send(to.boot(), FrameType.FALLBACK, message, attempt),
                                 this::pathsChanged),
                         random.split());
     }

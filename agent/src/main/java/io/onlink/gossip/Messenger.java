@@ -1,0 +1,70 @@
+package io.onlink.gossip;
+
+import io.onlink.inet.Ipv4;
+import io.onlink.message.Attempt;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Carries the messages of subsystems between agents, in the sealed sessions of gossip. Each protocol has its own format and signature, and
+ * repeats what is lost. Any thread.
+ */
+public final class Messenger {
+    /** Most bytes of one type that wait for their receiver's thread. A short message counts as {@link #LEAST_BYTES}. */
+    static final int MAX_WAITING_BYTES = 4 << 20;
+
+    static final int LEAST_BYTES = 1024;
+
+    private final GossipSockets sockets;
+    private final GossipDriver driver;
+
+    /** Takes the messages of one type. */
+    public interface Receiver {
+        /**
+         * Takes a message from the run with this boot id. A message that took a detour has only the helper's word for its sender.
+         *
+         * @return false if the message is malformed
+         */
+        boolean receive(Ipv4 from, long boot, byte[] payload);
+    }
+
+    public Messenger(GossipSockets sockets, GossipDriver driver) {
+        this.sockets = sockets;
+        this.driver = driver;
+    }
+
+    /** The secrets with which this run signs its messages. */
+    public RunKeys keys() {
+        return sockets.keys().orElseThrow();
+    }
+
+    /** Sends a message to the run with this boot id, if that run is a member. The message can be lost. */
+    public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
+        driver.send(boot, type, payload, attempt);
+    }
+
+    /** Sets a receiver that runs on the thread of gossip. It must not wait. */
+    public void listen(FrameType type, Receiver receiver) {
+        listen(type, Runnable::run, receiver);
+    }
+
+    /** Sets a receiver that runs on the thread of {@code owner}. While that thread is far behind, new messages are dropped. */
+    public void listen(FrameType type, Executor owner, Receiver receiver) {
+        Semaphore room = new Semaphore(MAX_WAITING_BYTES);
+        sockets.handle(type, (from, boot, payload) -> {
+            if (payload.length > type.maxBytes) {
+                return false;
+            }
+            int size = Math.max(LEAST_BYTES, payload.length);
+            if (room.tryAcquire(size)) {
+                owner.execute(() -> {
+                    room.release(size);
+                    if (!receiver.receive(from, boot, payload)) {
+                        sockets.countMalformed();
+                    }
+                });
+            }
+            return true;
+        });
+    }
+}

@@ -1,0 +1,102 @@
+package io.onlink.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.onlink.crypto.RejectReason;
+import io.onlink.gossip.swim.Contact;
+import io.onlink.inet.Ipv4;
+import io.onlink.message.Attempt;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Two members on loopback. The first member has the boot id 11, and the second has 12. */
+class MessengerTest {
+    private static final Contact SENDER = new Contact(Ipv4.parse("192.0.2.2"), 5114, 12);
+
+    private final int port = Node.freePort();
+    private final Node first = new Node(Node.claim(1, 11, 1, port));
+    private final Messenger messenger = new Messenger(first.sockets, first.membership);
+    private final List<Runnable> waiting = new ArrayList<>();
+
+    static List<FrameType> types() {
+        return List.of(
+                FrameType.HEARD,
+                FrameType.KEYS,
+                FrameType.REQUEST,
+                FrameType.REPLY,
+                FrameType.ORDER,
+                FrameType.RECEIPT,
+                FrameType.FALLBACK);
+    }
+
+    @BeforeEach
+    void start() throws MembershipException {
+        first.membership.start();
+    }
+
+    @AfterEach
+    void stop() {
+        first.close();
+    }
+
+    @Test
+    void messageArrivesWithItsSendersRun() throws MembershipException {
+        List<String> received = new CopyOnWriteArrayList<>();
+        messenger.listen(
+                FrameType.FALLBACK, (from, boot, payload) -> received.add(from + " " + boot + " " + payload.length));
+        try (Node second = Node.started(Node.claim(2, 12, 1, port), Node.seed(1, port))) {
+            await().atMost(Duration.ofSeconds(30)).until(() -> second.names().contains("n1"));
+            Messenger other = new Messenger(second.sockets, second.membership);
+
+            other.send(11, FrameType.FALLBACK, new byte[513], Attempt.FIRST);
+            other.send(11, FrameType.FALLBACK, new byte[512], Attempt.FIRST);
+
+            await().atMost(Duration.ofSeconds(30)).until(() -> !received.isEmpty());
+            assertThat(received).containsExactly(second.self.nodeIp() + " 12 512");
+            assertThat(first.sockets.counters().refused()).containsEntry(RejectReason.CONTENT, 1L);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("types")
+    void oversizedMessageNeverReachesItsReceiver(FrameType type) {
+        messenger.listen(type, waiting::add, (from, boot, payload) -> true);
+
+        assertThat(first.sockets.deliver(SENDER, type, new byte[type.maxBytes + 1]))
+                .isFalse();
+        assertThat(waiting).isEmpty();
+    }
+
+    @Test
+    void malformedMessageIsCountedFromAnyThread() {
+        messenger.listen(FrameType.KEYS, waiting::add, (from, boot, payload) -> false);
+        first.sockets.deliver(SENDER, FrameType.KEYS, new byte[1]);
+
+        waiting.forEach(Runnable::run);
+
+        assertThat(first.sockets.counters().refused()).containsEntry(RejectReason.CONTENT, 1L);
+    }
+
+    @Test
+    void slowReceiverGetsABoundedQueue() {
+        int most = Messenger.MAX_WAITING_BYTES / Messenger.LEAST_BYTES;
+        messenger.listen(FrameType.ORDER, waiting::add, (from, boot, payload) -> true);
+        for (int i = 0; i < 2 * most; i++) {
+            first.sockets.deliver(SENDER, FrameType.ORDER, new byte[1]);
+        }
+        assertThat(waiting).hasSize(most);
+
+        waiting.remove(0).run();
+        first.sockets.deliver(SENDER, FrameType.ORDER, new byte[1]);
+
+        assertThat(waiting).as("a message that is handled makes room").hasSize(most);
+    }
+}
