@@ -34,7 +34,7 @@ lacks() {
 
 end_scenario() {
   (($? == 0)) || tail -n 40 "$LAB_RUN"/*/log || true
-  remove_hosts
+  remove_hosts || true
 }
 
 # run_parts NAME[=ARGUMENT]...: each part starts without hosts. The first part with a false claim ends the scenario with status 1.

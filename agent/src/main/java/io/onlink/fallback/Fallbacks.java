@@ -163,8 +163,7 @@ public final class Fallbacks {
         pairing.offer(
                 new Offer(need, first, wireGuard.key(), self.address, pairing.search.relay()), () -> ++numbers, now);
         if (peer.agent().isPresent() && sent < MAX_MESSAGES) {
-            Attempt attempt = pairing.attempt(now);
-            pairing.due(now).ifPresent(message -> send(peer, message, attempt));
+            pairing.due(now).ifPresent(message -> send(peer, message, pairing.attempt(now)));
         }
         if (pairing.isOver(now) && !peer.hasWireGuardWay()) {
             pairings.remove(peer.name());

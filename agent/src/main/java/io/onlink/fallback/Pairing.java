@@ -38,6 +38,11 @@ final class Pairing {
     private long retryAt;
     private int retries;
 
+    /** The last message to the peer, and when it was first sent. */
+    private Message.@Nullable Tell sent;
+
+    private long firstSentAt;
+
     /** The peer's latest run. */
     private @Nullable Advertisement run;
 
@@ -61,6 +66,7 @@ final class Pairing {
 
     private void repeat(long now) {
         acknowledged = false;
+        sent = null;
         retries = 0;
         retryAt = now;
     }
@@ -109,12 +115,12 @@ final class Pairing {
         }
     }
 
-    /** Why the message of the next {@link #due} is sent. */
+    /**
+     * Whether the message that {@link #due} has just returned is a repeat. That includes a repeated acknowledgement, because the peer
+     * has not received the first one. Copies of one question that arrive together cause no repeat.
+     */
     Attempt attempt(long now) {
-        if (acknowledged) {
-            return Attempt.REPLY;
-        }
-        return retries > 0 && now - retryAt >= 0 ? Attempt.REPEAT : Attempt.FIRST;
+        return now - firstSentAt >= Attempt.PATIENCE.toNanos() ? Attempt.REPEAT : Attempt.FIRST;
     }
 
     /** The message to send now. */
@@ -125,7 +131,10 @@ final class Pairing {
         }
         owesReply = false;
         retryAt = now + RETRY.nanosAfter(retries++);
-        return Optional.of(new Message.Tell(sequence, theirSequence, !acknowledged, ours));
+        Message.Tell tell = new Message.Tell(sequence, theirSequence, !acknowledged, ours);
+        firstSentAt = tell.equals(sent) ? firstSentAt : now;
+        sent = tell;
+        return Optional.of(tell);
     }
 
     /** The peer's IPv4 tunnel address, once it has told it. */

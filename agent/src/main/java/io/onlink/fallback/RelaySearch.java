@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
  */
 final class RelaySearch {
     private static final int ASKED_AT_ONCE = 3;
-    private static final Retry RETRY = new Retry(Duration.ofMillis(900), 15, Duration.ofSeconds(5));
+    private static final Retry RETRY = new Retry(Duration.ofMillis(900), 14, Duration.ofSeconds(5));
 
     /** How long a new relay has for its first trial: WireGuard repeats a lost handshake after 5 s. */
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(9);
@@ -45,6 +45,7 @@ final class RelaySearch {
 
     private Optional<UdpEndpoint> relay = Optional.empty();
     private final Map<NodeName, Integer> asked = new HashMap<>();
+    private final Map<NodeName, Integer> askedInSearch = new HashMap<>();
     private final Map<NodeName, Failure> failures = new HashMap<>();
     private OptionalLong askedAt = OptionalLong.empty();
     private OptionalLong provingSince = OptionalLong.empty();
@@ -104,6 +105,7 @@ final class RelaySearch {
         relayIsAlive = present.isPresent();
         if (search != searching) {
             searching = search;
+            askedInSearch.clear();
             rounds = 0;
             present.filter(any -> search)
                     .ifPresent(one -> failures.merge(
@@ -111,7 +113,7 @@ final class RelaySearch {
                             new Failure(1, now),
                             (before, next) -> new Failure(Math.min(MAX_FAILURES, before.count + 1), now)));
         }
-        long pause = searching ? RETRY.nanosAfter(rounds) : Relay.LEASE / 3;
+        long pause = searching ? RETRY.nanosAfter(rounds - 1) : Relay.LEASE / 3;
         if (now - askedAt.orElse(now - pause) < pause) {
             return List.of();
         }
@@ -129,13 +131,15 @@ final class RelaySearch {
             asked.keySet().removeIf(name -> peers.named(name).isEmpty());
             failures.keySet().removeIf(name -> peers.named(name).isEmpty());
             ask.addAll(next(all, random));
+            askedInSearch.keySet().removeIf(name -> peers.named(name).isEmpty());
+            ask.forEach(one -> askedInSearch.merge(one.name(), 1, Integer::sum));
         }
         return ask;
     }
 
     /** Whether a peer that {@link #due} has returned is asked again. The renewal of a working relay is no repeat. */
     Attempt attempt(NodeName peer) {
-        return searching && rounds > 1 && asked.getOrDefault(peer, 0) > 1 ? Attempt.REPEAT : Attempt.FIRST;
+        return searching && askedInSearch.getOrDefault(peer, 0) > 1 ? Attempt.REPEAT : Attempt.FIRST;
     }
 
     private static Optional<PeerEntry> node(Optional<UdpEndpoint> port, PeerIndex peers) {

@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The contact is the receiver on the way to the helper, and the sender on the way from it.
  */
 final class Detours {
-    /** How long a question may wait for its answer. The failure detector suspects a member after 850 ms. */
-    static final long PATIENCE = TimeUnit.MILLISECONDS.toNanos(380);
+    static final long PATIENCE = Attempt.PATIENCE.toNanos();
 
     /** A question that comes this long after an unanswered one is a new one. */
     private static final long FORGOTTEN = TimeUnit.SECONDS.toNanos(12);

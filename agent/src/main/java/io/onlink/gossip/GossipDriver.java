@@ -442,7 +442,7 @@ public final class GossipDriver implements Membership {
     @Override
     public void ping(Advertisement peer) {
         unansweredPings.merge(peer.boot(), 1, Integer::sum);
-        io.execute(() -> addressOf(peer.boot()).ifPresent(to -> io.send(near.of(to), new Message.Ping(0, List.of()))));
+        io.execute(() -> io.send(Messenger.signedAddress(peer), new Message.Ping(0, List.of())));
     }
 
     /** See {@link Messenger#send}. */
@@ -455,7 +455,7 @@ public final class GossipDriver implements Membership {
         }));
     }
 
-    /** Where a member says that its gossip listens. That differs from its node IP if it has the setting {@code bind}. */
+    /** The public gossip address in a member's record. Records have no signature, so another member can change this address. */
     private Optional<Contact> addressOf(long boot) {
         return Optional.ofNullable(swim.member(boot)).map(Member::contact);
     }

@@ -1,6 +1,8 @@
 package io.onlink.gossip;
 
+import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
+import io.onlink.mesh.Advertisement;
 import io.onlink.message.Attempt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -15,13 +17,17 @@ public final class Messenger {
 
     static final int LEAST_BYTES = 1024;
 
+    /** Most waiting messages of a type whose messages are all short. */
+    private static final int MAX_WAITING_SHORT = 1000;
+
     private final GossipSockets sockets;
     private final GossipDriver driver;
 
     /** Takes the messages of one type. */
     public interface Receiver {
         /**
-         * Takes a message from the run with this boot id. A message that took a detour has only the helper's word for its sender.
+         * Takes a message from the run with this boot id. If another member has forwarded the message, {@code from} and {@code boot}
+         * are not authenticated.
          *
          * @return false if the message is malformed
          */
@@ -38,9 +44,21 @@ public final class Messenger {
         return sockets.keys().orElseThrow();
     }
 
-    /** Sends a message to the run with this boot id, if that run is a member. The message can be lost. */
+    /** Sends a message to the run with this boot id, if that run is a member. Other members may forward it. The message can be lost. */
     public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
         driver.send(boot, type, payload, attempt);
+    }
+
+    /**
+     * Sends a message only to the address that the peer has signed, so that no other member can redirect it. The message takes no detour, and
+     * can be lost.
+     */
+    public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
+        sockets.execute(() -> sockets.send(signedAddress(peer), type, payload));
+    }
+
+    static Contact signedAddress(Advertisement peer) {
+        return new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot());
     }
 
     /** Sets a receiver that runs on the thread of gossip. It must not wait. */
@@ -50,7 +68,8 @@ public final class Messenger {
 
     /** Sets a receiver that runs on the thread of {@code owner}. While that thread is far behind, new messages are dropped. */
     public void listen(FrameType type, Executor owner, Receiver receiver) {
-        Semaphore room = new Semaphore(MAX_WAITING_BYTES);
+        Semaphore room =
+                new Semaphore(type.maxBytes <= LEAST_BYTES ? MAX_WAITING_SHORT * LEAST_BYTES : MAX_WAITING_BYTES);
         sockets.handle(type, (from, boot, payload) -> {
             if (payload.length > type.maxBytes) {
                 return false;

@@ -50,7 +50,7 @@ public final class Requests implements AutoCloseable {
     private static final int MAX_FIELDS = 16;
     private static final int MAX_ASKERS = 64;
 
-    /** 7,500 requests a second: the replies must fit into the socket's buffer. */
+    /** 7,500 requests a second: the replies must fit into the socket's buffer. Four attempts fill {@link #PATIENCE}. */
     private static final Round.Pace PACE = new Round.Pace(150, Duration.ofMillis(600), 4);
 
     private final Sender sender;

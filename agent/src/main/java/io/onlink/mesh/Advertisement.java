@@ -73,7 +73,7 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return features().contains(Feature.EPHEMERAL);
     }
 
-    /** The advertised address. It differs from {@link #nodeIp} on a host behind NAT, and on its neighbours. */
+    /** The advertised address. It differs from {@link #nodeIp} on a host behind NAT, and on the others in its private network. */
     public Ipv4 publicIp() {
         return attachment().site().nat().map(Site.Nat::publicIp).orElse(nodeIp());
     }

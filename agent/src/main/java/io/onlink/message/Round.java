@@ -36,7 +36,7 @@ public final class Round<K> {
 
     private record Repeat<K>(K receiver, int attemptsMade, long dueAt) {}
 
-    /** Sends nothing before the first {@link #tick}. {@code send} must not wait. */
+    /** Sends nothing before the first {@link #tick}. {@code send} runs under the round's lock, so it must not wait. */
     public Round(Collection<K> receivers, Pace pace, BiConsumer<K, Attempt> send) {
         this.unasked = new ArrayDeque<>(receivers);
         this.pace = pace;
@@ -53,13 +53,16 @@ public final class Round<K> {
     }
 
     /**
-     * Sends the messages that are due. Repeats go before first attempts.
+     * Sends the messages that are due. First attempts go before repeats, so that silent receivers cannot keep others from being asked.
      *
      * @param now monotonic, in nanoseconds
      * @return false when every receiver has answered or has run out of time
      */
     public synchronized boolean tick(long now) {
         int sent = 0;
+        for (; sent < pace.perTick && !unasked.isEmpty(); sent++) {
+            ask(unasked.remove(), 1, now);
+        }
         while (sent < pace.perTick && !repeats.isEmpty() && now - repeats.element().dueAt >= 0) {
             Repeat<K> repeat = repeats.remove();
             if (repeat.attemptsMade >= pace.attempts) {
@@ -68,9 +71,6 @@ public final class Round<K> {
                 ask(repeat.receiver, repeat.attemptsMade + 1, now);
                 sent++;
             }
-        }
-        for (; sent < pace.perTick && !unasked.isEmpty(); sent++) {
-            ask(unasked.remove(), 1, now);
         }
         return !unasked.isEmpty() || !awaited.isEmpty();
     }

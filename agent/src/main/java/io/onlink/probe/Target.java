@@ -27,7 +27,6 @@ import java.util.Set;
 public record Target(Hop hop, List<Ip> addresses, boolean alive, boolean routed, boolean lacksKeys) {
     /** The peers to probe with one family after a pass. */
     public static List<Target> after(ReconcileResult result, PeerIndex peers, PathFacts facts, Family family) {
-
         Set<Prefix> missing = result.missing().keySet();
         List<Target> targets = new ArrayList<>(result.hops().size());
         for (Hop hop : result.hops()) {

@@ -79,7 +79,7 @@ public final class PeerIndex {
         return Optional.ofNullable(byBoot.get(boot));
     }
 
-    /** The peer that may have this tunnel address. A peer with several subnets uses the address of only one subnet. */
+    /** Matches the tunnel address of any of the peer's subnets. */
     public Optional<PeerEntry> atTunnel(Ip address) {
         return Optional.ofNullable(byTunnel.get(address));
     }

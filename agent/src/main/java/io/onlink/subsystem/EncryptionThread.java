@@ -12,7 +12,6 @@ import io.onlink.linux.xfrm.Segmentation;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.linux.xfrm.XfrmEvents;
 import io.onlink.mesh.Advertisement;
-import io.onlink.message.Attempt;
 import io.onlink.route.KernelException;
 import io.onlink.status.PairStatus;
 import io.onlink.thread.InputFaults;
@@ -182,11 +181,8 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         Messenger messenger = gossip;
         if (messenger != null) {
             // Always signed: a member could have shown this host the peer's claim without its key.
-            messenger.send(
-                    to.boot(),
-                    FrameType.KEYS,
-                    message.signed(messenger.keys().node(), ownBoot, to.boot()),
-                    message.wantsReply() ? Attempt.FIRST : Attempt.REPLY);
+            messenger.sendDirectly(
+                    to, FrameType.KEYS, message.signed(messenger.keys().node(), ownBoot, to.boot()));
         }
     }
 

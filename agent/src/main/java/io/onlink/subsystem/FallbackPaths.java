@@ -49,7 +49,6 @@ import org.slf4j.LoggerFactory;
 
 /** Connects {@link Fallbacks} and the {@link Relay} to the agent. Has a thread only while one of them has something to do. */
 public final class FallbackPaths implements Subsystem {
-
     private static final Logger LOG = LoggerFactory.getLogger(FallbackPaths.class);
 
     private final Config config;

@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects the rotation of the mesh key and the removal of hosts to the agent. They have a thread of their own. */
 public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
-
     private static final Set<Departure.Cause> FOR_GOOD =
             EnumSet.of(Departure.Cause.LEFT, Departure.Cause.DELETED, Departure.Cause.REMOVED);
 

@@ -19,7 +19,6 @@ import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
-import io.onlink.message.Attempt;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
@@ -117,7 +116,7 @@ public final class PathProbing implements Subsystem {
                 others.dropped,
                 name -> peers.named(name)
                         .flatMap(PeerEntry::agent)
-                        .ifPresent(peer -> messenger.send(peer.boot(), FrameType.HEARD, new byte[0], Attempt.REPLY)),
+                        .ifPresent(peer -> messenger.sendDirectly(peer, FrameType.HEARD, new byte[0])),
                 others.authenticated,
                 () -> {
                     troubled.run();

@@ -11,6 +11,7 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.message.Attempt;
 import io.onlink.route.Fallback.Need;
 import io.onlink.route.Hop;
 import io.onlink.route.Hops;
@@ -173,5 +174,37 @@ class RelaySearchTest implements PathFacts {
         agrees("c");
         assertThat(askedAfter(0)).isEmpty();
         assertThat(search.relay()).contains(port("c"));
+    }
+
+    @Test
+    void unansweredRequestIsARepeatButNoRenewal() {
+        NodeName b = new NodeName("b");
+        askedAfter(0);
+        assertThat(search.attempt(b)).isEqualTo(Attempt.FIRST);
+        askedAfter(1);
+        assertThat(search.attempt(b)).isEqualTo(Attempt.REPEAT);
+
+        agrees("b");
+        trial = Trial.PASSES;
+        assertThat(askedAfter(10)).containsExactly("b");
+        assertThat(search.attempt(b)).isEqualTo(Attempt.FIRST);
+
+        trial = Trial.FAILS;
+        askedAfter(10);
+        assertThat(search.attempt(b)).isEqualTo(Attempt.FIRST);
+        askedAfter(1);
+        assertThat(search.attempt(b)).isEqualTo(Attempt.REPEAT);
+    }
+
+    @Test
+    void offerOverAOneWayPathBecomesARepeat() {
+        pairing.offer(OFFER, () -> 1, 0);
+        List<Attempt> attempts = new ArrayList<>();
+        for (long at = 0; at <= 2 * SECOND / 5; at += SECOND / 5) {
+            pairing.receive(new Message.Tell(1, 0, true, OFFER), at);
+            assertThat(pairing.due(at)).isPresent();
+            attempts.add(pairing.attempt(at));
+        }
+        assertThat(attempts).containsExactly(Attempt.FIRST, Attempt.FIRST, Attempt.REPEAT);
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two members on loopback. The first member has the boot id 11, and the second has 12. */
 class MessengerTest {
@@ -25,17 +25,6 @@ class MessengerTest {
     private final Node first = new Node(Node.claim(1, 11, 1, port));
     private final Messenger messenger = new Messenger(first.sockets, first.membership);
     private final List<Runnable> waiting = new ArrayList<>();
-
-    static List<FrameType> types() {
-        return List.of(
-                FrameType.HEARD,
-                FrameType.KEYS,
-                FrameType.REQUEST,
-                FrameType.REPLY,
-                FrameType.ORDER,
-                FrameType.RECEIPT,
-                FrameType.FALLBACK);
-    }
 
     @BeforeEach
     void start() throws MembershipException {
@@ -65,14 +54,27 @@ class MessengerTest {
         }
     }
 
+    @Test
+    void directMessageNeedsNoMemberRecord() throws MembershipException {
+        List<Long> senders = new CopyOnWriteArrayList<>();
+        messenger.listen(FrameType.KEYS, (from, boot, payload) -> senders.add(boot));
+        try (Node withoutSeed = Node.started(Node.claim(2, 12, 1, port))) {
+            new Messenger(withoutSeed.sockets, withoutSeed.membership)
+                    .sendDirectly(first.self, FrameType.KEYS, new byte[1]);
+
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(senders).containsExactly(12L));
+        }
+    }
+
     @ParameterizedTest
-    @MethodSource("types")
-    void oversizedMessageNeverReachesItsReceiver(FrameType type) {
+    @CsvSource({"HEARD, 0", "FALLBACK, 512"})
+    void oversizedMessageNeverReachesItsReceiver(FrameType type, int most) {
         messenger.listen(type, waiting::add, (from, boot, payload) -> true);
 
-        assertThat(first.sockets.deliver(SENDER, type, new byte[type.maxBytes + 1]))
-                .isFalse();
+        assertThat(first.sockets.deliver(SENDER, type, new byte[most + 1])).isFalse();
         assertThat(waiting).isEmpty();
+        assertThat(first.sockets.deliver(SENDER, type, new byte[most])).isTrue();
     }
 
     @Test

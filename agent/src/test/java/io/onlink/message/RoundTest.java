@@ -23,7 +23,7 @@ class RoundTest {
     void silentReceiversAreAskedAgainThenGivenUp() {
         assertThat(tick(0)).isEqualTo("a FIRST, b FIRST");
         round.answered("a");
-        assertThat(tick(10)).isEqualTo("b REPEAT, c FIRST");
+        assertThat(tick(10)).isEqualTo("c FIRST, b REPEAT");
         assertThat(tick(19)).isEmpty();
         assertThat(tick(20)).isEqualTo("c REPEAT");
         assertThat(round.awaits("b")).isFalse();

@@ -2,12 +2,15 @@ package io.onlink.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
+import io.onlink.mesh.PeerView;
+import io.onlink.probe.Target;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -48,5 +51,15 @@ class PeerIndexTest {
                 .isSameAs(index);
         assertThat(index.updated(HOPS, List.of()).agentOf(B)).isEmpty();
         assertThat(index.updated(List.of(), alive).all()).isEmpty();
+    }
+
+    @Test
+    void probesIgnoreAnotherHostWithThatName() {
+        ReconcileResult result = Hops.result(new PeerView(List.of(B), List.of()), List.of(), List.of(), true);
+        PeerIndex index = new PeerIndex(result.hops(), List.of(run(1, "192.0.2.9")));
+
+        assertThat(Target.after(result, index, PathFacts.NONE, Family.IPV4))
+                .extracting(Target::alive)
+                .containsExactly(false);
     }
 }
