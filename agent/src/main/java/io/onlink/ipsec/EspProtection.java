@@ -184,7 +184,6 @@ public final class EspProtection implements Protection {
     Map<Ipv4, EspPeer> peers() {
         Plan planned = plan;
         Observed now = observed;
-
         Map<Ipv4, EspPeer> all = new HashMap<>();
         planned.endpoints().forEach(endpoint -> all.put(endpoint, EspPeer.SILENT));
         for (Plan.Candidates to : planned.peers()) {

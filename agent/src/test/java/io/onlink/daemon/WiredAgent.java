@@ -94,7 +94,6 @@ final class WiredAgent implements AutoCloseable {
     private final Agent agent;
     private final SubnetChoice subnetChoice;
     private final List<Consumer<PassReport>> observers = new ArrayList<>();
-    private MembershipSnapshot heard = MembershipSnapshot.NONE;
     private PassReport last;
     private long now;
 
@@ -196,7 +195,6 @@ final class WiredAgent implements AutoCloseable {
     }
 
     void hear(MembershipSnapshot snapshot) {
-        heard = snapshot;
         events.gossip(snapshot);
         subnetChoice.update(snapshot, List.of(), now);
     }

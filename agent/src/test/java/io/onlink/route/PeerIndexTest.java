@@ -11,6 +11,7 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
 import io.onlink.probe.Target;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ class PeerIndexTest {
         List<Advertisement> alive = List.of(run(1, "192.0.2.2"));
         PeerIndex index = new PeerIndex(HOPS, alive);
 
-        assertThat(index.updated(List.of(Hops.ipip(B)), List.of(run(1, "192.0.2.2"))))
+        assertThat(index.updated(new ArrayList<>(HOPS), List.of(run(1, "192.0.2.2"))))
                 .isSameAs(index);
         assertThat(index.updated(HOPS, List.of()).agentOf(B)).isEmpty();
         assertThat(index.updated(List.of(), alive).all()).isEmpty();
