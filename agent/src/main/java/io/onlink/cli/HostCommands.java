@@ -21,7 +21,9 @@ import io.onlink.state.PeerCacheFile;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import io.onlink.subsystem.Encryption;
+import io.onlink.subsystem.HostNames;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -121,6 +123,9 @@ final class HostCommands {
             LoggerFactory.getLogger(HostCommands.class).debug("took {}", lock);
             int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
             int workloads = Cleanup.workloads(agent);
+            for (Path file : HostNames.files(agent.runDir())) {
+                HostFiles.delete(file);
+            }
             // An agent with another run directory may share the disk with the service.
             if (agent.runDir().toString().equals(Setting.RUN_DIR.defaultText())) {
                 writeNames(List.of());

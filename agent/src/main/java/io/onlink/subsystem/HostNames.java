@@ -17,6 +17,7 @@ import io.onlink.status.Problem;
 import io.onlink.thread.Job;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #PENDING}. systemd then runs {@code onlink names} as root.
  */
 public final class HostNames implements Subsystem {
+    private static final String FILE = "hosts";
+
     /** An empty file in the run directory. */
     static final String PENDING = "hosts.pending";
 
@@ -78,10 +81,15 @@ public final class HostNames implements Subsystem {
         }
     }
 
+    /** The files that an agent writes into this run directory. */
+    public static List<Path> files(Path runDir) {
+        return List.of(runDir.resolve(FILE), runDir.resolve(PENDING));
+    }
+
     private void update() {
         List<String> lines = lines(self, peers, paths);
         try {
-            write("hosts", lines);
+            write(FILE, lines);
             problem = offer(config.names() ? lines : List.of()) ? Optional.empty() : Optional.of(NOT_COPIED);
         } catch (IOException e) {
             problem = Optional.of(Code.NAMES.note("cannot update the names of the hosts: " + IoErrors.text(e)));
