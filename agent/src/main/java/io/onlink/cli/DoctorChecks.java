@@ -34,6 +34,7 @@ import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.route.LinkPlan;
+import io.onlink.route.Neighbours;
 import io.onlink.route.PathFacts;
 import io.onlink.route.Plan;
 import io.onlink.route.TunnelSettings;
@@ -156,7 +157,7 @@ final class DoctorChecks {
         TunnelSettings links = host.links(self, AutoSubnet.resolve(config, kernel));
         // No check depends on the key.
         Carriers carriers = host.carriers(
-                links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard());
+                links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard(), routedNeighbours());
         if (config.carriers().usesWireGuard() && !kernel.hasWireGuard()) {
             problems.add(Code.NO_WIREGUARD
                     .note(
@@ -183,6 +184,15 @@ final class DoctorChecks {
         checkTraffic(links, carriers);
         Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.smallestMtu(tunnel.mtu()));
         checkWorkloads(links, Network.of(config, links.subnets(), mtu.orElse(Integer.MAX_VALUE)));
+    }
+
+    /** The peers to which the agent has routes without a tunnel. */
+    private Neighbours routedNeighbours() {
+        Map<Ipv4, String> links = new HashMap<>();
+        dump.table().all().stream()
+                .filter(route -> route.via().form() == Via.Form.GATEWAY)
+                .forEach(route -> links.put(route.gateway(), route.via().link()));
+        return address -> Optional.ofNullable(links.get(address));
     }
 
     /** The kernel loads a module for the first link of its kind, unless it is missing or on a blacklist. Each one creates such a link. */
@@ -262,16 +272,7 @@ final class DoctorChecks {
                             ? new Peer(new NodeName(gateway.toString()), gateway, routes, 0, Set.of(Feature.ENCRYPT))
                             : new Peer(peer.name(), gateway, routes, 0, peer.features()));
         });
-        Map<Ipv4, String> neighbours = new HashMap<>();
-        dump.table().all().stream()
-                .filter(route -> route.via().form() == Via.Form.GATEWAY)
-                .forEach(route -> neighbours.put(route.gateway(), route.via().link()));
-        PathFacts facts = new PathFacts() {
-            @Override
-            public Optional<String> neighbourOn(Ipv4 address) {
-                return Optional.ofNullable(neighbours.get(address));
-            }
-        };
+        PathFacts facts = PathFacts.NONE;
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
                 .hops(carriers, links, facts, dump);
         for (Problem problem : new HostWatch(kernel, links, carriers, config).check(dump, hops, facts, true)) {

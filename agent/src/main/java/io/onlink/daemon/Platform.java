@@ -60,7 +60,11 @@ public interface Platform {
         PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
         guard.onChange(shared.events()::kernelChanged);
         Carriers carriers = startup.host()
-                .carriers(links, guard.coversCarriers(), startup.nodeKey().wireGuard());
+                .carriers(
+                        links,
+                        guard.coversCarriers(),
+                        startup.nodeKey().wireGuard(),
+                        startup.linux().neighbours());
         Encryption.Loop loop = new Encryption.Loop(
                 passSoon,
                 () -> shared.watchdog().passed("the encryption thread"),
@@ -75,7 +79,7 @@ public interface Platform {
                 startup.keyProofs()::probeFrom);
         PathProbing probing = list.add(new PathProbing(config, links, others, history));
         FallbackPaths fallbacks = list.add(new FallbackPaths(config, links, carriers, passSoon, history));
-        PathFacts facts = probing.facts(startup.linux(), encryption, fallbacks::with);
+        PathFacts facts = probing.facts(encryption, fallbacks::with);
         fallbacks.facts(facts);
         probing.onTrouble(fallbacks::wake);
         list.add(new Workloads(config, links, startup.original(), history));

@@ -7,7 +7,7 @@ import io.onlink.mesh.Peer;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What is known about the paths to peers now. The defaults know nothing. Any thread, except {@link #neighbourOn}. */
+/** What is known about the paths to peers at one moment. The defaults know nothing. */
 public interface PathFacts {
     PathFacts NONE = new PathFacts() {};
 
@@ -53,11 +53,6 @@ public interface PathFacts {
 
     /** What this node has agreed with a peer. Empty if they have not talked in this run: what is installed then stays. */
     default Optional<Fallback> fallback(NodeName peer) {
-        return Optional.empty();
-    }
-
-    /** The link on which this node IP is a neighbour; empty if it is behind a router. */
-    default Optional<String> neighbourOn(Ipv4 nodeIp) {
         return Optional.empty();
     }
 }

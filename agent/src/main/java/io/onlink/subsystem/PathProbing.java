@@ -14,7 +14,6 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.TunnelSocket;
-import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
@@ -148,7 +147,7 @@ public final class PathProbing implements Subsystem {
     }
 
     /** What the probes, the kernel, {@code keys} and the agreements with peers say about paths. */
-    public PathFacts facts(LinuxKernel kernel, PathFacts keys, Function<NodeName, Optional<Fallback>> agreed) {
+    public PathFacts facts(PathFacts keys, Function<NodeName, Optional<Fallback>> agreed) {
         return new PathFacts() {
             @Override
             public OptionalInt mtu(Peer peer, Family family, String link) {
@@ -197,16 +196,6 @@ public final class PathProbing implements Subsystem {
             @Override
             public Optional<Fallback> fallback(NodeName peer) {
                 return agreed.apply(peer);
-            }
-
-            @Override
-            public Optional<String> neighbourOn(Ipv4 nodeIp) {
-                try {
-                    return kernel.connectedLink(nodeIp);
-                } catch (KernelException e) {
-                    // A tunnel reaches the peer wherever it is.
-                    return Optional.empty();
-                }
             }
         };
     }

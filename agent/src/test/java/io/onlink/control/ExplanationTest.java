@@ -20,6 +20,7 @@ import io.onlink.route.Change;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.Hop;
+import io.onlink.route.Neighbours;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerLinks;
 import io.onlink.route.Plan;
@@ -116,7 +117,8 @@ class ExplanationTest {
     void anIpv6AddressHasItsOwnCarrier() throws Exception {
         Config config = new ConfigReader().read(List.of("--subnet=fd42:1::/64", "--overlay-cidr=fd42::/16"), Map.of());
         TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("172.16.165.33"), 0, "", true);
-        Carrier carrier = Selection.of(config.carriers(), config.encrypt(), links, false, Optional.empty())
+        Carrier carrier = Selection.of(
+                        config.carriers(), config.encrypt(), links, false, Optional.empty(), Neighbours.NONE)
                 .list()
                 .get(0);
         hops = List.of(hops.get(0), hopToB(carrier, Family.IPV6, 1476));

@@ -105,8 +105,14 @@ final class WiredAgent implements AutoCloseable {
         PacketGuard guard = resources.add(PacketGuard.choose(config, config.subnets(), history));
         metrics.add(guard);
         TunnelSettings links = new TunnelSettings(config.tunnel(), config.subnets(), NODE_IP, 0, "", true);
-        Carriers carriers =
-                Selection.of(config.carriers(), config.encrypt(), links, guard.coversCarriers(), Optional.empty());
+        Carriers carriers = Selection.of(
+                config.carriers(),
+                config.encrypt(),
+                links,
+                guard.coversCarriers(),
+                Optional.empty(),
+                nodeIp -> Optional.of("eth0")
+                        .filter(link -> Prefix.of(NODE_IP, 24).contains(nodeIp)));
         ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority);
         Advertisement self = new Advertisement(
                 new NodeName("a"),
@@ -232,11 +238,6 @@ final class WiredAgent implements AutoCloseable {
         @Override
         public boolean encrypted(Ipv4 nodeIp) {
             return nodeIp.bits() % 2 == 1;
-        }
-
-        @Override
-        public Optional<String> neighbourOn(Ipv4 nodeIp) {
-            return Optional.of("eth0").filter(link -> Prefix.of(NODE_IP, 24).contains(nodeIp));
         }
     }
 

@@ -19,6 +19,7 @@ import io.onlink.mesh.PeerView;
 import io.onlink.route.Carriers;
 import io.onlink.route.Change;
 import io.onlink.route.KernelException;
+import io.onlink.route.Neighbours;
 import io.onlink.route.PathFacts;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
@@ -89,7 +90,8 @@ class HostWatchTest {
     @CsvSource({"PASSES, 0", "FAILS, 1"})
     void portOfTheFallbackCountsWhenAPathFails(Trial probes, int problems) throws Exception {
         Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
-        Carriers carriers = Selection.of(config.carriers(), config.encrypt(), LINKS, true, Optional.empty());
+        Carriers carriers =
+                Selection.of(config.carriers(), config.encrypt(), LINKS, true, Optional.empty(), Neighbours.NONE);
         Peer b = new Peer(
                 new NodeName("b"),
                 Ipv4.parse("172.16.165.244"),
@@ -153,19 +155,20 @@ class HostWatchTest {
     void directRoutesWaitForThePrintedRule(String table, String chain) throws Exception {
         Config config = new ConfigReader()
                 .read(List.of("--subnet=10.42.1.0/24", "--overlay-cidr=10.42.0.0/16", "--direct=auto"), Map.of());
-        Carriers carriers = Selection.of(config.carriers(), config.encrypt(), WITH_BRIDGE, false, Optional.empty());
+        Carriers carriers = Selection.of(
+                config.carriers(),
+                config.encrypt(),
+                WITH_BRIDGE,
+                false,
+                Optional.empty(),
+                nodeIp -> Optional.of("far"));
         Peer b = new Peer(
                 new NodeName("b"),
                 Ipv4.parse("172.16.165.244"),
                 List.of(Prefix.parse("10.42.2.0/24")),
                 0,
                 Set.of(Feature.DIRECT));
-        PathFacts paths = new PathFacts() {
-            @Override
-            public Optional<String> neighbourOn(Ipv4 nodeIp) {
-                return Optional.of("far");
-            }
-        };
+        PathFacts paths = PathFacts.NONE;
         onAHost(() -> {
             Namespace.feed(
                     "nft -f -",

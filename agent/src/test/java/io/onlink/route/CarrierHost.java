@@ -62,7 +62,8 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
                 0,
                 config.bridge().orElse(""),
                 true);
-        carriers = Selection.of(config.carriers(), config.encrypt(), links, true, Optional.empty());
+        carriers =
+                Selection.of(config.carriers(), config.encrypt(), links, true, Optional.empty(), kernel.neighbours());
         reconciler = new Reconciler(kernel, links, Integer.MAX_VALUE, List.of()).with(carriers);
         trials.clear();
         return this;
@@ -118,15 +119,6 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
     @Override
     public boolean encrypted(Ipv4 nodeIp) {
         return encrypted;
-    }
-
-    @Override
-    public Optional<String> neighbourOn(Ipv4 nodeIp) {
-        try {
-            return kernel.connectedLink(nodeIp);
-        } catch (KernelException e) {
-            throw new AssertionError(e);
-        }
     }
 
     @Override

@@ -59,7 +59,7 @@ class WireGuardCarriersTest implements PathFacts {
             Optional<WireGuardKeyPair> keys =
                     Optional.of(NodeKeyPair.generate(new Random(1)).wireGuard());
             return new Reconciler(kernel, links, Integer.MAX_VALUE, List.of())
-                    .with(Selection.of(config.carriers(), config.encrypt(), links, false, keys));
+                    .with(Selection.of(config.carriers(), config.encrypt(), links, false, keys, Neighbours.NONE));
         } catch (ConfigException e) {
             throw new AssertionError(e);
         }

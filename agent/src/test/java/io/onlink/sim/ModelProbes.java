@@ -215,13 +215,4 @@ final class ModelProbes implements PathFacts {
     public Optional<Fallback> fallback(NodeName peer) {
         return agent.fallbacks().flatMap(own -> own.fallbacks.with(peer));
     }
-
-    @Override
-    public Optional<String> neighbourOn(Ipv4 nodeIp) {
-        int number = SimHost.number(nodeIp);
-        boolean near = number > 0
-                && number <= world.hosts().size()
-                && world.hosts().get(number - 1).setup.segment() == host.setup.segment();
-        return near && host.linkUp ? Optional.of("eth0") : Optional.empty();
-    }
 }

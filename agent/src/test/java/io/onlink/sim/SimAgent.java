@@ -138,7 +138,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                         host.setup.encrypt(),
                         settings.links(),
                         true,
-                        Optional.of(host.nodeKey.wireGuard())),
+                        Optional.of(host.nodeKey.wireGuard()),
+                        this::neighbourOn),
                 encryption == null ? List.of(guard, relay) : List.of(encryption.protection, guard, relay),
                 new NodeStateFile(host.disk(), host.name),
                 cachedPeers,
@@ -231,6 +232,14 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     void pathsChanged() {
         agent.pathsChanged();
         schedulePass(0);
+    }
+
+    private Optional<String> neighbourOn(Ipv4 nodeIp) {
+        int number = SimHost.number(nodeIp);
+        boolean near = number > 0
+                && number <= world.hosts().size()
+                && world.hosts().get(number - 1).setup.segment() == host.setup.segment();
+        return near && host.linkUp ? Optional.of("eth0") : Optional.empty();
     }
 
     private void search() {

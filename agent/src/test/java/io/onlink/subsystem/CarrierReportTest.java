@@ -21,6 +21,7 @@ import io.onlink.route.Dump;
 import io.onlink.route.Fallback;
 import io.onlink.route.Hop;
 import io.onlink.route.Link;
+import io.onlink.route.Neighbours;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerIndex;
 import io.onlink.route.Plan;
@@ -65,7 +66,8 @@ class CarrierReportTest implements PathFacts {
                 config.encrypt(),
                 links,
                 true,
-                Optional.of(NodeKeyPair.generate(new Random(1)).wireGuard()));
+                Optional.of(NodeKeyPair.generate(new Random(1)).wireGuard()),
+                Neighbours.NONE);
         Peer b = new Peer(
                 new NodeName("b"),
                 Ipv4.parse("192.0.2.2"),

@@ -26,6 +26,7 @@ import io.onlink.route.KernelException;
 import io.onlink.route.Link;
 import io.onlink.route.LinkPlan;
 import io.onlink.route.Links;
+import io.onlink.route.Neighbours;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
@@ -134,7 +135,7 @@ public final class HostSetup {
      * @param guarded whether the packet guard can check other carriers than the tunnel, or is off
      * @throws StartupException if this host cannot have them
      */
-    public Carriers carriers(TunnelSettings links, boolean guarded, WireGuardKeyPair keys)
+    public Carriers carriers(TunnelSettings links, boolean guarded, WireGuardKeyPair keys, Neighbours neighbours)
             throws StartupException, KernelException {
         CarrierSettings settings = config.carriers();
         boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;
@@ -153,7 +154,8 @@ public final class HostSetup {
                 config.encrypt(),
                 links,
                 always || (guarded && config.probe() && linux.hasUdpPorts()),
-                Optional.of(keys).filter(any -> wireGuard));
+                Optional.of(keys).filter(any -> wireGuard),
+                neighbours);
         if (guarded) {
             return carriers;
         }
@@ -173,7 +175,7 @@ public final class HostSetup {
         return guarded
                 && config.probe()
                 && !linux.hasUdpPorts()
-                && Selection.of(config.carriers(), config.encrypt(), links, true, Optional.empty())
+                && Selection.of(config.carriers(), config.encrypt(), links, true, Optional.empty(), Neighbours.NONE)
                         .features()
                         .contains(Feature.UDP);
     }

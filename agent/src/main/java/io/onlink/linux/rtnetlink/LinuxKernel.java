@@ -14,6 +14,7 @@ import io.onlink.route.Failure;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Links;
+import io.onlink.route.Neighbours;
 import io.onlink.route.Route;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -255,5 +256,16 @@ public final class LinuxKernel implements Kernel, Links {
         if (udpPorts != null) {
             udpPorts.close();
         }
+    }
+
+    /** Asks the kernel's routes. A host counts as distant if that fails, because a tunnel reaches it wherever it is. */
+    public Neighbours neighbours() {
+        return nodeIp -> {
+            try {
+                return connectedLink(nodeIp);
+            } catch (KernelException e) {
+                return Optional.empty();
+            }
+        };
     }
 }

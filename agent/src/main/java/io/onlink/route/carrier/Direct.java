@@ -6,6 +6,7 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Carrier;
 import io.onlink.route.GuardRule;
+import io.onlink.route.Neighbours;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerLinks;
 import io.onlink.route.Plan;
@@ -21,7 +22,7 @@ import java.util.Set;
  * @param source the tunnel's address. The host's own connections keep it when the peer moves to another carrier
  * @param encrypts whether this node encrypts with peers that do
  */
-record Direct(Ipv4 source, boolean encrypts) implements Carrier {
+record Direct(Ipv4 source, boolean encrypts, Neighbours neighbours) implements Carrier {
     private static final Format FORMAT = new Format(2, "direct", 0, Set.of(Family.IPV4), Optional.empty());
 
     @Override
@@ -49,7 +50,7 @@ record Direct(Ipv4 source, boolean encrypts) implements Carrier {
         if (!isOffered(peer)) {
             return Optional.empty();
         }
-        return facts.neighbourOn(peer.nodeIp()).map(link -> Way.of(this, peer.nodeIp(), Via.gateway(link, source)));
+        return neighbours.linkTo(peer.nodeIp()).map(link -> Way.of(this, peer.nodeIp(), Via.gateway(link, source)));
     }
 
     private boolean isOffered(Peer peer) {

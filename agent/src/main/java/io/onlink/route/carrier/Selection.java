@@ -8,6 +8,7 @@ import io.onlink.inet.OuterHeader;
 import io.onlink.mesh.key.WireGuardKeyPair;
 import io.onlink.route.Carrier;
 import io.onlink.route.Carriers;
+import io.onlink.route.Neighbours;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ public final class Selection {
             Config.Encrypt encrypt,
             TunnelSettings links,
             boolean udpWorks,
-            Optional<WireGuardKeyPair> keys) {
+            Optional<WireGuardKeyPair> keys,
+            Neighbours neighbours) {
         Ipv4 nodeIp = links.nodeIp();
         OuterHeader header = settings.header().orElse(OuterHeader.DEFAULT);
         boolean perPeer = settings.links() == CarrierSettings.Links.PER_PEER;
@@ -46,7 +48,7 @@ public final class Selection {
         if (settings.direct() == CarrierSettings.Direct.AUTO && !required) {
             links.subnet(Family.IPV4)
                     .ifPresent(
-                            subnet -> list.add(new Direct(subnet.tunnelAddress().v4(), encrypts)));
+                            subnet -> list.add(new Direct(subnet.tunnelAddress().v4(), encrypts, neighbours)));
         }
         // The kernel's sit driver ignores IPsec policies for incoming packets.
         if (perPeer && !(encrypts && settings.mode() == CarrierSettings.Mode.SIT)) {
