@@ -55,6 +55,7 @@ class ArchitectureTest {
             "probe",
             "host",
             "state",
+            "liveness",
             "gossip",
             "linux",
             "fallback",

@@ -229,7 +229,7 @@ public final class Agent {
             newsDueAt = OptionalLong.of(newsDueAt.orElse(now + UNHURRIED.toNanos()));
         }
         if ((unhurried || (asking && !event && !kernel)) && untilPass(now) > 0) {
-            members.due(now).forEach(context.membership::ask);
+            members.due(now).forEach(context.askHost);
             restUntil = now + SHORT_REST.toNanos() * view.peers().size();
             return;
         }
@@ -360,7 +360,7 @@ public final class Agent {
     /** Asks the hosts of lost peers and ranks this node's claim. Returns all claims that count now. */
     private List<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
         ChangeLog.members(members, departures);
-        members.due(now).forEach(context.membership::ask);
+        members.due(now).forEach(context.askHost);
         view.peers().stream()
                 .filter(peer -> adopting && departures.containsKey(peer.name()))
                 .forEach(peer -> claimedSubnets.addAll(peer.destinations()));

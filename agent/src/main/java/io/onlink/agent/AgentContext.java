@@ -21,6 +21,7 @@ public final class AgentContext {
     final EventQueue events;
     final LongSupplier clock;
 
+    Consumer<Advertisement> askHost = peer -> {};
     Consumer<PassReport> reports = report -> {};
     Consumer<Advertisement> claimStore = claim -> {};
     List<Advertisement> cachedPeers = List.of();
@@ -37,6 +38,12 @@ public final class AgentContext {
         this.membership = membership;
         this.events = events;
         this.clock = clock;
+    }
+
+    /** Asks the host of a silent peer for a sign of life. The result must come to {@link EventQueue#answered}. */
+    public AgentContext askHosts(Consumer<Advertisement> ask) {
+        askHost = ask;
+        return this;
     }
 
     /** Receives the report of each pass, on the agent's thread. */

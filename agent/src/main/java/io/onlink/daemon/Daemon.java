@@ -30,6 +30,7 @@ import io.onlink.kubernetes.Cluster;
 import io.onlink.linux.netlink.NetlinkCounts;
 import io.onlink.linux.rtnetlink.KernelMonitor;
 import io.onlink.linux.rtnetlink.ProcFiles;
+import io.onlink.liveness.SignOfLife;
 import io.onlink.log.Logging;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.KnownNode;
@@ -338,8 +339,10 @@ public final class Daemon implements ControlApi.Agent {
         HistoryRecorder recorder = new HistoryRecorder(history, attribution);
         Consumer<PassReport> nodeIpWatch = watchNodeIp(startup);
 
+        SignOfLife hosts = Node.signOfLife(sockets, driver, host.routing.tunnel());
         AgentContext context = host.node
                 .context(driver, events, System::nanoTime)
+                .askHosts(peer -> hosts.ask(peer, answer -> events.answered(peer.name(), peer.boot(), answer)))
                 .paths(host.routing.paths())
                 .storePeers(peerCache::keep)
                 .keyProofs(startup.keyProofs())

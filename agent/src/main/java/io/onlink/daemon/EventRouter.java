@@ -8,8 +8,6 @@ import io.onlink.linux.rtnetlink.KernelMonitor;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.MembershipSnapshot;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Reachability;
 import io.onlink.observe.ConvergenceTimer;
 import io.onlink.observe.history.ChangeAttribution;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +22,6 @@ record EventRouter(EventQueue events, ConvergenceTimer convergence, ChangeAttrib
     @Override
     public void gossip(MembershipSnapshot snapshot, long eventAt) {
         events.gossip(snapshot, eventAt, System.nanoTime());
-    }
-
-    @Override
-    public void answered(NodeName name, long boot, Reachability reachability) {
-        events.answered(name, boot, reachability);
     }
 
     @Override

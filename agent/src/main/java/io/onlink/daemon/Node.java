@@ -12,6 +12,8 @@ import io.onlink.gossip.RejoinStore;
 import io.onlink.gossip.RunKeys;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.liveness.SignOfLife;
+import io.onlink.liveness.TunnelQuestions;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Attachment;
 import io.onlink.mesh.Capabilities;
@@ -126,6 +128,13 @@ public final class Node {
     /** Gossip on these sockets. It joins when it is started. */
     public GossipDriver gossip(GossipIo io, RejoinStore rejoinStore, Membership.Listener listener) {
         return new GossipDriver(gossipSettings(), io, rejoinStore, listener, random);
+    }
+
+    /** Connects the questions to silent hosts with gossip, before gossip starts. */
+    public static SignOfLife signOfLife(GossipIo io, GossipDriver gossip, TunnelQuestions tunnel) {
+        SignOfLife hosts = new SignOfLife(io, gossip.hearing(), tunnel);
+        gossip.onSuspects(hosts);
+        return hosts;
     }
 
     /** What the loop is connected to. The caller adds the parts that observe it. */

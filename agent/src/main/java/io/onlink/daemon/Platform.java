@@ -7,6 +7,7 @@ import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.liveness.TunnelQuestions;
 import io.onlink.observe.history.History;
 import io.onlink.route.Carriers;
 import io.onlink.route.Kernel;
@@ -33,9 +34,10 @@ public interface Platform {
     Platform HOST = new Platform() {};
 
     /** What the subsystems add to each pass. */
-    record Routing(Carriers carriers, List<Protection> protections, PathFacts paths) {
+    record Routing(Carriers carriers, List<Protection> protections, PathFacts paths, TunnelQuestions tunnel) {
         /** The tunnel only. */
-        public static final Routing PLAIN = new Routing(Carriers.PLAIN, List.of(), PathFacts.NONE);
+        public static final Routing PLAIN =
+                new Routing(Carriers.PLAIN, List.of(), PathFacts.NONE, TunnelQuestions.NONE);
     }
 
     /** Keeps other agents out of this network namespace. */
@@ -101,6 +103,7 @@ public interface Platform {
                 Stream.of(encryption.protections(), guard.protections(), List.of(fallbacks.protection()))
                         .flatMap(List::stream)
                         .toList(),
-                facts);
+                facts,
+                probing);
     }
 }

@@ -15,7 +15,6 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.message.Attempt;
-import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Comparator;
@@ -68,7 +67,7 @@ public final class GossipDriver implements Membership {
     private final Seeds seeds;
     private final Swim swim;
     private final AtomixService atomix;
-    private final ReachabilityCache hosts;
+    private final Hearing hearing;
     private final Confirmations confirmations;
     private final PrivateAddresses near;
 
@@ -89,6 +88,7 @@ public final class GossipDriver implements Membership {
     /** Null from a report until a stranger's packet needs it. */
     private @Nullable Set<InetAddress> expected;
 
+    private Suspects suspects = new Suspects() {};
     private Advertisement advertised;
     private long revision;
     private long alarmAt;
@@ -126,7 +126,7 @@ public final class GossipDriver implements Membership {
         this.rejoinPlaces = new RejoinPlaces(swim, rejoinStore);
         this.confirmations = new Confirmations(io, settings.site(), random, listener::confirmed);
         this.near = new PrivateAddresses(settings.site());
-        this.hosts = new ReachabilityCache(io, swim::responseTimeout);
+        this.hearing = new Hearing(io::now, swim::responseTimeout);
         this.detours = advertised.features().contains(Feature.DETOURS)
                 ? new Detours(io::now, new DetourMembers(), random)
                 : null;
@@ -147,7 +147,7 @@ public final class GossipDriver implements Membership {
         @Override
         public void message(Contact from, Message message) {
             heard(from);
-            hosts.heard(from);
+            hearing.heard(from);
             unansweredPings.remove(from.boot());
             listener.heard(from.ip(), from.boot());
             if (message instanceof Message.Ack ack) {
@@ -158,7 +158,7 @@ public final class GossipDriver implements Membership {
 
         @Override
         public boolean detour(Contact from, byte[] payload) {
-            hosts.heard(from);
+            hearing.heard(from);
             return detours == null || detours.receive(from, payload);
         }
 
@@ -263,7 +263,7 @@ public final class GossipDriver implements Membership {
             overloadDelay = swim.overloadDelay();
             io.overloaded(overloadDelay);
             for (Send send : swim.drain()) {
-                if (!hosts.hearsNobody() || !isAboutOthers(send.message())) {
+                if (!hearing.hearsNobody() || !isAboutOthers(send.message())) {
                     swim.counts().sent(send.message().kind(), io.send(near.of(send.to()), send.message()));
                     if (detours != null) {
                         detours.sent(
@@ -325,7 +325,7 @@ public final class GossipDriver implements Membership {
         long wait = Math.max(swim.settling(io.now()), Math.min(collecting, TimeUnit.SECONDS.toNanos(1)));
         long rest = REST * last.alive().size();
         // A host that is cut off loses members all the time, and by default keeps their routes.
-        long rested = reportedAt + (hosts.hearsNobody() ? REST_ALONE : 1) * rest - io.now();
+        long rested = reportedAt + (hearing.hearsNobody() ? REST_ALONE : 1) * rest - io.now();
         wait = Math.max(wait, Math.min(rested, rest));
         if (wait > 0) {
             var unused = io.schedule(this::update, wait);
@@ -341,10 +341,10 @@ public final class GossipDriver implements Membership {
         reportedAt = io.now();
     }
 
-    /** A suspected peer may be declared dead soon: its host is asked now. Under overload, most suspicions are wrong. */
+    /** Under overload most suspicions are wrong, so they are not passed on. */
     private void changed(ClusterMembershipEvent event) {
         if (event.type() == ClusterMembershipEvent.Type.MEMBER_ADDED) {
-            hosts.forgetAll();
+            suspects.memberAppeared();
         } else if (event.type() == ClusterMembershipEvent.Type.MEMBER_REMOVED
                 && event.subject() instanceof GossipMember member
                 && member.advertisement != null
@@ -354,15 +354,15 @@ public final class GossipDriver implements Membership {
                 && event.subject() instanceof GossipMember member
                 && member.advertisement != null) {
             if (member.isReachable()) {
-                hosts.forget(near.of(member.held.contact()));
+                suspects.refuted(near.of(member.held.contact()));
             } else if (swim.overloadDelay() == 0) {
-                hosts.suspected(member.advertisement);
+                suspects.suspected(member.advertisement);
             }
         }
     }
 
     private void report() {
-        rejoinPlaces.keep(hosts.hearsNobody() || swim.members().isEmpty());
+        rejoinPlaces.keep(hearing.hearsNobody() || swim.members().isEmpty());
         expected = null;
         if (swim.complete() && !rejoin.isEmpty()) {
             rejoin = List.of();
@@ -433,10 +433,13 @@ public final class GossipDriver implements Membership {
         io.execute(() -> confirmations.ask(claim, known));
     }
 
-    @Override
-    public void ask(Advertisement peer) {
-        io.execute(() ->
-                FatalErrors.onResult(hosts.ask(peer), answer -> listener.answered(peer.name(), peer.boot(), answer)));
+    /** Sets who learns of suspects. Call it before {@link #start}. */
+    public void onSuspects(Suspects observer) {
+        suspects = observer;
+    }
+
+    public Hearing hearing() {
+        return hearing;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.onlink.gossip;
 
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
+import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,9 @@ import java.util.function.Predicate;
  * <p>Every task, message and result is delivered on one thread, the driver's.
  */
 public interface GossipIo {
+    /** How long a connection attempt waits for its answer at most. */
+    int MAX_CONNECT_MILLIS = 5000;
+
     /** Receives what arrives. */
     interface Receiver {
         void message(Contact from, Message message);
@@ -76,16 +80,8 @@ public interface GossipIo {
      */
     CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer took);
 
-    /**
-     * Asks the host for an answer through the tunnel. Completes with true when there is one, and never if this host has no
-     * route to the tunnel address through the node IP. Cancelling it ends the question.
-     */
-    CompletableFuture<Boolean> askThroughTunnel(Advertisement peer);
-
-    /** Whether the traffic with this peer goes through a relay. */
-    default boolean isRelayed(Advertisement peer) {
-        return false;
-    }
+    /** Tries to connect from another address of this host, for {@value #MAX_CONNECT_MILLIS} ms. Cancelling the result ends the attempt. */
+    CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer);
 
     /** The bytes that say what this node is. */
     default byte[] encode(Advertisement self) {

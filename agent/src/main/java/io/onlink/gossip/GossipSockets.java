@@ -5,10 +5,8 @@ import io.onlink.crypto.RejectReason;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
-import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Site;
 import io.onlink.thread.EventLoops;
-import io.onlink.thread.FatalErrors;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -36,8 +33,7 @@ public final class GossipSockets implements GossipIo {
     private final Optional<RunKeys> keys;
     private final Site site;
     private final GossipSettings settings;
-    private volatile Function<Advertisement, CompletableFuture<Boolean>> tunnel = peer -> new CompletableFuture<>();
-    private volatile Predicate<Advertisement> relayed = peer -> false;
+
     private final Map<FrameType, Messenger.Receiver> handlers = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
     private @Nullable AddressCheck addressCheck;
@@ -57,21 +53,6 @@ public final class GossipSockets implements GossipIo {
      */
     public static void checkPort(Ipv4 bind, int port) throws MembershipException {
         new GossipPort(bind, port).tryOut();
-    }
-
-    /** Sets what asks a host for an answer through the tunnel. Without it, none answers that way. */
-    public void tunnel(Function<Advertisement, CompletableFuture<Boolean>> ask) {
-        tunnel = ask;
-    }
-
-    /** Sets the source of {@link #isRelayed}. */
-    public void relayed(Predicate<Advertisement> peers) {
-        relayed = peers;
-    }
-
-    @Override
-    public boolean isRelayed(Advertisement peer) {
-        return relayed.test(peer);
     }
 
     /** Replaces the keys before any later task runs; sessions and members stay. */
@@ -199,38 +180,13 @@ public final class GossipSockets implements GossipIo {
     }
 
     @Override
-    public CompletableFuture<Boolean> askThroughTunnel(Advertisement peer) {
-        CompletableFuture<Boolean> asked = tunnel.apply(peer);
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        FatalErrors.onResult(asked, answered -> execute(() -> answer.complete(answered)));
-        FatalErrors.onDone(answer, (answered, failure) -> asked.cancel(false));
-        return answer;
-    }
-
-    /**
-     * Completes a question with true if that address accepts or refuses a TCP connection. Of the driver's thread.
-     *
-     * @param delay until the first attempt, in nanoseconds; there is none if the question has ended by then
-     */
-    public void askByTcp(CompletableFuture<Boolean> question, Ipv4 from, Ipv4 to, int port, long delay) {
-        Runnable ask = () -> {
-            if (question.isDone()) {
-                return;
-            }
-            CompletableFuture<Answer> attempts = HostReachability.ask(
-                    transport.loop(),
-                    () -> transport.outgoing().localAddress(Sockets.address(from, 0)),
-                    Sockets.address(to, port),
-                    () -> ReachabilityCache.MOST_MILLIS,
-                    millis -> {});
-            FatalErrors.onResult(attempts, answer -> {
-                if (answer == Answer.ACCEPTED_OR_REFUSED) {
-                    question.complete(true);
-                }
-            });
-            FatalErrors.onDone(question, (answered, failure) -> attempts.cancel(false));
-        };
-        var unused = schedule(ask, delay);
+    public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
+        return HostReachability.ask(
+                transport.loop(),
+                () -> transport.outgoing().localAddress(Sockets.address(source, 0)),
+                Sockets.address(peer),
+                () -> MAX_CONNECT_MILLIS,
+                millis -> {});
     }
 
     @Override

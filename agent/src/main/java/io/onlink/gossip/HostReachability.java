@@ -120,7 +120,7 @@ final class HostReachability {
         long asked = System.nanoTime();
         try {
             Bootstrap socket = sockets.get()
-                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, ReachabilityCache.MOST_MILLIS)
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, GossipIo.MAX_CONNECT_MILLIS)
                     .option(QUICKACK, false)
                     .option(ChannelOption.SO_LINGER, 0)
                     .handler(new ChannelInboundHandlerAdapter());

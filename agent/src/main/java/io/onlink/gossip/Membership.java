@@ -4,8 +4,6 @@ import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.MembershipSnapshot;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Reachability;
 import java.util.List;
 import java.util.Set;
 
@@ -20,12 +18,6 @@ public interface Membership extends AutoCloseable {
 
     /** Replaces what this node says about itself, and gossips it at once. */
     void advertise(Advertisement self);
-
-    /**
-     * Asks the peer's host for a sign of life: by TCP connection attempts to its node IP and gossip port, and through the
-     * tunnel. The result comes to {@link Listener#answered} within 1.5 to 5 s.
-     */
-    void ask(Advertisement peer);
 
     /**
      * The addresses of the seeds as they were last resolved, this node's included if it is a seed. Any thread; resolves
@@ -102,8 +94,5 @@ public interface Membership extends AutoCloseable {
 
         /** See {@link Membership#confirm}. */
         default void confirmed(Advertisement claim) {}
-
-        /** The result of {@link Membership#ask}. */
-        void answered(NodeName name, long boot, Reachability answer);
     }
 }

@@ -4,7 +4,6 @@ import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
 import io.onlink.crypto.Keyring;
 import io.onlink.gossip.FrameType;
-import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.Messenger;
 import io.onlink.guard.DroppedSource;
@@ -15,6 +14,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.linux.rtnetlink.ProcFiles;
+import io.onlink.liveness.TunnelQuestions;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
@@ -59,12 +59,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the probers, one for each family, to the agent. Has none if {@code probe} is false. */
-public final class PathProbing implements Subsystem {
+public final class PathProbing implements Subsystem, TunnelQuestions {
     /** How often paths with a problem are looked at again. */
     private static final Duration REVIEW = Duration.ofSeconds(2);
-
-    /** How long a host has for its ICMP error before it is asked by TCP too. */
-    private static final Duration BEFORE_TCP = Duration.ofMillis(600);
 
     private final Config config;
     private final TunnelSettings links;
@@ -138,14 +135,6 @@ public final class PathProbing implements Subsystem {
         messenger.listen(FrameType.HEARD, this::heardThere);
     }
 
-    /** Lets gossip ask hosts through the tunnel. */
-    @Override
-    public void useSockets(GossipSockets sockets, Membership membership) {
-        sockets.tunnel(peer -> ask(sockets, peer));
-        sockets.relayed(peer ->
-                target(peer.name()).filter(one -> one.hop().way().isRelayed()).isPresent());
-    }
-
     /** What the probes, the kernel, {@code keys} and the agreements with peers say about paths. */
     public PathFacts facts(PathFacts keys, Function<NodeName, Optional<Fallback>> agreed) {
         return new PathFacts() {
@@ -214,21 +203,25 @@ public final class PathProbing implements Subsystem {
         return true;
     }
 
-    /** Asks a host for an answer through the tunnel, with the first family that both have; there is none without one. */
-    private CompletableFuture<Boolean> ask(GossipSockets sockets, Advertisement peer) {
-        CompletableFuture<Boolean> question = probers.values().stream()
+    @Override
+    public CompletableFuture<Boolean> probe(Advertisement peer) {
+        return probers.values().stream()
                 .flatMap(prober -> prober.ask(peer.nodeIp(), peer.subnets()).stream())
                 .findFirst()
                 .orElseGet(CompletableFuture::new);
-        // A firewall or icmp_ratelimit may stop the host's ICMP errors.
-        ProbeThread ipv4 = probers.get(Family.IPV4);
-        if (ipv4 != null) {
-            Ipv4 from = links.subnet(Family.IPV4).orElseThrow().tunnelAddress().v4();
-            ipv4.address(peer.nodeIp(), peer.subnets())
-                    .ifPresent(
-                            to -> sockets.askByTcp(question, from, to.v4(), peer.gossipPort(), BEFORE_TCP.toNanos()));
-        }
-        return question;
+    }
+
+    @Override
+    public Optional<Ends> ends(Advertisement peer) {
+        return Optional.ofNullable(probers.get(Family.IPV4))
+                .flatMap(ipv4 -> ipv4.address(peer.nodeIp(), peer.subnets()))
+                .map(to -> new Ends(
+                        links.subnet(Family.IPV4).orElseThrow().tunnelAddress().v4(), to.v4()));
+    }
+
+    @Override
+    public boolean isRelayed(Advertisement peer) {
+        return target(peer.name()).filter(one -> one.hop().way().isRelayed()).isPresent();
     }
 
     @Override

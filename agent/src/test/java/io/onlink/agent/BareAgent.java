@@ -56,10 +56,12 @@ public final class BareAgent {
     /** Creates the loop. {@code keep} stores the peers for the next run, and {@code afterPass} gets each report. */
     public void join(
             Membership membership,
+            Consumer<Advertisement> askHost,
             Consumer<List<Advertisement>> keep,
             PathFacts paths,
             Consumer<PassReport> afterPass) {
         agent = node.agent(node.context(membership, events, clock)
+                .askHosts(askHost)
                 .storePeers(keep)
                 .paths(paths)
                 .reportTo(report -> {

@@ -111,6 +111,7 @@ public final class DrivenAgent {
                         new FakeMembership(),
                         events,
                         () -> now)
+                .askHosts(peer -> probed.add(peer.name().text()))
                 .reportTo(reports::add)
                 .keyProofs(proofs)
                 .exclusions(exclusions)
@@ -163,11 +164,6 @@ public final class DrivenAgent {
         @Override
         public void advertise(Advertisement self) {
             advertised.add(self);
-        }
-
-        @Override
-        public void ask(Advertisement peer) {
-            probed.add(peer.name().text());
         }
 
         @Override

@@ -129,6 +129,7 @@ final class WiredAgent implements AutoCloseable {
         AgentContext context = new AgentContext(reconciler, new SilentHosts(), events, () -> now)
                 .cachedPeers(PeerCacheFile.read(config.stateDir()))
                 .storePeers(resources.add(new PeerCacheFile(config.stateDir()))::keep)
+                .askHosts(peer -> events.answered(peer.name(), peer.boot(), Reachability.SILENT))
                 .paths(new WorkingPaths())
                 .reportTo(report -> last = report);
         agent = new Agent(
@@ -250,11 +251,6 @@ final class WiredAgent implements AutoCloseable {
             assertThat(AdvertisementCodec.decode(AdvertisementCodec.encode(self))
                             .subnets())
                     .isEqualTo(config.subnets());
-        }
-
-        @Override
-        public void ask(Advertisement peer) {
-            events.answered(peer.name(), peer.boot(), Reachability.SILENT);
         }
 
         @Override

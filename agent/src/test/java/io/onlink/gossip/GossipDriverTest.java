@@ -243,10 +243,10 @@ class GossipDriverTest extends LoopbackMesh {
     void hostWithoutAgentAnswersOnTheUnderlay() throws MembershipException {
         threeNodes();
         Node prober = nodes.get(0);
-        prober.membership.ask(nodes.get(1).self);
+        prober.askHost(nodes.get(1).self);
         eventually().untilAsserted(() -> assertThat(prober.probes).containsExactly("n2 2 underlay"));
 
-        prober.membership.ask(Node.claim(9, 9, 1, port));
+        prober.askHost(Node.claim(9, 9, 1, port));
         eventually().untilAsserted(() -> assertThat(prober.probes).containsExactly("n2 2 underlay", "n9 9 underlay"));
     }
 

@@ -180,11 +180,7 @@ class HostReachabilityTest {
         try (Full full = new Full()) {
             BlockingQueue<Long> took = new LinkedBlockingQueue<>();
             CompletableFuture<Answer> verdict = HostReachability.ask(
-                    group.next(),
-                    () -> from("127.0.0.1"),
-                    full.where(),
-                    () -> ReachabilityCache.MOST_MILLIS,
-                    took::add);
+                    group.next(), () -> from("127.0.0.1"), full.where(), () -> GossipIo.MAX_CONNECT_MILLIS, took::add);
             assertThatThrownBy(() -> verdict.get(MILLIS + 100, TimeUnit.MILLISECONDS))
                     .isInstanceOf(TimeoutException.class);
             full.shut();

@@ -2,7 +2,7 @@ package io.onlink.gossip;
 
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
-import io.onlink.mesh.Advertisement;
+import io.onlink.inet.Ipv4;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +57,7 @@ final class ManualIo implements GossipIo {
     }
 
     @Override
-    public CompletableFuture<Boolean> askThroughTunnel(Advertisement peer) {
+    public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
         return new CompletableFuture<>();
     }
 

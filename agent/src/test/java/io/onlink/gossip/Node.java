@@ -7,6 +7,8 @@ import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.liveness.SignOfLife;
+import io.onlink.liveness.TunnelQuestions;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.MembershipSnapshot;
@@ -129,8 +131,12 @@ final class Node implements AutoCloseable, Membership.Listener {
         reports.add(snapshot);
     }
 
-    @Override
-    public void answered(NodeName name, long boot, Reachability answer) {
+    void askHost(Advertisement peer) {
+        new SignOfLife(sockets, membership.hearing(), TunnelQuestions.NONE)
+                .ask(peer, answer -> answered(peer.name(), peer.boot(), answer));
+    }
+
+    private void answered(NodeName name, long boot, Reachability answer) {
         threads.add(Thread.currentThread().getName());
         probes.add(name + " " + boot + " " + answer.name().toLowerCase(Locale.ROOT));
     }

@@ -13,8 +13,6 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.Identity;
 import io.onlink.mesh.KeyedClaim;
 import io.onlink.mesh.MembershipSnapshot;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Reachability;
 import io.onlink.mesh.key.NodeKeyPair;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -69,9 +67,6 @@ class ProofsTest implements Membership.Listener {
 
     @Override
     public void gossip(MembershipSnapshot snapshot, long eventAt) {}
-
-    @Override
-    public void answered(NodeName name, long boot, Reachability answer) {}
 
     private static Contact at(Advertisement run) {
         return new Contact(run.gossipIp(), run.gossipPort(), run.boot());

@@ -84,9 +84,6 @@ class ClusterTest {
         public void advertise(Advertisement self) {}
 
         @Override
-        public void ask(Advertisement peer) {}
-
-        @Override
         public void leave() {}
 
         @Override

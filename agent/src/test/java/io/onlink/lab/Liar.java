@@ -14,7 +14,6 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Advertisements;
 import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Reachability;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -55,8 +54,5 @@ final class Liar {
     private static final class Deaf implements Membership.Listener {
         @Override
         public void gossip(MembershipSnapshot snapshot, long eventAt) {}
-
-        @Override
-        public void answered(NodeName name, long boot, Reachability answer) {}
     }
 }

@@ -17,6 +17,8 @@ import io.onlink.gossip.swim.Message;
 import io.onlink.guard.GuardReconciler;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.liveness.SignOfLife;
+import io.onlink.liveness.TunnelQuestions;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ChoiceOptions;
 import io.onlink.mesh.MembershipSnapshot;
@@ -52,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * One run of an agent. The loop and the membership share one thread. The clock starts at a random value. Input that
  * arrives while the process is paused waits, as it would in the kernel.
  */
-final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Listener {
+final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, ModelKernel.Listener {
     /** Number of datagrams that a socket buffers for a paused process. */
     private static final int SOCKET_BUFFER = 500;
 
@@ -170,7 +172,13 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         if (searching) {
             search();
         } else if (agent.setUp()) {
-            agent.join(membership, view::keep, probes == null ? PathFacts.NONE : probes, this::afterPass);
+            SignOfLife hosts = Node.signOfLife(this, membership, this);
+            agent.join(
+                    membership,
+                    peer -> hosts.ask(peer, answer -> answered(peer.name(), peer.boot(), answer)),
+                    view::keep,
+                    probes == null ? PathFacts.NONE : probes,
+                    this::afterPass);
         } else {
             return false;
         }
@@ -449,7 +457,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
      * Sends five packets, 250 ms apart. The peer's kernel answers each one that arrives, whether or not an agent runs.
      */
     @Override
-    public CompletableFuture<Boolean> askThroughTunnel(Advertisement peer) {
+    public CompletableFuture<Boolean> probe(Advertisement peer) {
         Ipv4 tunnelAddress = peer.subnets().get(0).tunnelAddress().v4();
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         for (int attempt = 0; attempt < 5; attempt++) {
@@ -460,6 +468,12 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
             });
         }
         return answer;
+    }
+
+    /** No firewall of the model stops ICMP errors, so the probes alone must get the answer. */
+    @Override
+    public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
+        return new CompletableFuture<>();
     }
 
     @Override
@@ -567,8 +581,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return owner != null && !owner.equals(node);
     }
 
-    @Override
-    public void answered(NodeName name, long of, Reachability verdict) {
+    private void answered(NodeName name, long of, Reachability verdict) {
         world.log(() -> host + " probed the host of " + name + ": " + verdict);
         world.time().addToHash(verdict.name().length() * 31L + host.number);
         agent.answered(name, of, verdict);

@@ -88,9 +88,6 @@ class PathProblemsTest {
         public void advertise(Advertisement self) {}
 
         @Override
-        public void ask(Advertisement peer) {}
-
-        @Override
         public Set<Ipv4> seeds() {
             return Set.of();
         }

@@ -49,9 +49,6 @@ class SeedReportTest {
         public void advertise(Advertisement self) {}
 
         @Override
-        public void ask(Advertisement peer) {}
-
-        @Override
         public Set<Ipv4> seeds() {
             return Set.of();
         }

@@ -1,28 +1,34 @@
-package io.onlink.gossip;
+package io.onlink.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.gossip.GossipIo;
 import io.onlink.gossip.GossipIo.Answer;
+import io.onlink.gossip.Hearing;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
+import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
 import io.onlink.mesh.Reachability;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 /** Questions to hosts that answer when the test says so. Times are in seconds. */
-class ReachabilityCacheTest {
+class SignOfLifeTest {
     private static final Advertisement B = Claims.one("b 172.16.165.244 10.42.2.0/24");
     private static final Advertisement C = Claims.one("c 172.16.168.113 10.42.3.0/24");
 
     private final Hosts io = new Hosts();
     private long responseTimeout;
-    private final ReachabilityCache hosts = new ReachabilityCache(io, () -> responseTimeout);
+    private final Hearing hearing = new Hearing(io::now, () -> responseTimeout);
+    private final SignOfLife hosts = new SignOfLife(io, hearing, io);
 
     private record Asked(
             Contact to,
@@ -33,7 +39,8 @@ class ReachabilityCacheTest {
 
     private record Task(long at, Runnable task) {}
 
-    private static final class Hosts implements GossipIo {
+    private static final class Hosts implements GossipIo, TunnelQuestions {
+        final List<CompletableFuture<Answer>> throughTunnel = new ArrayList<>();
         final List<Asked> asked = new ArrayList<>();
         private final List<Task> tasks = new ArrayList<>();
         private CompletableFuture<Boolean> tunnel = new CompletableFuture<>();
@@ -85,9 +92,23 @@ class ReachabilityCacheTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> askThroughTunnel(Advertisement peer) {
+        public CompletableFuture<Boolean> probe(Advertisement peer) {
             tunnel = new CompletableFuture<>();
             return tunnel;
+        }
+
+        @Override
+        public Optional<Ends> ends(Advertisement peer) {
+            return Optional.of(new Ends(
+                    Ipv4.parse("10.42.1.0"),
+                    peer.subnets().get(0).tunnelAddress().v4()));
+        }
+
+        @Override
+        public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
+            CompletableFuture<Answer> answer = new CompletableFuture<>();
+            throughTunnel.add(answer);
+            return answer;
         }
 
         @Override
@@ -126,7 +147,7 @@ class ReachabilityCacheTest {
         CompletableFuture<Reachability> result = hosts.ask(B);
         asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
         io.at(0.5);
-        hosts.heard(contact(C));
+        hearing.heard(contact(C));
         io.at(1.5);
         assertThat(result).isCompletedWithValue(Reachability.SILENT);
     }
@@ -143,7 +164,7 @@ class ReachabilityCacheTest {
     void silenceCountsIfAnotherNodeIsHeard() {
         CompletableFuture<Reachability> result = hosts.ask(B);
         io.at(0.5);
-        hosts.heard(contact(C));
+        hearing.heard(contact(C));
         io.at(1);
         asked(0).underlay().complete(Answer.SILENT);
         assertThat(result).isCompletedWithValue(Reachability.SILENT);
@@ -151,8 +172,8 @@ class ReachabilityCacheTest {
 
     @Test
     void silenceCountsIfTheNodeHeardLastAnswers() {
-        hosts.heard(contact(C));
-        hosts.heard(contact(B));
+        hearing.heard(contact(C));
+        hearing.heard(contact(B));
         io.at(1);
         CompletableFuture<Reachability> result = hosts.ask(B);
         assertThat(asked(1).to()).isEqualTo(contact(C));
@@ -169,7 +190,7 @@ class ReachabilityCacheTest {
         CompletableFuture<Reachability> result = hosts.ask(B);
         io.at(1);
         io.at(1.3);
-        hosts.heard(contact(C));
+        hearing.heard(contact(C));
         asked(0).underlay().complete(Answer.SILENT);
         assertThat(result).isCompletedWithValue(Reachability.SILENT_ALONE);
     }
@@ -213,7 +234,7 @@ class ReachabilityCacheTest {
             hosts.suspected(Claims.one("n" + i + " 172.16.165." + i + " 10.43." + i + ".0/24"));
         }
         hosts.suspected(Claims.one("n1 172.16.165.1 10.43.1.0/24"));
-        assertThat(io.asked).hasSize(ReachabilityCache.MAX_EARLY);
+        assertThat(io.asked).hasSize(SignOfLife.MAX_EARLY);
     }
 
     @Test
@@ -221,9 +242,9 @@ class ReachabilityCacheTest {
         hosts.suspected(B);
         hosts.suspected(C);
         io.asked.forEach(question -> question.underlay().complete(Answer.SILENT));
-        hosts.forget(new Contact(B.nodeIp(), 5114, B.boot()));
+        hosts.refuted(new Contact(B.nodeIp(), 5114, B.boot()));
         assertThat(hosts.ask(B)).isNotDone();
-        hosts.forgetAll();
+        hosts.memberAppeared();
         assertThat(hosts.ask(C)).isNotDone();
     }
 
@@ -262,8 +283,18 @@ class ReachabilityCacheTest {
         hosts.suspected(B);
         assertThat(io.asked).isEmpty();
 
-        hosts.heard(contact(C));
+        hearing.heard(contact(C));
         hosts.suspected(B);
         assertThat(asked(0).to()).isEqualTo(contact(B));
+    }
+
+    @Test
+    void hostWithoutIcmpErrorsAnswersByTcp() {
+        CompletableFuture<Reachability> result = hosts.ask(B);
+        io.at(0.5);
+        assertThat(io.throughTunnel).isEmpty();
+        io.at(0.6);
+        io.throughTunnel.get(0).complete(Answer.ACCEPTED_OR_REFUSED);
+        assertThat(result).isCompletedWithValue(Reachability.TUNNEL);
     }
 }

@@ -1,19 +1,21 @@
-package io.onlink.gossip;
+package io.onlink.liveness;
 
+import io.onlink.gossip.GossipIo;
+import io.onlink.gossip.Hearing;
+import io.onlink.gossip.Suspects;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Reachability;
 import io.onlink.thread.FatalErrors;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
 
 /**
- * Asks the hosts of peers for a sign of life, on the underlay and through the tunnel at once. Of the driver's thread.
+ * Asks the hosts of peers for a sign of life, on the underlay and through the tunnel at once. It runs on the thread of gossip.
  *
  * <p>A question begins as soon as gossip suspects a peer, so the result is there when gossip declares it dead. Each result
  * is used once: after a network fault ends, earlier silence means nothing.
@@ -21,12 +23,12 @@ import java.util.function.LongSupplier;
  * <p>A host has {@value #LEAST_MILLIS} ms to answer. It has more if gossip messages take long at present, or if the host
  * itself was slow in the last minute.
  */
-final class ReachabilityCache {
+public final class SignOfLife implements Suspects {
     /** How long a host may take to answer at least. */
     static final int LEAST_MILLIS = 1500;
 
     /** How long a host may take to answer at most. */
-    static final int MOST_MILLIS = 5000;
+    static final int MOST_MILLIS = GossipIo.MAX_CONNECT_MILLIS;
 
     /**
      * Another node must be heard this soon after the question began to prove that this host is not isolated. Attempts go on
@@ -48,39 +50,42 @@ final class ReachabilityCache {
     /** Most hosts asked because of a suspicion. */
     static final int MAX_EARLY = 64;
 
+    /** How long a host has for its ICMP error before it is asked by TCP through the tunnel too. */
+    private static final long BEFORE_TCP_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
+
     private record Slow(long at, long millis) {}
 
     private final GossipIo io;
-    private final LongSupplier allowance;
+    private final Hearing hearing;
+    private final TunnelQuestions throughTunnel;
+
     private final Map<Contact, Question> early = new HashMap<>();
     private final Map<Contact, Question> asked = new HashMap<>();
     private final Map<Contact, Slow> slow = new LinkedHashMap<>();
-    private long heardAt;
 
-    /** The two nodes that were heard last, the latest first. */
-    private List<Contact> heard = List.of();
-
-    /**
-     * @param allowance how long gossip messages take at present to be answered, in nanoseconds
-     */
-    ReachabilityCache(GossipIo io, LongSupplier allowance) {
+    public SignOfLife(GossipIo io, Hearing hearing, TunnelQuestions throughTunnel) {
         this.io = io;
-        this.allowance = allowance;
-        this.heardAt = io.now();
+        this.hearing = hearing;
+        this.throughTunnel = throughTunnel;
     }
 
-    /** This host has heard that node. */
-    void heard(Contact from) {
-        heardAt = io.now();
-        Contact latest = from.anyBoot();
-        if (heard.isEmpty() || !heard.get(0).equals(latest)) {
-            heard = heard.isEmpty() ? List.of(latest) : List.of(latest, heard.get(0));
+    /** Asks the peer's host. The result comes on the thread of gossip, after 5 s at most. Any thread. */
+    public void ask(Advertisement peer, Consumer<Reachability> result) {
+        io.execute(() -> FatalErrors.onResult(ask(peer), result));
+    }
+
+    /** Asks the peer's host, or takes over the question that a suspicion has begun. An earlier open question ends. */
+    CompletableFuture<Reachability> ask(Advertisement peer) {
+        tidy();
+        Question begun = early.remove(place(peer));
+        Question question = begun != null ? begun : new Question(peer, true);
+        question.awaited = true;
+        Question open = asked.put(question.place, question);
+        if (open != null) {
+            open.cancel();
         }
-    }
-
-    /** Whether no node has been heard for so long that this host is probably cut off. */
-    boolean hearsNobody() {
-        return io.now() - heardAt > TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS);
+        FatalErrors.onDone(question.result, (answer, failure) -> asked.remove(question.place, question));
+        return question.result;
     }
 
     private final class Question {
@@ -103,15 +108,15 @@ final class ReachabilityCache {
         Question(Advertisement peer, boolean awaited) {
             this.place = place(peer);
             this.awaited = awaited;
-            this.relayed = io.isRelayed(peer);
-            this.heardTimer =
-                    io.schedule(() -> heardAnother = heardAt - began > 0, TimeUnit.MILLISECONDS.toNanos(HEARD_MILLIS));
-            this.tunnel = peer.subnets().isEmpty() ? new CompletableFuture<>() : io.askThroughTunnel(peer);
+            this.relayed = throughTunnel.isRelayed(peer);
+            this.heardTimer = io.schedule(
+                    () -> heardAnother = hearing.hasHeardSince(began), TimeUnit.MILLISECONDS.toNanos(HEARD_MILLIS));
+            this.tunnel = peer.subnets().isEmpty() ? new CompletableFuture<>() : askThroughTunnel(peer);
             this.underlay = io.connect(place, this::patience, this::answered);
             this.other = askAnother();
             FatalErrors.onResult(tunnel, answered -> {
                 if (answered) {
-                    end(Reachability.TUNNEL);
+                    io.execute(() -> end(Reachability.TUNNEL));
                 }
             });
             FatalErrors.onResult(underlay, this::underlay);
@@ -119,21 +124,19 @@ final class ReachabilityCache {
 
         /** Members of a busy mesh may not speak for seconds. So the one heard last is asked too, unless it is the peer. */
         private CompletableFuture<GossipIo.Answer> askAnother() {
-            CompletableFuture<GossipIo.Answer> answer = heard.stream()
-                    .filter(contact -> !contact.equals(place))
-                    .findFirst()
+            CompletableFuture<GossipIo.Answer> answer = hearing.latestBesides(place)
                     .map(contact -> io.connect(contact, () -> HEARD_MILLIS, millis -> {}))
                     .orElseGet(CompletableFuture::new);
             FatalErrors.onResult(answer, result -> {
                 if (result == GossipIo.Answer.ACCEPTED_OR_REFUSED) {
-                    heardAt = io.now();
+                    hearing.heardHost();
                 }
             });
             return answer;
         }
 
         private int patience() {
-            return awaited ? ReachabilityCache.this.patience(place) : MOST_MILLIS;
+            return awaited ? SignOfLife.this.patience(place) : MOST_MILLIS;
         }
 
         private void underlay(GossipIo.Answer answer) {
@@ -150,7 +153,7 @@ final class ReachabilityCache {
 
         /** The way through the tunnel takes as long as that on the underlay, and may lose a packet. */
         private void waitForTunnel() {
-            long left = began + TimeUnit.MILLISECONDS.toNanos(ReachabilityCache.this.patience(place)) - io.now();
+            long left = began + TimeUnit.MILLISECONDS.toNanos(SignOfLife.this.patience(place)) - io.now();
             if (left <= 0) {
                 endWithoutTunnel();
             } else {
@@ -190,6 +193,28 @@ final class ReachabilityCache {
         }
     }
 
+    /** A firewall or {@code icmp_ratelimit} can stop the answers to probes, so TCP connection attempts follow them. */
+    private CompletableFuture<Boolean> askThroughTunnel(Advertisement peer) {
+        CompletableFuture<Boolean> answered = throughTunnel.probe(peer);
+        throughTunnel.ends(peer).ifPresent(ends -> {
+            var unused = io.schedule(() -> askByTcp(answered, ends, peer.gossipPort()), BEFORE_TCP_NANOS);
+        });
+        return answered;
+    }
+
+    private void askByTcp(CompletableFuture<Boolean> answered, TunnelQuestions.Ends ends, int port) {
+        if (answered.isDone()) {
+            return;
+        }
+        CompletableFuture<GossipIo.Answer> attempts = io.connectFrom(ends.here(), new Contact(ends.there(), port, 0));
+        FatalErrors.onResult(attempts, answer -> {
+            if (answer == GossipIo.Answer.ACCEPTED_OR_REFUSED) {
+                answered.complete(true);
+            }
+        });
+        FatalErrors.onDone(answered, (result, failure) -> attempts.cancel(false));
+    }
+
     private static Contact place(Advertisement peer) {
         return new Contact(peer.nodeIp(), peer.gossipPort(), 0);
     }
@@ -198,30 +223,17 @@ final class ReachabilityCache {
     private int patience(Contact place) {
         Slow known = slow.get(place);
         long own = known == null || io.now() - known.at > SLOW_NANOS ? 0 : 2 * known.millis;
-        long needed = Math.max(own, TimeUnit.NANOSECONDS.toMillis(allowance.getAsLong()));
+        long needed = Math.max(own, TimeUnit.NANOSECONDS.toMillis(hearing.responseTimeout()));
         return (int) Math.max(LEAST_MILLIS, Math.min(needed, MOST_MILLIS));
     }
 
     /** Gossip suspects the peer: asks its host now, unless that was done just before, or this host is cut off. */
-    void suspected(Advertisement peer) {
+    @Override
+    public void suspected(Advertisement peer) {
         tidy();
-        if (early.size() < MAX_EARLY && !hearsNobody()) {
+        if (early.size() < MAX_EARLY && !hearing.hearsNobody()) {
             early.computeIfAbsent(place(peer), place -> new Question(peer, false));
         }
-    }
-
-    /** Asks the peer's host, or takes over the question that a suspicion has begun. An earlier open question ends. */
-    CompletableFuture<Reachability> ask(Advertisement peer) {
-        tidy();
-        Question begun = early.remove(place(peer));
-        Question question = begun != null ? begun : new Question(peer, true);
-        question.awaited = true;
-        Question open = asked.put(question.place, question);
-        if (open != null) {
-            open.cancel();
-        }
-        FatalErrors.onDone(question.result, (answer, failure) -> asked.remove(question.place, question));
-        return question.result;
     }
 
     /** Keeps open questions and recent silence. An answer says nothing about the time after it. */
@@ -237,16 +249,17 @@ final class ReachabilityCache {
         });
     }
 
-    /** Gossip hears the peer again. */
-    void forget(Contact peer) {
+    @Override
+    public void refuted(Contact peer) {
         Question question = early.remove(peer.anyBoot());
         if (question != null) {
             question.cancel();
         }
     }
 
-    /** A node has appeared. A network fault may have ended, so silence until now means nothing. */
-    void forgetAll() {
+    /** A network fault may have ended, so silence until now means nothing. */
+    @Override
+    public void memberAppeared() {
         early.values().forEach(Question::cancel);
         early.clear();
     }
