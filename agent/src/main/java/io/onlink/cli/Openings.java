@@ -4,7 +4,7 @@ import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.host.workload.NetworkRules;
 import io.onlink.inet.Family;
-import io.onlink.probe.ProbeThread;
+import io.onlink.probe.Probes;
 import io.onlink.route.Device;
 import io.onlink.route.Outer;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ record Openings(
         if (carriers.wireGuard() != CarrierSettings.WireGuard.NEVER && config.probe()) {
             ports.add(Outer.WIREGUARD.port() + "/udp");
         }
-        List<Integer> inside = new ArrayList<>(config.probe() ? List.of(ProbeThread.PORT) : List.of());
+        List<Integer> inside = new ArrayList<>(config.probe() ? List.of(Probes.PORT) : List.of());
         if (carriers.relay() == CarrierSettings.Relay.AUTO && config.probe()) {
             inside.add(Device.RELAY_PORT);
         }

@@ -4,7 +4,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.route.UdpEndpoint;
 
 /** The messages of {@code fallback.proto}. */
-sealed interface Message {
+public sealed interface Message {
     record Tell(long sequence, long acknowledged, boolean wantsReply, Offer offer) implements Message {}
 
     record Request(Ipv4 sender, Ipv4 peer) implements Message {}

@@ -11,5 +11,5 @@ import java.util.Optional;
  *
  * @param address its IPv4 tunnel address
  */
-record Offer(
+public record Offer(
         Fallback.Need need, boolean first, WireGuardKey key, Optional<Ipv4> address, Optional<UdpEndpoint> relay) {}

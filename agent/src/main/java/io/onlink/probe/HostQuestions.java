@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
  * runs: it says that nothing listens at the port. A frozen agent still occupies its port, so two of the probes go to
  * {@link #UNUSED_PORT}.
  *
- * <p>Each host gets {@value #ATTEMPTS} probes, {@value #APART_MILLIS} ms apart. Guarded by the lock of its {@link
- * ProbeThread}; times are in nanoseconds of a monotonic clock.
+ * <p>Each host gets {@value #ATTEMPTS} probes, {@value #APART_MILLIS} ms apart. Not thread-safe; times are in nanoseconds of a monotonic clock.
  */
 final class HostQuestions {
     /** The last probe comes more than a second after the first: a kernel may send only one ICMP error a second. */

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -286,6 +287,16 @@ final class Trials {
     Trial result(NodeName peer, int carrier) {
         State state = states.get(new Key(peer, carrier));
         return state == null ? Trial.UNKNOWN : state.result();
+    }
+
+    /** The results of all carriers of a peer, by the ids of their formats. A peer with one carrier has none. */
+    Map<Integer, Trial> results(Target target) {
+        List<Way> ways = target.hop().ways();
+        return ways.size() == 1
+                ? Map.of()
+                : ways.stream()
+                        .map(way -> way.carrier().format().id())
+                        .collect(Collectors.toMap(id -> id, id -> result(target.name(), id)));
     }
 
     /** Whether a result has changed since the last call. */

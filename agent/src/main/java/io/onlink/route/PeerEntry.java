@@ -1,6 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.inet.Family;
+import io.onlink.inet.Ip;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
@@ -46,5 +47,12 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
         return first.family() != Family.IPV4 || first.way().isRelayed()
                 ? Trial.FAILS
                 : facts.inUse(name(), Family.IPV4);
+    }
+
+    /** Whether this is the tunnel address of one of the peer's subnets. */
+    public boolean hasTunnelAddress(Ip address) {
+        return hops.stream()
+                .flatMap(hop -> hop.peer().subnets().stream())
+                .anyMatch(subnet -> subnet.tunnelAddress().equals(address));
     }
 }

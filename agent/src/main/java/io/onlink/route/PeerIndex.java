@@ -83,4 +83,9 @@ public final class PeerIndex {
     public Optional<PeerEntry> atTunnel(Ip address) {
         return Optional.ofNullable(byTunnel.get(address));
     }
+
+    /** Whether the first family of this peer goes through a relay. */
+    public boolean isRelayed(NodeName name) {
+        return named(name).filter(peer -> peer.hops().get(0).way().isRelayed()).isPresent();
+    }
 }

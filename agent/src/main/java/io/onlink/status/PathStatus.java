@@ -2,7 +2,11 @@ package io.onlink.status;
 
 import io.onlink.inet.Ip;
 import io.onlink.mesh.NodeName;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * The measured path to a peer.
@@ -41,6 +45,13 @@ public record PathStatus(
     /** The path with the more serious verdict; this one if they are alike. */
     public PathStatus worse(PathStatus other) {
         return other.severity() > severity() ? other : this;
+    }
+
+    /** One path for each peer. */
+    public static Collection<PathStatus> worstOfEachPeer(List<PathStatus> paths) {
+        Map<NodeName, PathStatus> worst = new LinkedHashMap<>();
+        paths.forEach(path -> worst.merge(path.peer(), path, PathStatus::worse));
+        return worst.values();
     }
 
     private int severity() {

@@ -9,6 +9,7 @@ import io.onlink.gossip.Messenger;
 import io.onlink.guard.DroppedSource;
 import io.onlink.guard.Guard;
 import io.onlink.guard.GuardCounts;
+import io.onlink.guard.GuardReadings;
 import io.onlink.guard.GuardReconciler;
 import io.onlink.guard.InstalledGuard;
 import io.onlink.inet.Ipv4;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * The packet guard: the filter that decides which tunnel packets may enter. Chooses its back end (nftables or tc) at the
  * start. The filter stays in the kernel when the agent ends. Any thread.
  */
-public final class PacketGuard implements Subsystem {
+public final class PacketGuard implements Subsystem, GuardReadings {
     /** Sources of dropped packets that the status explains. */
     private static final int MAX_SOURCES = 32;
 
@@ -261,7 +262,7 @@ public final class PacketGuard implements Subsystem {
         }
     }
 
-    /** The counters of each peer by its node IP; empty if unknown. */
+    @Override
     public Map<Ipv4, GuardCounts.Traffic> traffic() {
         try {
             return guard == null ? Map.of() : guard.counts(true).peers();
@@ -271,7 +272,7 @@ public final class PacketGuard implements Subsystem {
         }
     }
 
-    /** Sources of recently dropped packets; empty if unknown. */
+    @Override
     public Set<DroppedSource> droppedSources() {
         try {
             return guard == null ? Set.of() : guard.droppedSources();
