@@ -21,6 +21,7 @@ import io.onlink.route.Dump;
 import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Link;
+import io.onlink.route.PathFacts;
 import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import java.time.Duration;
@@ -298,13 +299,14 @@ public final class Agent {
             adopting = false;
             claimedSubnets.clear();
         }
+        PathFacts paths = context.paths.get();
         ReconcileResult result = null;
         List<Change> repairs = List.of();
         Optional<Change.SetMtu> newMtu = Optional.empty();
         List<Rejection> rejections = List.of();
         try {
             result = context.reconciler.reconcile(
-                    dump -> admit(dump, claims), this::mayDelete, context.paths, OptionalLong.of(start));
+                    dump -> admit(dump, claims), this::mayDelete, paths, OptionalLong.of(start));
             newMtu = newMtu(result);
             repairs = adoptionEnds ? List.of() : repairs(result, newMtu);
             remember(result.view());
@@ -334,6 +336,7 @@ public final class Agent {
                 newMtu,
                 new PassReport.News(heard.alive(), members.peers(), heard.left(), gossipAt, departures, rejections),
                 index,
+                paths,
                 context.paths);
         wasGood = result != null && result.good();
         conflicts = report.conflicts();

@@ -9,6 +9,7 @@ import io.onlink.route.Reconciler;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * What the loop is connected to.
@@ -27,7 +28,7 @@ public final class AgentContext {
     List<Advertisement> cachedPeers = List.of();
 
     Consumer<List<Advertisement>> peerStore = peers -> {};
-    PathFacts paths = PathFacts.NONE;
+    Supplier<PathFacts> paths = () -> PathFacts.NONE;
     KeyProofs keyProofs = KeyProofs.none();
     Exclusions exclusions = Exclusions.none();
     String subnetAdvice = "choose another --subnet";
@@ -83,7 +84,7 @@ public final class AgentContext {
     }
 
     /** What decides about the carrier and the MTU of each peer. */
-    public AgentContext paths(PathFacts facts) {
+    public AgentContext paths(Supplier<PathFacts> facts) {
         paths = facts;
         return this;
     }

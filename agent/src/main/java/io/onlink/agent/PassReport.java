@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param newMtu the tunnel's new MTU, if the underlay's MTU has changed
  * @param news what gossip reported before the pass
  * @param peers the peers and their agents; after a failed pass, with the hops of the pass before
- * @param paths what probes and encryption know about the paths
+ * @param paths the facts by which the pass has chosen carriers and MTUs
+ * @param latestPaths the same facts at the time of the call, on any thread. A change that affects no route causes no pass
  */
 public record PassReport(
         String trigger,
@@ -46,7 +48,8 @@ public record PassReport(
         Optional<Change.SetMtu> newMtu,
         News news,
         PeerIndex peers,
-        PathFacts paths) {
+        PathFacts paths,
+        Supplier<PathFacts> latestPaths) {
     /** Subnets without a route because another program has a route to the same destination. */
     public Set<Prefix> conflicts() {
         if (result == null) {

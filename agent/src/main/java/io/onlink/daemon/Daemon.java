@@ -45,6 +45,7 @@ import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Metric;
+import io.onlink.path.PathSubsystem;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
 import io.onlink.route.KernelException;
@@ -59,7 +60,6 @@ import io.onlink.subsystem.DiskReport;
 import io.onlink.subsystem.HostNames;
 import io.onlink.subsystem.LoopStatus;
 import io.onlink.subsystem.MeshKeys;
-import io.onlink.subsystem.PathProbing;
 import io.onlink.subsystem.Roster;
 import io.onlink.subsystem.SettingsReport;
 import io.onlink.subsystem.SizeReport;
@@ -457,7 +457,7 @@ public final class Daemon implements ControlApi.Agent {
         startup.state().surrender();
         mesh.membership.leave();
         // A probe needs no route through the tunnel. Without one, no IPsec policy would match it.
-        subsystems.find(PathProbing.class).ifPresent(PathProbing::close);
+        subsystems.find(PathSubsystem.class).ifPresent(PathSubsystem::close);
         Response response = withdraw(host.node.reconciler());
         subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
         leaveResponse.complete(response);

@@ -9,6 +9,9 @@ import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.liveness.TunnelQuestions;
 import io.onlink.observe.history.History;
+import io.onlink.path.PathSettings;
+import io.onlink.path.PathSubsystem;
+import io.onlink.path.Relaying;
 import io.onlink.route.Carriers;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
@@ -17,16 +20,15 @@ import io.onlink.route.Protection;
 import io.onlink.route.TunnelSettings;
 import io.onlink.subsystem.CarrierReport;
 import io.onlink.subsystem.Encryption;
-import io.onlink.subsystem.FallbackPaths;
 import io.onlink.subsystem.HostChecks;
 import io.onlink.subsystem.LanReport;
 import io.onlink.subsystem.PacketGuard;
-import io.onlink.subsystem.PathProbing;
 import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.UdpModule;
 import io.onlink.subsystem.Workloads;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The parts of an agent that touch the host. The agents that prepare the class archive replace them. */
@@ -34,10 +36,10 @@ public interface Platform {
     Platform HOST = new Platform() {};
 
     /** What the subsystems add to each pass. */
-    record Routing(Carriers carriers, List<Protection> protections, PathFacts paths, TunnelQuestions tunnel) {
+    record Routing(Carriers carriers, List<Protection> protections, Supplier<PathFacts> paths, TunnelQuestions tunnel) {
         /** The tunnel only. */
         public static final Routing PLAIN =
-                new Routing(Carriers.PLAIN, List.of(), PathFacts.NONE, TunnelQuestions.NONE);
+                new Routing(Carriers.PLAIN, List.of(), () -> PathFacts.NONE, TunnelQuestions.NONE);
     }
 
     /** Keeps other agents out of this network namespace. */
@@ -57,7 +59,6 @@ public interface Platform {
         TunnelSettings links = startup.links();
         Subsystems list = shared.subsystems();
         History history = shared.history();
-        Runnable passSoon = shared.events()::pathsChanged;
 
         PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
         guard.onChange(shared.events()::kernelChanged);
@@ -67,23 +68,29 @@ public interface Platform {
                         guard.coversCarriers(),
                         startup.nodeKey().wireGuard(),
                         startup.linux().neighbours());
+        Encryption.Support esp = startup.encryption().with(carriers.features());
+        PathSettings pathSettings = PathSettings.of(
+                config,
+                links,
+                carriers,
+                startup.nodeKey().wireGuard().key(),
+                !esp.obstacle().isEmpty());
+        Relaying relaying = new Relaying(config, pathSettings, history);
+        PathSubsystem paths = new PathSubsystem(
+                pathSettings,
+                relaying.relay(),
+                guard,
+                startup.keys()::keyring,
+                startup.keyProofs(),
+                shared.events(),
+                history);
         Encryption.Loop loop = new Encryption.Loop(
-                passSoon,
+                paths::esp,
                 () -> shared.watchdog().passed("the encryption thread"),
                 () -> startup.keyProofs().isPending() || startup.exclusions().hasRemovedLately(System.nanoTime()));
-        Encryption encryption =
-                list.add(new Encryption(config, links, startup.encryption().with(carriers.features()), loop, history));
-        PathProbing.Others others = new PathProbing.Others(
-                startup.keys()::keyring,
-                guard::traffic,
-                passSoon,
-                guard::droppedSources,
-                startup.keyProofs()::probeFrom);
-        PathProbing probing = list.add(new PathProbing(config, links, others, history));
-        FallbackPaths fallbacks = list.add(new FallbackPaths(config, links, carriers, passSoon, history));
-        PathFacts facts = probing.facts(encryption, fallbacks::with);
-        fallbacks.facts(facts);
-        probing.onTrouble(fallbacks::wake);
+        Encryption encryption = list.add(new Encryption(config, links, esp, loop, history));
+        list.add(paths);
+        list.add(relaying);
         list.add(new Workloads(config, links, startup.original(), history));
         list.add(new LanReport(config, history));
         list.add(new CarrierReport(carriers, System::nanoTime, history));
@@ -93,17 +100,17 @@ public interface Platform {
         LinuxKernel own = LinuxKernel.open(config.tunnel());
         HostWatch watch = new HostWatch(own, links, carriers, config);
         list.add(new HostChecks(
-                (result, paths) -> new HostChecks.Findings(
-                        watch.check(result.dump(), result.hops(), paths, false), watch.forwarding()),
-                probing::forwarding,
+                (result, facts) -> new HostChecks.Findings(
+                        watch.check(result.dump(), result.hops(), facts, false), watch.forwarding()),
+                paths::forwarding,
                 own::close,
                 history));
         return new Routing(
                 carriers,
-                Stream.of(encryption.protections(), guard.protections(), List.of(fallbacks.protection()))
+                Stream.of(encryption.protections(), guard.protections(), List.<Protection>of(relaying.relay()))
                         .flatMap(List::stream)
                         .toList(),
-                facts,
-                probing);
+                paths::table,
+                paths);
     }
 }

@@ -7,7 +7,6 @@ import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.KeyFile;
-import io.onlink.fallback.Relay;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.MembershipException;
 import io.onlink.host.NameServers;
@@ -15,7 +14,6 @@ import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.GrantFiles;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.restore.OriginalState;
-import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.kubernetes.ServiceAccount;
@@ -28,6 +26,7 @@ import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
 import io.onlink.mesh.key.NodeKeyPair;
+import io.onlink.path.PathSettings;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.TunnelSettings;
@@ -262,13 +261,8 @@ public record Startup(
                 version,
                 Stream.of(
                                 encryption.features(),
-                                Relay.features(
-                                        config.carriers(),
-                                        !Family.IPV4.among(subnets).isEmpty()),
+                                PathSettings.features(config, subnets),
                                 config.ephemeral() ? Set.of(Feature.EPHEMERAL) : Set.<Feature>of(),
-                                config.probe() && config.pathMtu()
-                                        ? Set.of(Feature.AVOIDS_FRAGMENTS)
-                                        : Set.<Feature>of(),
                                 config.bridge().isPresent() ? Set.of(Feature.BRIDGE) : Set.<Feature>of(),
                                 Set.of(Feature.REPORTS, Feature.FORGETS))
                         .flatMap(Set::stream)

@@ -9,7 +9,6 @@ import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A UDP socket on the tunnel's IPv4 or IPv6 address. If it is bound to a link, it sends and receives through that only.
@@ -17,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * <p>It never fragments and ignores the kernel's path MTU (IP_PMTUDISC_PROBE, ip(7)), because the prober measures that
  * MTU. It reports ICMP errors together with the destination they concern (IP_RECVERR).
  *
- * <p>Not thread-safe, except {@link #wake()} and {@link #close()}.
+ * <p>Not thread-safe, except  {@link #close()}.
  */
 public final class TunnelSocket implements AutoCloseable {
     /** Bytes read of each datagram. Of a longer datagram only its length is reported. */
@@ -40,18 +39,15 @@ public final class TunnelSocket implements AutoCloseable {
     /** Offset of {@code struct sock_extended_err} in the control buffer, after {@code struct cmsghdr}. */
     private static final int EXTENDED_ERROR = 16;
 
-    private static final int POLLFD_BYTES = 8;
-
     private final Ip address;
-    private final int fd;
-    private final int wake;
+    final int fd;
+
     private final LibC.Block peerAddress = new LibC.Block(SOCKADDR_IN_BYTES);
     private final LibC.Block payload;
     private final LibC.Block iovec = new LibC.Block(16);
     private final LibC.Block control = new LibC.Block(CONTROL_BYTES);
     private final LibC.Block message = new LibC.Block(MSGHDR_BYTES);
-    private final LibC.Block fds = new LibC.Block(2 * POLLFD_BYTES);
-    private final LibC.Block eventValue = new LibC.Block(Long.BYTES);
+
     private final LibC.Block option = new LibC.Block(Uapi.IFNAMSIZ);
     private boolean closed;
     private int ecn;
@@ -71,17 +67,15 @@ public final class TunnelSocket implements AutoCloseable {
         void tooBig(Ip to, int mtu);
     }
 
-    private TunnelSocket(Ip address, int fd, int wake, int maxLength) {
+    private TunnelSocket(Ip address, int fd, int maxLength) {
         this.address = address;
         this.fd = fd;
-        this.wake = wake;
+
         this.payload = new LibC.Block(Math.max(HEAD_BYTES, maxLength));
         message.buffer.putLong(0, peerAddress.address);
         message.buffer.putLong(16, iovec.address);
         message.buffer.putLong(24, 1);
         iovec.buffer.putLong(0, payload.address);
-        fds.buffer.putInt(0, fd).putShort(4, (short) Uapi.POLLIN);
-        fds.buffer.putInt(POLLFD_BYTES, wake).putShort(POLLFD_BYTES + 4, (short) Uapi.POLLIN);
     }
 
     /**
@@ -104,12 +98,8 @@ public final class TunnelSocket implements AutoCloseable {
         if (fd < 0) {
             throw NetlinkSocket.exception("open a UDP socket", fd);
         }
-        int wake = LibC.eventfd();
-        if (wake < 0) {
-            LibC.close(fd);
-            throw NetlinkSocket.exception("create an eventfd", wake);
-        }
-        TunnelSocket socket = new TunnelSocket(place.address(), fd, wake, maxLength);
+
+        TunnelSocket socket = new TunnelSocket(place.address(), fd, maxLength);
         try {
             socket.configure(place);
             return socket;
@@ -272,28 +262,6 @@ public final class TunnelSocket implements AutoCloseable {
     }
 
     /**
-     * Waits for a datagram, an error, {@link #wake()} or the timeout.
-     *
-     * @param nanos timeout in nanoseconds, capped at one hour
-     */
-    public void await(long nanos) {
-        long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, nanos) + 999_999);
-        LibC.poll(fds, 2, (int) Math.min(millis, TimeUnit.HOURS.toMillis(1)));
-        if (fds.buffer.getShort(POLLFD_BYTES + 6) != 0) {
-            LibC.read(wake, eventValue);
-        }
-    }
-
-    /** Ends the current or the next {@link #await}. Can be called from any thread. */
-    public synchronized void wake() {
-        if (!closed) {
-            LibC.Block more = new LibC.Block(Long.BYTES);
-            more.buffer.putLong(0, 1);
-            LibC.write(wake, more, Long.BYTES);
-        }
-    }
-
-    /**
      * Reads pending datagrams and errors. Does not wait.
      *
      * @throws KernelException if the socket can no longer be used
@@ -345,7 +313,6 @@ public final class TunnelSocket implements AutoCloseable {
         if (!closed) {
             closed = true;
             LibC.close(fd);
-            LibC.close(wake);
         }
     }
 

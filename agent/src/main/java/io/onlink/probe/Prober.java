@@ -455,13 +455,13 @@ public final class Prober {
     }
 
     /** The node IP of the peer with this tunnel address. */
-    Optional<Ipv4> nodeIp(Ip address) {
+    public Optional<Ipv4> nodeIp(Ip address) {
         return Optional.ofNullable(byAddress.get(address))
                 .map(path -> path.target().endpoint());
     }
 
     /** The tunnel address of the peer with this node IP, if it has routes to one of these subnets. */
-    Optional<Ip> address(Ipv4 nodeIp, List<Prefix> subnets) {
+    public Optional<Ip> address(Ipv4 nodeIp, List<Prefix> subnets) {
         return Optional.ofNullable(byEndpoint.get(nodeIp))
                 .filter(path -> path.target().routed())
                 .filter(path -> subnets.stream()
@@ -497,10 +497,6 @@ public final class Prober {
     /** The path to one peer. */
     Optional<PathStatus> path(NodeName peer, long now) {
         return Optional.ofNullable(byName.get(peer)).map(path -> path.path(now));
-    }
-
-    Optional<Target> target(NodeName peer) {
-        return Optional.ofNullable(byName.get(peer)).map(PathState::target);
     }
 
     /** Every path, in the order of the peers given. */

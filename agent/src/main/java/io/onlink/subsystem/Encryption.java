@@ -17,7 +17,6 @@ import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.linux.xfrm.XfrmSwitches;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Peer;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
@@ -27,7 +26,6 @@ import io.onlink.route.Device;
 import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
-import io.onlink.route.PathFacts;
 import io.onlink.route.Plan;
 import io.onlink.route.Protection;
 import io.onlink.route.ReconcileResult;
@@ -48,16 +46,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Connects encryption to the agent. With {@code encrypt: off} it has no thread and no socket, unless a previous run has
- * left keys: their use has to end in agreement with the peers. As {@link PathFacts} it knows which pairs have keys.
+ * left keys: their use has to end in agreement with the peers.
  */
-public final class Encryption implements Subsystem, PathFacts, EncryptionThread.Listener {
+public final class Encryption implements Subsystem, EncryptionThread.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Encryption.class);
 
     private final Config config;
@@ -112,11 +110,11 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
     /**
      * The rest of the agent.
      *
-     * @param passSoon asks for a pass, because a pair has got or lost its keys
+     * @param pairs takes the state of all pairs by node IP, after it has changed
      * @param alive called every few seconds while the thread runs
      * @param expelling whether a mesh key was deleted or a host removed lately. Hosts without routes then lose their IPsec keys at once
      */
-    public record Loop(Runnable passSoon, Runnable alive, BooleanSupplier expelling) {}
+    public record Loop(Consumer<Map<Ipv4, PairStatus>> pairs, Runnable alive, BooleanSupplier expelling) {}
 
     /** Takes over what a previous run has left, before the tunnel is set up. */
     public Encryption(Config config, TunnelSettings links, Support support, Loop loop, History history)
@@ -240,7 +238,7 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
         byWireGuard = result == null ? byWireGuard : byWireGuard(result.hops());
         planChanged.set(true);
         if (thread != null) {
-            thread.protection.observe(result, report.peers(), report.paths(), loop.expelling.getAsBoolean());
+            thread.protection.observe(result, report.peers(), report.latestPaths(), loop.expelling.getAsBoolean());
             thread.wake();
         }
     }
@@ -279,10 +277,7 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
         if (!planChanged.getAndSet(false) && result.pairs() == before) {
             return;
         }
-        if (result.pairs().entrySet().stream()
-                .anyMatch(pair -> differ(pair.getValue(), before.getOrDefault(pair.getKey(), PairStatus.EXCHANGING)))) {
-            loop.passSoon.run();
-        }
+        loop.pairs.accept(result.pairs());
         Map<NodeName, PairStatus> pairs = pairs();
         logged.keySet().retainAll(pairs.keySet());
         pairs.forEach((peer, pair) -> {
@@ -296,36 +291,6 @@ public final class Encryption implements Subsystem, PathFacts, EncryptionThread.
                         Map.of("state", pair.kind().label()));
             }
         });
-    }
-
-    /** Whether the loop's facts differ. */
-    private static boolean differ(PairStatus one, PairStatus other) {
-        return one.sendsEsp() != other.sendsEsp()
-                || Stream.of(Kind.ENCRYPTED, Kind.BLOCKED)
-                        .anyMatch(kind -> (one.kind() == kind) != (other.kind() == kind));
-    }
-
-    @Override
-    public boolean encrypted(Ipv4 endpoint) {
-        return last.pairs().getOrDefault(endpoint, PairStatus.EXCHANGING).sendsEsp();
-    }
-
-    @Override
-    public boolean lacksKeys(Peer peer, Ipv4 endpoint) {
-        return (required(config) || peer.features().contains(Feature.ENCRYPT_REQUIRED))
-                && last.pairs().getOrDefault(endpoint, PairStatus.EXCHANGING).kind() != Kind.ENCRYPTED;
-    }
-
-    /** A pair on WireGuard stays there until it has keys, so that a restart sends no plain text. */
-    @Override
-    public boolean lacksEsp(Peer peer) {
-        PairStatus pair = last.pairs().getOrDefault(peer.nodeIp(), PairStatus.EXCHANGING);
-        return !support.obstacle.isEmpty()
-                || pair.kind() == Kind.BLOCKED
-                || (wanted(config)
-                        && byWireGuard.containsKey(peer.name())
-                        && peer.features().contains(Feature.ENCRYPT)
-                        && !pair.sendsEsp());
     }
 
     private Map<NodeName, PairStatus> pairs() {

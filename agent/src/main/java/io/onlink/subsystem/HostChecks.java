@@ -88,7 +88,9 @@ public final class HostChecks implements Subsystem {
         Duration overload = Duration.ofNanos(10 * overloadDelay.getAsLong());
         notBefore = System.nanoTime() + PAUSE.plus(overload).toNanos();
         try {
-            Findings found = check.after(Objects.requireNonNull(report.result()), report.paths());
+            Findings found = check.after(
+                    Objects.requireNonNull(report.result()),
+                    report.latestPaths().get());
             problems.update(found.problems);
             forwarding = found.forwarding;
         } catch (KernelException e) {

@@ -3,7 +3,7 @@ package io.onlink.thread;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** A task that runs on a thread of its own when it is asked for. Requests that overlap lead to one run. Any thread. */
+/** A task that runs in the background when it is asked for. Requests that overlap lead to one run. Any thread. */
 public final class Job implements AutoCloseable {
     /** How long closing waits for a run. */
     private static final Duration CLOSE_TIME = Duration.ofSeconds(2);
@@ -16,7 +16,12 @@ public final class Job implements AutoCloseable {
 
     /** Whatever the task throws ends the agent. */
     public Job(String thread, Runnable task) {
-        this.worker = new Worker(thread);
+        this(new Worker(thread), task);
+    }
+
+    /** The same on a worker with one thread, which other tasks may share. Closing the job closes the worker. */
+    public Job(Worker worker, Runnable task) {
+        this.worker = worker;
         this.task = task;
     }
 
@@ -31,11 +36,6 @@ public final class Job implements AutoCloseable {
                 }
             });
         }
-    }
-
-    /** Runs other work on the same thread, between two runs of the task. */
-    public void execute(Runnable work) {
-        worker.execute(work);
     }
 
     /** False if an earlier request has replaced this one. */

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Node} of the simulation: its loop runs when the test calls it. */
@@ -58,7 +59,7 @@ public final class BareAgent {
             Membership membership,
             Consumer<Advertisement> askHost,
             Consumer<List<Advertisement>> keep,
-            PathFacts paths,
+            Supplier<PathFacts> paths,
             Consumer<PassReport> afterPass) {
         agent = node.agent(node.context(membership, events, clock)
                 .askHosts(askHost)

@@ -27,7 +27,8 @@ public final class Reports {
                 Optional.empty(),
                 news,
                 PeerIndex.NONE,
-                PathFacts.NONE);
+                PathFacts.NONE,
+                () -> PathFacts.NONE);
     }
 
     /** A pass without news from gossip. */
@@ -50,6 +51,7 @@ public final class Reports {
                 Optional.empty(),
                 new PassReport.News(List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
                 PeerIndex.NONE,
-                PathFacts.NONE);
+                PathFacts.NONE,
+                () -> PathFacts.NONE);
     }
 }

@@ -130,7 +130,7 @@ final class WiredAgent implements AutoCloseable {
                 .cachedPeers(PeerCacheFile.read(config.stateDir()))
                 .storePeers(resources.add(new PeerCacheFile(config.stateDir()))::keep)
                 .askHosts(peer -> events.answered(peer.name(), peer.boot(), Reachability.SILENT))
-                .paths(new WorkingPaths())
+                .paths(WorkingPaths::new)
                 .reportTo(report -> last = report);
         agent = new Agent(
                 LoopSettings.of(self, links, rules, Set.of(), config.hold(), config.resync(), config.viewMaxAge()),
@@ -190,7 +190,7 @@ final class WiredAgent implements AutoCloseable {
                 random);
         EspProtection protection = new EspProtection(esp, () -> now, result -> {});
         observers.add(report -> {
-            protection.observe(report.result(), report.peers(), report.paths(), false);
+            protection.observe(report.result(), report.peers(), report.latestPaths(), false);
             try {
                 // With require, one failed pair would keep back the routes of all new peers.
                 assertThat(protection.pass().pairs().values()).noneMatch(pair -> pair.kind() == PairStatus.Kind.FAILED);

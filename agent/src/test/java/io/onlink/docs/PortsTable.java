@@ -2,7 +2,7 @@ package io.onlink.docs;
 
 import io.onlink.config.Listen;
 import io.onlink.config.Seed;
-import io.onlink.probe.ProbeThread;
+import io.onlink.probe.Probes;
 import io.onlink.route.Device;
 import io.onlink.route.Outer;
 
@@ -25,7 +25,7 @@ final class PortsTable {
         return common()
                 + row(Outer.SIT, "`mode: sit`")
                 + row("TCP port " + Listen.METRICS.port(), "health and metrics; by default on loopback only")
-                + row("UDP port " + ProbeThread.PORT + " inside the tunnel", "probes")
+                + row("UDP port " + Probes.PORT + " inside the tunnel", "probes")
                 + row(
                         "TCP port " + Seed.DEFAULT_PORT + " inside the tunnel",
                         "a sign of life from a host whose agent is silent")

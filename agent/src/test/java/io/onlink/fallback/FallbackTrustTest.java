@@ -47,7 +47,8 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
     private final Relay relay = new Relay(this, 5);
     private Set<RelayedPair> forwarded = Set.of();
     private Fallbacks fallbacks;
-    private int passesAskedFor;
+    private FallbackChannel channel;
+    private PeerIndex index;
     private long now;
 
     private final class Host {
@@ -88,8 +89,18 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         }
 
         void sends(Message message) {
-            fallbacks.receive(boot, MessageCodec.encode(message, keys, boot, a.boot), now);
-            fallbacks.tick(now);
+            arrives(message);
+            fallbacks.tick(FallbackTrustTest.this, now);
+        }
+
+        void arrives(Message message) {
+            channel.receive(
+                            boot,
+                            MessageCodec.encode(message, keys, boot, a.boot),
+                            index,
+                            () -> FallbackTrustTest.this,
+                            now)
+                    .ifPresent(fallbacks::receive);
         }
 
         void offers(Need need, WireGuardKey key) {
@@ -136,19 +147,17 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
     }
 
     private void start(boolean always) {
+        channel = new FallbackChannel(
+                a.keys, a.boot, Optional.of(a.address), relay, (to, payload, attempt) -> deliver(to, payload));
         fallbacks = new Fallbacks(
-                new Fallbacks.Self(a.name, a.boot, a.keys, Optional.of(a.address), a.features, always),
-                relay,
-                new Fallbacks.Surroundings(
-                        this, (to, payload, attempt) -> deliver(to, payload), () -> passesAskedFor++),
-                random);
+                new Fallbacks.Self(a.name, a.key(), Optional.of(a.address), a.features, always), channel, random);
         pass();
     }
 
-    private void deliver(Advertisement to, byte[] payload) {
-        host(to.name())
+    private void deliver(long to, byte[] payload) {
+        host(index.ofRun(to).orElseThrow().name())
                 .inbox
-                .add(MessageCodec.decode(payload, a.claim(), to.boot()).orElseThrow());
+                .add(MessageCodec.decode(payload, a.claim(), to).orElseThrow());
     }
 
     /** A pass of the loop. Gossip hears the peers, and these runs. */
@@ -156,22 +165,25 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         PeerView view = new PeerView(peers.stream().map(Host::peer).toList(), List.of());
         relay.widen(Hops.plan(view));
         ReconcileResult result = Hops.result(view, List.of(), List.of(), true);
-        fallbacks.observe(
-                result,
-                new PeerIndex(
-                        result.hops(),
-                        Stream.concat(peers.stream(), Stream.of(others))
-                                .map(Host::claim)
-                                .toList()));
-        fallbacks.tick(now);
+        index = new PeerIndex(
+                result.hops(),
+                Stream.concat(peers.stream(), Stream.of(others))
+                        .map(Host::claim)
+                        .toList());
+        fallbacks.observe(result, index);
+        fallbacks.tick(this, now);
+    }
+
+    private Optional<Fallback> agreedWith(Host peer) {
+        return Optional.ofNullable(fallbacks.agreed().get(peer.name));
     }
 
     private Optional<WireGuardKey> keyFor(Host peer) {
-        return fallbacks.with(peer.name).map(Fallback::key);
+        return agreedWith(peer).map(Fallback::key);
     }
 
     private Optional<UdpEndpoint> relayTo(Host peer) {
-        return fallbacks.with(peer.name).orElseThrow().relay();
+        return agreedWith(peer).orElseThrow().relay();
     }
 
     @Test
@@ -269,7 +281,6 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
 
         b.offers(Need.WIREGUARD, b.key());
         assertThat(keyFor(b)).contains(b.key());
-        assertThat(passesAskedFor).isEqualTo(1);
     }
 
     @Test
@@ -306,7 +317,7 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         b.sequence = 0;
         b.offers(Need.NONE, b.key());
 
-        assertThat(fallbacks.with(b.name).map(Fallback::need)).contains(Need.WIREGUARD);
+        assertThat(agreedWith(b).map(Fallback::need)).contains(Need.WIREGUARD);
     }
 
     @Test
@@ -357,7 +368,7 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         now += 2 * Pairing.LINGER;
         pass();
 
-        assertThat(fallbacks.with(b.name))
+        assertThat(agreedWith(b))
                 .contains(new Fallback(first ? Need.WIREGUARD : Need.NONE, first, b.key(), Optional.empty()));
     }
 
@@ -381,5 +392,20 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         b.boot++;
         pass();
         assertThat(b.inbox).as("after a restart of b").hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void waitingOfferDoesNotCountForAnotherOwnerOfTheBootId(boolean otherKey, boolean otherName) {
+        b.arrives(new Message.Tell(
+                1, 0, true, new Offer(Need.WIREGUARD, false, d.key(), Optional.empty(), Optional.empty())));
+        Host owner = otherName ? c : b;
+        long boot = b.boot++;
+        owner.boot = boot;
+        owner.keys = otherKey ? NodeKeyPair.generate(random) : b.keys;
+
+        pass();
+
+        assertThat(keyFor(owner)).isEmpty();
     }
 }

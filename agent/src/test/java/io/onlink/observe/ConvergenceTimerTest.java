@@ -63,7 +63,8 @@ class ConvergenceTimerTest {
                 report.newMtu(),
                 report.news(),
                 PeerIndex.NONE,
-                report.paths());
+                report.paths(),
+                () -> report.paths());
     }
 
     private void peersAreThere() throws InterruptedException {

@@ -22,11 +22,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Peers to probe. */
-final class Targets {
+public final class Targets {
     private Targets() {}
 
     /** A peer behind the tunnel. */
-    static Target of(NodeName name, List<Ip> addresses, boolean alive, boolean routed, Ipv4 nodeIp, int mtu) {
+    public static Target of(NodeName name, List<Ip> addresses, boolean alive, boolean routed, Ipv4 nodeIp, int mtu) {
         List<Prefix> subnets =
                 List.of(Prefix.of(addresses.get(0), addresses.get(0).family().bits()));
         return new Target(Hops.ipip(new Peer(name, nodeIp, subnets, mtu, Set.of())), addresses, alive, routed, false);

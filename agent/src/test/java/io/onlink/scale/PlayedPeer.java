@@ -30,7 +30,7 @@ import io.onlink.mesh.Run;
 import io.onlink.mesh.grant.GrantToken;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.probe.Packet;
-import io.onlink.probe.ProbeThread;
+import io.onlink.probe.Probes;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
 import io.onlink.status.PairStatus;
@@ -123,7 +123,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
         } else if (packet.dstPort() == PORT) {
             byte[] data = packet.data();
             sessions().datagram(data, data.length, address(packet.src()), System.nanoTime());
-        } else if (packet.dstPort() == ProbeThread.PORT) {
+        } else if (packet.dstPort() == Probes.PORT) {
             byte[] data = packet.data();
             Packet.decode(mesh.probeMac, data, data.length, new Packet.Addresses(packet.src(), packet.dst()))
                     .filter(probe -> !probe.reply())
@@ -139,7 +139,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
         }
         Ipv4 to = agent.subnets().get(0).tunnelAddress().v4();
         byte[] data = probe.encode(mesh.probeMac, new Packet.Addresses(tunnelAddress(), to));
-        IpPacket inner = IpPacket.udp(tunnelAddress(), ProbeThread.PORT, to, ProbeThread.PORT, data);
+        IpPacket inner = IpPacket.udp(tunnelAddress(), Probes.PORT, to, Probes.PORT, data);
         transmit(mesh.ipip ? new IpPacket(self.nodeIp(), agent.nodeIp(), Outer.IPIP.protocol(), inner.bytes()) : inner);
     }
 

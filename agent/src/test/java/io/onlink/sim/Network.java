@@ -9,7 +9,6 @@ import io.onlink.inet.Prefix;
 import io.onlink.route.Outer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -113,9 +112,11 @@ final class Network {
         return isOpen(from, to) && (filters.isEmpty() || !filters.contains(new Filter(from, to, outer)));
     }
 
-    /** Draws whether a packet and its reply both escape random loss. */
-    boolean escapesLoss() {
-        return random.nextDouble() < (1 - loss) * (1 - loss);
+    /** Delivers a packet whose way is open, unless it is lost at random. */
+    void afterLossAndDelay(Runnable arrival) {
+        if (random.nextDouble() >= loss) {
+            world.time().in(delay(), arrival);
+        }
     }
 
     /** Called when the power or the link of a host has changed. */
@@ -207,22 +208,6 @@ final class Network {
             return Answer.SILENT;
         }
         return random.nextDouble() < 1 - (1 - loss) * (1 - loss) ? Answer.SILENT : Answer.ACCEPTED_OR_REFUSED;
-    }
-
-    /** Whether a packet to that tunnel address gets an answer. Loss is random. */
-    boolean tunnelAnswers(SimHost from, Ipv4 nodeIp, Ipv4 tunnelAddress) {
-        for (Map.Entry<Prefix, Ipv4> route : from.kernel.gateways().entrySet()) {
-            boolean leadsToPeer =
-                    route.getKey().contains(tunnelAddress) && route.getValue().equals(nodeIp);
-            SimHost target = leadsToPeer ? host(nodeIp) : null;
-            if (target != null) {
-                return target.subnet().base().equals(tunnelAddress)
-                        && answersThroughTunnel(from, target)
-                        && from.guard.passes(target.ip, route.getKey())
-                        && escapesLoss();
-            }
-        }
-        return false;
     }
 
     /** Whether the peer's kernel can answer the host on the underlay. Ignores random loss. */

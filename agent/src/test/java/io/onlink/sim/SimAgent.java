@@ -4,7 +4,6 @@ import io.onlink.agent.BareAgent;
 import io.onlink.agent.NodeSettings;
 import io.onlink.agent.PassReport;
 import io.onlink.daemon.Node;
-import io.onlink.fallback.Fallbacks;
 import io.onlink.fallback.Relay;
 import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipDriver;
@@ -18,7 +17,6 @@ import io.onlink.guard.GuardReconciler;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.liveness.SignOfLife;
-import io.onlink.liveness.TunnelQuestions;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.ChoiceOptions;
 import io.onlink.mesh.MembershipSnapshot;
@@ -27,7 +25,6 @@ import io.onlink.mesh.Reachability;
 import io.onlink.mesh.SubnetChoice;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
-import io.onlink.route.PathFacts;
 import io.onlink.route.Protection;
 import io.onlink.route.carrier.Selection;
 import io.onlink.state.BareFiles;
@@ -54,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * One run of an agent. The loop and the membership share one thread. The clock starts at a random value. Input that
  * arrives while the process is paused waits, as it would in the kernel.
  */
-final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, ModelKernel.Listener {
+final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Listener {
     /** Number of datagrams that a socket buffers for a paused process. */
     private static final int SOCKET_BUFFER = 500;
 
@@ -83,11 +80,8 @@ final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, 
     /** Null unless the host encrypts. */
     private final @Nullable SimEncryption encryption;
 
-    /** Null in a run without carriers. */
-    private final @Nullable ModelProbes probes;
-
-    /** Null in a run without broken pairs. */
-    private final @Nullable SimFallbacks fallbacks;
+    /** Null while the agent looks for a subnet. */
+    private final @Nullable SimPaths paths;
 
     private @Nullable Receiver receiver;
     private final List<Runnable> received = new ArrayList<>();
@@ -128,7 +122,7 @@ final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, 
         this.unreachable = new SimUnreachable(host);
         this.encryption =
                 host.setup.encrypts() && !searching ? new SimEncryption(world, host, this, random.split()) : null;
-        this.probes = world.plan().hasCarriers() && !searching ? new ModelProbes(world, host, this, encryption) : null;
+
         NodeSettings settings = host.settings();
         Protection guard = new GuardReconciler(host.guard.open(() -> !ended), host.subnets, was -> {});
         Relay relay = new Relay(host.relay, host.setup.carriers().relayLimit());
@@ -149,19 +143,7 @@ final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, 
         node.reconciler().with(unreachable);
         this.agent = new BareAgent(node, this::now);
         this.membership = node.gossip(this, rejoinStore(), this);
-        this.fallbacks = probes == null || !world.plan().broken()
-                ? null
-                : new SimFallbacks(
-                        host,
-                        this,
-                        node.self(),
-                        relay,
-                        new Fallbacks.Surroundings(
-                                probes,
-                                (to, message, attempt) ->
-                                        membership.send(to.boot(), FrameType.FALLBACK, message, attempt),
-                                this::pathsChanged),
-                        random.split());
+        this.paths = searching ? null : new SimPaths(world, host, this, node.self(), membership, relay);
     }
 
     /** Creates the tunnel and joins the mesh. Returns false if the tunnel cannot be created. */
@@ -172,12 +154,12 @@ final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, 
         if (searching) {
             search();
         } else if (agent.setUp()) {
-            SignOfLife hosts = Node.signOfLife(this, membership, this);
+            SignOfLife hosts = Node.signOfLife(this, membership, paths);
             agent.join(
                     membership,
                     peer -> hosts.ask(peer, answer -> answered(peer.name(), peer.boot(), answer)),
                     view::keep,
-                    probes == null ? PathFacts.NONE : probes,
+                    paths.paths::table,
                     this::afterPass);
         } else {
             return false;
@@ -201,9 +183,7 @@ final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, 
             if (encryption != null) {
                 encryption.start();
             }
-            if (probes != null) {
-                probes.start();
-            }
+
             return true;
         } catch (KernelException e) {
             return false;
@@ -214,16 +194,7 @@ final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, 
         if (encryption != null) {
             encryption.afterPass(report);
         }
-        if (probes != null) {
-            probes.afterPass(report);
-        }
-        if (fallbacks != null) {
-            fallbacks.afterPass(report);
-        }
-    }
-
-    Optional<SimFallbacks> fallbacks() {
-        return Optional.ofNullable(fallbacks);
+        paths.afterPass(report);
     }
 
     @Nullable
@@ -232,8 +203,8 @@ final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, 
     }
 
     @Nullable
-    ModelProbes probes() {
-        return probes;
+    SimPaths paths() {
+        return paths;
     }
 
     /** Called when the result of a probe or the encryption of a pair has changed. */
@@ -444,30 +415,12 @@ final class SimAgent implements GossipIo, TunnelQuestions, Membership.Listener, 
 
     @Override
     public boolean deliver(Contact from, FrameType type, byte[] payload) {
-        fallbacks().ifPresent(own -> own.receive(from.boot(), payload));
-        return type == FrameType.FALLBACK;
+        return paths == null || paths.receive(from.boot(), type, payload);
     }
 
     @Override
     public CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer roundTrip) {
         return new HostProbe(world, host, this, peer.ip()).start(patience, roundTrip);
-    }
-
-    /**
-     * Sends five packets, 250 ms apart. The peer's kernel answers each one that arrives, whether or not an agent runs.
-     */
-    @Override
-    public CompletableFuture<Boolean> probe(Advertisement peer) {
-        Ipv4 tunnelAddress = peer.subnets().get(0).tunnelAddress().v4();
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        for (int attempt = 0; attempt < 5; attempt++) {
-            runAfter(attempt * 250L * VirtualTime.MILLI, () -> {
-                if (!answer.isDone() && world.network().tunnelAnswers(host, peer.nodeIp(), tunnelAddress)) {
-                    world.time().in(world.network().roundTrip(), () -> fromKernel(() -> answer.complete(true)));
-                }
-            });
-        }
-        return answer;
     }
 
     /** No firewall of the model stops ICMP errors, so the probes alone must get the answer. */

@@ -14,6 +14,7 @@ import io.onlink.route.Outer;
 import io.onlink.status.PairStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 
 /** Runs the passes of one agent's {@link EspProtection} in virtual time, as {@code EncryptionThread} does. */
@@ -55,7 +56,7 @@ final class SimEncryption implements EspReconciler.Network {
     }
 
     void afterPass(PassReport report) {
-        protection.observe(report.result(), report.peers(), report.paths(), false);
+        protection.observe(report.result(), report.peers(), report.latestPaths(), false);
         wake();
     }
 
@@ -86,9 +87,7 @@ final class SimEncryption implements EspReconciler.Network {
     }
 
     private void passed(EspReconciler.Result result) {
-        boolean changed = result.pairs().entrySet().stream()
-                .anyMatch(pair -> pair.getValue().sendsEsp() != sendsEsp(pair.getKey())
-                        || (pair.getValue().kind() == PairStatus.Kind.BLOCKED) != isBlocked(pair.getKey()));
+
         pairs = result.pairs();
         dueAt = result.nextPass();
         long due = dueAt;
@@ -97,18 +96,12 @@ final class SimEncryption implements EspReconciler.Network {
                 wake();
             }
         });
-        if (changed) {
-            agent.pathsChanged();
-        }
+        Objects.requireNonNull(agent.paths()).paths.esp(pairs);
     }
 
     boolean sendsEsp(Ipv4 peer) {
         PairStatus status = pairs.get(peer);
         return status != null && status.sendsEsp();
-    }
-
-    boolean isBlocked(Ipv4 peer) {
-        return pairs.getOrDefault(peer, PairStatus.EXCHANGING).kind() == PairStatus.Kind.BLOCKED;
     }
 
     /** Whether the agent reports the pair as encrypted. */

@@ -2,13 +2,13 @@ package io.onlink.subsystem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.control.Statuses;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.NodeName;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Readings;
 import io.onlink.observe.metrics.Scrapes;
 import io.onlink.observe.metrics.Source;
+import io.onlink.path.PathMetrics;
 import io.onlink.probe.Prober;
 import io.onlink.status.PairStatus;
 import io.onlink.status.PathStatus;
@@ -33,9 +33,9 @@ class PeerMetricsTest {
     }
 
     private static void twoPaths(Readings to) {
-        PathProbing.measure(path(2, PathVerdict.OK), to);
-        PathProbing.measure(path(3, PathVerdict.ONE_WAY), to);
-        PathProbing.measure(new Prober.Counts(3, 2, 1), to);
+        PathMetrics.measure(path(2, PathVerdict.OK), to);
+        PathMetrics.measure(path(3, PathVerdict.ONE_WAY), to);
+        PathMetrics.measure(new Prober.Counts(3, 2, 1), to);
     }
 
     @Test
@@ -60,7 +60,7 @@ class PeerMetricsTest {
 
     @Test
     void anUnprobedPeerIsNeitherUpNorDown() {
-        assertThat(Scrapes.lines(to -> PathProbing.measure(path(2, PathVerdict.NOT_PROBED), to), "h2"))
+        assertThat(Scrapes.lines(to -> PathMetrics.measure(path(2, PathVerdict.NOT_PROBED), to), "h2"))
                 .contains("onlink_peer_verdict{peer=\"h2\",verdict=\"not_probed\"} 1.0")
                 .noneMatch(line -> line.startsWith("onlink_peer_up{"));
     }
@@ -77,13 +77,6 @@ class PeerMetricsTest {
                         "onlink_paths{verdict=\"one_way\"} 1.0",
                         "onlink_paths{verdict=\"black_hole\"} 0.0")
                 .noneMatch(line -> line.startsWith("onlink_peer_verdict{"));
-    }
-
-    @Test
-    void withoutAProberItHasNoSeries() {
-        assertThat(Scrapes.lines(new PathProbing(
-                        null, null, new PathProbing.Others(null, null, null, null, null), Statuses.history())))
-                .noneMatch(line -> line.startsWith("onlink_probe_up"));
     }
 
     @Test

@@ -1,16 +1,21 @@
-package io.onlink.probe;
+package io.onlink.path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.config.Config;
 import io.onlink.crypto.Keyring;
 import io.onlink.crypto.ProbeMac;
-import io.onlink.guard.DroppedSource;
+import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.mesh.NodeName;
+import io.onlink.probe.Packet;
+import io.onlink.probe.Probes;
+import io.onlink.probe.Target;
+import io.onlink.probe.Targets;
+import io.onlink.route.KernelException;
 import io.onlink.thread.InputFaults;
 import io.onlink.thread.Uncaught;
 import java.net.InetSocketAddress;
@@ -18,18 +23,16 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A prober on a real socket. Its only peer, h2, never answers. */
 @Tag("netns")
-class ProbeThreadTest {
+class PathThreadTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final TunnelSocket.Place PLACE =
-            new TunnelSocket.Place(Namespace.TUNNEL, Ipv4.parse("10.42.1.0"), ProbeThread.PORT);
+            new TunnelSocket.Place(Namespace.TUNNEL, Ipv4.parse("10.42.1.0"), Probes.PORT);
     private static final Target H2 =
             Targets.of(new NodeName("h2"), List.of(Ipv4.parse("10.42.2.0")), true, true, Ipv4.parse("172.31.7.2"), 0);
     private static final String SILENT =
@@ -37,22 +40,23 @@ class ProbeThreadTest {
     private static final String CANNOT_PROBE =
             "^trouble cannot probe through the tunnel: .*\nh2 .*: not measured: cannot probe through the tunnel";
 
-    private static ProbeThread start(Supplier<Set<DroppedSource>> dropped) {
-        ProbeThread.Callbacks callbacks =
-                new ProbeThread.Callbacks(() -> {}, dropped, peer -> {}, nodeIp -> {}, () -> {});
-        ProbeThread probing = ProbeThread.start(PLACE, Prefix.of(PLACE.address(), 24), Keyring.INSECURE, callbacks);
-        probing.peers(List.of(H2), 1480);
+    private static PathThread start(PathIo agent, Target... peers) throws KernelException {
+        PathThread probing = new PathThread(QuietAgent.settings(Namespace.TUNNEL, Config.Encrypt.OFF), agent);
+        probing.tell((paths, now) -> paths.of(Family.IPV4).peers(List.of(peers), 1480, now));
+        probing.start(Keyring.INSECURE);
         return probing;
     }
 
     /** Why it cannot probe, if so, and a line for each path. */
-    private static String text(ProbeThread probing) {
-        String problem = probing.problem();
+    private static String text(PathThread probing) {
+        String problem = probing.read(paths -> paths.of(Family.IPV4).trouble());
         return (problem.isEmpty() ? "" : "trouble " + problem + "\n")
-                + probing.paths().stream().map(path -> path + "\n").collect(Collectors.joining());
+                + probing.read(paths -> paths.of(Family.IPV4).paths(System.nanoTime())).stream()
+                        .map(path -> path + "\n")
+                        .collect(Collectors.joining());
     }
 
-    private static void awaitText(ProbeThread probing, String pattern) {
+    private static void awaitText(PathThread probing, String pattern) {
         await().atMost(SOON).untilAsserted(() -> assertThat(text(probing)).containsPattern(pattern));
     }
 
@@ -64,7 +68,7 @@ class ProbeThreadTest {
     void probesContinueInRecreatedTunnel() throws Exception {
         Namespace.inside(() -> {
             addRoute();
-            try (ProbeThread probing = start(Set::of)) {
+            try (PathThread probing = start(new QuietAgent(), H2)) {
                 awaitText(probing, SILENT);
 
                 Namespace.run("ip link delete " + Namespace.TUNNEL);
@@ -88,7 +92,7 @@ class ProbeThreadTest {
             addRoute();
             TunnelSocket other = TunnelSocket.open(PLACE, 100);
             try (other;
-                    ProbeThread probing = start(Set::of)) {
+                    PathThread probing = start(new QuietAgent(), H2)) {
                 awaitText(probing, CANNOT_PROBE);
                 assertThat(text(probing)).contains("5116");
                 assertThat(probing.isUp()).isFalse();
@@ -103,11 +107,14 @@ class ProbeThreadTest {
     void internalErrorEndsTheAgent() throws Exception {
         Namespace.inside(() -> {
             addRoute();
-            Supplier<Set<DroppedSource>> dropped = () -> {
-                throw new IllegalStateException("thrown by the test");
+            PathIo agent = new QuietAgent() {
+                @Override
+                public void readDrops() {
+                    throw new IllegalStateException("thrown by the test");
+                }
             };
             try (Uncaught uncaught = new Uncaught();
-                    ProbeThread probing = start(dropped)) {
+                    PathThread probing = start(agent, H2)) {
                 assertThat(uncaught.fault()).hasMessage("thrown by the test");
                 assertThat(probing.isUp()).isFalse();
             }
@@ -119,26 +126,23 @@ class ProbeThreadTest {
         Namespace.inside(() -> {
             Namespace.run("ip address add 10.42.2.0/32 dev lo");
             // Only a received probe is reported as authenticated.
-            ProbeThread.Callbacks callbacks = new ProbeThread.Callbacks(
-                    () -> {},
-                    Set::of,
-                    peer -> {},
-                    nodeIp -> {
-                        throw new IllegalStateException("thrown by the test");
-                    },
-                    () -> {});
+            PathIo agent = new QuietAgent() {
+                @Override
+                public void authenticated(Ipv4 nodeIp) {
+                    throw new IllegalStateException("thrown by the test");
+                }
+            };
             byte[] probe = new Packet(false, Packet.SMALL, 2, 0, 1)
                     .encode(
                             new ProbeMac(Keyring.INSECURE, "probe"),
                             new Packet.Addresses(H2.addresses().get(0), PLACE.address()));
             long before = InputFaults.PROBE.count();
-            try (ProbeThread probing =
-                            ProbeThread.start(PLACE, Prefix.of(PLACE.address(), 24), Keyring.INSECURE, callbacks);
+            try (PathThread probing = start(agent, H2);
                     DatagramChannel sender = DatagramChannel.open().bind(new InetSocketAddress("10.42.2.0", 0))) {
-                probing.peers(List.of(H2), 1480);
+
                 await().atMost(SOON).until(probing::isUp);
                 for (int i = 0; i < 2; i++) {
-                    sender.send(ByteBuffer.wrap(probe), new InetSocketAddress("10.42.1.0", ProbeThread.PORT));
+                    sender.send(ByteBuffer.wrap(probe), new InetSocketAddress("10.42.1.0", Probes.PORT));
                 }
                 await().atMost(SOON).until(() -> InputFaults.PROBE.count() == before + 2);
                 assertThat(probing.isUp()).isTrue();
@@ -149,10 +153,7 @@ class ProbeThreadTest {
     @Test
     void emptyMeshHasNoPaths() throws Exception {
         Namespace.inside(() -> {
-            ProbeThread.Callbacks callbacks =
-                    new ProbeThread.Callbacks(() -> {}, Set::of, peer -> {}, nodeIp -> {}, () -> {});
-            try (ProbeThread probing =
-                    ProbeThread.start(PLACE, Prefix.of(PLACE.address(), 24), Keyring.INSECURE, callbacks)) {
+            try (PathThread probing = start(new QuietAgent())) {
                 awaitText(probing, "^$");
             }
         });

@@ -1,4 +1,4 @@
-package io.onlink.subsystem;
+package io.onlink.path;
 
 import io.onlink.gossip.Membership;
 import io.onlink.inet.Family;
@@ -13,16 +13,16 @@ import io.onlink.status.PathVerdict;
 import io.onlink.status.Problem;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
  * Finds the problems of paths. A peer that gossip considers alive may be known only through other hosts, so it is pinged
- * directly before a firewall is blamed for its tunnel packets. Any thread.
+ * directly before a firewall is blamed for its tunnel packets. Not thread-safe.
  */
 final class PathProblems {
     /** Unanswered pings in a row that show that no packet passes. */
@@ -31,7 +31,7 @@ final class PathProblems {
     private static final int PINGS_AT_ONCE = 8;
 
     /** The number of unanswered pings, for the peers that have had time to answer one. */
-    private final Map<NodeName, Integer> unanswered = new ConcurrentHashMap<>();
+    private final Map<NodeName, Integer> unanswered = new HashMap<>();
 
     private List<Advertisement> pinged = List.of();
     private int turn;
@@ -40,7 +40,7 @@ final class PathProblems {
         return path.verdict() == PathVerdict.PROTOCOL_4_DROPPED || path.verdict() == PathVerdict.NO_KEYS;
     }
 
-    /** Reads the results of the last pings, and sends the next ones. To be called every few seconds, by one thread. */
+    /** Reads the results of the last pings, and sends the next ones. To be called every few seconds. */
     void ping(List<PathStatus> paths, PeerIndex index, Membership gossip) {
         Set<NodeName> names = paths.stream()
                 .filter(PathProblems::isUnexplained)

@@ -1,15 +1,9 @@
-package io.onlink.subsystem;
+package io.onlink.path;
 
 import io.onlink.agent.PassReport;
 import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
-import io.onlink.fallback.Fallbacks;
 import io.onlink.fallback.Relay;
-import io.onlink.gossip.FrameType;
-import io.onlink.gossip.Membership;
-import io.onlink.gossip.Messenger;
-import io.onlink.gossip.RunKeys;
-import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.linux.nft.RelayTable;
 import io.onlink.mesh.Feature;
@@ -18,144 +12,67 @@ import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
-import io.onlink.route.Carriers;
 import io.onlink.route.Device;
-import io.onlink.route.Fallback;
 import io.onlink.route.Hop;
-import io.onlink.route.PathFacts;
-import io.onlink.route.Protection;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
-import io.onlink.route.TunnelSettings;
 import io.onlink.route.Way;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.Problem;
-import io.onlink.thread.Job;
-import java.security.SecureRandom;
-import java.time.Duration;
+import io.onlink.subsystem.Subsystem;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects {@link Fallbacks} and the {@link Relay} to the agent. Has a thread only while one of them has something to do. */
-public final class FallbackPaths implements Subsystem {
-    private static final Logger LOG = LoggerFactory.getLogger(FallbackPaths.class);
+/** Creates this host's {@link Relay}, and reports on relays: for which pairs this host forwards, and which peers it reaches through a relay. */
+public final class Relaying implements Subsystem {
+    private static final Logger LOG = LoggerFactory.getLogger(Relaying.class);
 
     private final Config config;
-    private final Optional<Ipv4> address;
-    private final Set<Feature> features;
-    private final Runnable passSoon;
+
+    private final PathSettings settings;
+
     private final Relay relay;
     private final ProblemLog problems;
-    private final Job job = new Job("onlink-fallback", this::run);
-
-    private PathFacts facts = PathFacts.NONE;
-
-    /** Null before the start, and if the settings have neither WireGuard nor a relay. */
-    private volatile @Nullable Fallbacks fallbacks;
 
     /** One for each peer whose traffic a relay forwards. */
     private volatile Map<NodeName, Way> relayed = Map.of();
 
     private volatile boolean lacksModule;
 
-    /** {@code passSoon} asks for a pass. */
-    public FallbackPaths(Config config, TunnelSettings links, Carriers carriers, Runnable passSoon, History history) {
+    public Relaying(Config config, PathSettings settings, History history) {
         this.config = config;
-        this.address =
-                links.subnet(Family.IPV4).map(subnet -> subnet.tunnelAddress().v4());
-        this.features = Stream.concat(
-                        carriers.features().stream(), Relay.features(config.carriers(), address.isPresent()).stream())
-                .collect(Collectors.toSet());
-        this.passSoon = passSoon;
+        this.settings = settings;
         this.problems = new ProblemLog(history);
         // Direct routes arrive on any link.
         List<String> inputs = config.carriers().direct() == CarrierSettings.Direct.AUTO
                 ? List.of("+")
                 : List.of(config.tunnel(), Device.PREFIX + "+");
         this.relay = new Relay(
-                new RelayTable(address.orElse(Ipv4.ANY), inputs),
-                features.contains(Feature.RELAYS) ? config.carriers().relayLimit() : 0);
+                new RelayTable(settings.self().address().orElse(Ipv4.ANY), inputs),
+                settings.has(Feature.RELAYS) ? config.carriers().relayLimit() : 0);
     }
 
-    public Protection protection() {
+    public Relay relay() {
         return relay;
-    }
-
-    /** Sets what is known about paths. Before {@link #start}. */
-    public void facts(PathFacts known) {
-        facts = known;
-    }
-
-    /** See {@link PathFacts#fallback}. */
-    public Optional<Fallback> with(NodeName peer) {
-        Fallbacks running = fallbacks;
-        return running == null ? Optional.empty() : running.with(peer);
-    }
-
-    @Override
-    public void start(Messenger messenger, Membership membership) {
-        if (!config.carriers().usesWireGuard()) {
-            return;
-        }
-        RunKeys keys = messenger.keys();
-        fallbacks = new Fallbacks(
-                new Fallbacks.Self(
-                        new NodeName(config.nodeName()),
-                        keys.boot(),
-                        keys.node(),
-                        address,
-                        features,
-                        config.carriers().wireGuard() == CarrierSettings.WireGuard.ALWAYS),
-                relay,
-                new Fallbacks.Surroundings(
-                        facts,
-                        (to, message, attempt) -> messenger.send(to.boot(), FrameType.FALLBACK, message, attempt),
-                        passSoon),
-                new SecureRandom());
-        messenger.listen(FrameType.FALLBACK, job::execute, (from, boot, payload) -> {
-            Objects.requireNonNull(fallbacks).receive(boot, payload, System.nanoTime());
-            wake();
-            return true;
-        });
-    }
-
-    /** Has the paths looked at again. Any thread; never waits. */
-    public void wake() {
-        if (fallbacks != null) {
-            job.runWithin(Duration.ZERO);
-        }
-    }
-
-    private void run() {
-        if (Objects.requireNonNull(fallbacks).tick(System.nanoTime())) {
-            job.runWithin(Fallbacks.TICK);
-        }
     }
 
     @Override
     public void afterPass(PassReport report) {
         ReconcileResult result = report.result();
-        Fallbacks running = fallbacks;
-        if (result == null || running == null) {
+
+        if (result == null || !config.carriers().usesWireGuard()) {
             return;
         }
-        running.observe(result, report.peers());
-        wake();
+
         warn(result.hops());
         lacksModule = config.probe()
-                && !features.contains(Feature.WIREGUARD)
-                && !features.contains(Feature.RELAYED)
+                && !settings.hasWireGuard()
                 && result.hops().stream()
                         .anyMatch(hop -> report.paths().inUse(hop.peer().name(), hop.family()) == Trial.FAILS
                                 && !Collections.disjoint(
@@ -230,10 +147,5 @@ public final class FallbackPaths implements Subsystem {
             relayed.forEach(
                     (peer, way) -> way.relay().ifPresent(via -> to.set(Metric.PEER_RELAY, 1, peer.text(), via.text())));
         }
-    }
-
-    @Override
-    public void close() {
-        job.close();
     }
 }

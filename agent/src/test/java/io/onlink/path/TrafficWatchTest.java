@@ -1,4 +1,4 @@
-package io.onlink.subsystem;
+package io.onlink.path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

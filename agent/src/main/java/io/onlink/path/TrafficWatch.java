@@ -1,4 +1,4 @@
-package io.onlink.subsystem;
+package io.onlink.path;
 
 import io.onlink.guard.GuardCounts;
 import io.onlink.inet.Ipv4;

@@ -1,8 +1,7 @@
-package io.onlink.subsystem;
+package io.onlink.path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.gossip.Membership;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
@@ -14,7 +13,6 @@ import io.onlink.status.PathStatus;
 import io.onlink.status.PathVerdict;
 import io.onlink.status.Problem;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,7 +21,7 @@ class PathProblemsTest {
     private static final Advertisement B = Claims.one("b 172.16.165.244 10.42.2.0/24");
 
     private final PathProblems problems = new PathProblems();
-    private final Gossip gossip = new Gossip();
+    private final QuietAgent gossip = new QuietAgent();
 
     private static PathStatus path(PathVerdict verdict) {
         return new PathStatus(
@@ -65,37 +63,5 @@ class PathProblemsTest {
     void workingPathsCostNoPings() {
         after(3, PathVerdict.OK);
         assertThat(gossip.unanswered).isZero();
-    }
-
-    /** Answers no ping. */
-    private static final class Gossip implements Membership {
-        private int unanswered;
-
-        @Override
-        public void ping(Advertisement peer) {
-            unanswered++;
-        }
-
-        @Override
-        public int unansweredPings(Advertisement peer) {
-            return unanswered;
-        }
-
-        @Override
-        public void start() {}
-
-        @Override
-        public void advertise(Advertisement self) {}
-
-        @Override
-        public Set<Ipv4> seeds() {
-            return Set.of();
-        }
-
-        @Override
-        public void leave() {}
-
-        @Override
-        public void close() {}
     }
 }
