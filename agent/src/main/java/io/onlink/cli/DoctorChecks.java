@@ -39,6 +39,7 @@ import io.onlink.route.PathFacts;
 import io.onlink.route.Plan;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.Via;
+import io.onlink.route.carrier.Selection;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
@@ -54,12 +55,10 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** One run of the checks of {@code onlink doctor}: those of the agent, for all peers, and those that it makes at its start. */
 final class DoctorChecks {
@@ -158,17 +157,18 @@ final class DoctorChecks {
         // No check depends on the key.
         Carriers carriers = host.carriers(
                 links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard(), routedNeighbours());
-        if (config.carriers().usesWireGuard() && !kernel.hasWireGuard()) {
+        if (Selection.usesModule(config, Device.WIREGUARD) && !kernel.hasWireGuard()) {
             problems.add(Code.NO_WIREGUARD
                     .note(
                             "the kernel cannot load the module wireguard, so this host has no fallback to WireGuard or a relay")
                     .advise("install the kernel's extra modules"));
         }
-        Set<String> kinds = new TreeSet<>(Set.of(config.carriers().mode().name().toLowerCase(Locale.ROOT)));
-        carriers.list()
-                .forEach(carrier -> carrier.sharedDevice().map(Device::kind).ifPresent(kinds::add));
-        kinds.remove("ipip"); // checked with the tunnel
-        kinds.stream()
+        // The module ipip is checked with the tunnel.
+        Selection.kinds(config)
+                .map(kind -> kind.needs().linkKind())
+                .filter(kind -> !kind.isEmpty() && !kind.equals("ipip"))
+                .distinct()
+                .sorted()
                 .filter(this::lacksModule)
                 .forEach(kind -> problems.add(Code.MODULE
                         .error("the kernel cannot load the module for " + kind + " links, which these settings need")

@@ -1,15 +1,14 @@
 package io.onlink.cli;
 
-import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.host.workload.NetworkRules;
 import io.onlink.inet.Family;
 import io.onlink.probe.Probes;
 import io.onlink.route.Device;
 import io.onlink.route.Outer;
+import io.onlink.route.carrier.Selection;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,36 +29,24 @@ record Openings(
         List<Integer> inside,
         List<Family> families) {
     static Openings of(Config config) {
-        CarrierSettings carriers = config.carriers();
-        List<String> ports = new ArrayList<>(List.of(config.gossipPort() + "/tcp", config.gossipPort() + "/udp"));
-        if (carriers.udp() != CarrierSettings.Udp.NEVER
-                && carriers.links() == CarrierSettings.Links.SHARED
-                && config.probe()
-                && config.has(Family.IPV4)) {
-            ports.add(Outer.FOU.port() + "/udp");
-        }
-        if (carriers.wireGuard() != CarrierSettings.WireGuard.NEVER && config.probe()) {
-            ports.add(Outer.WIREGUARD.port() + "/udp");
-        }
-        List<Integer> inside = new ArrayList<>(config.probe() ? List.of(Probes.PORT) : List.of());
-        if (carriers.relay() == CarrierSettings.Relay.AUTO && config.probe()) {
-            inside.add(Device.RELAY_PORT);
-        }
-        config.sharedHttp().ifPresent(listen -> ports.add(listen.port() + "/tcp"));
-        Map<Outer, Boolean> needed = Map.of(
-                Outer.IPIP,
-                config.has(Family.IPV4),
-                Outer.SIT,
-                carriers.mode() == CarrierSettings.Mode.SIT,
-                Outer.GRE,
-                config.has(Family.IPV6) || carriers.mode() == CarrierSettings.Mode.GRE,
-                Outer.ESP,
-                config.encrypt() != Config.Encrypt.OFF);
-        List<Integer> protocols = needed.entrySet().stream()
-                .filter(Map.Entry::getValue)
-                .map(one -> one.getKey().protocol())
+        List<Outer> outers = Stream.concat(
+                        Selection.kinds(config).flatMap(kind -> kind.format().outer().stream()),
+                        config.encrypt() == Config.Encrypt.OFF ? Stream.empty() : Stream.of(Outer.ESP))
+                .distinct()
+                .toList();
+        List<Integer> protocols = outers.stream()
+                .filter(outer -> outer.port() == 0)
+                .map(Outer::protocol)
                 .sorted()
                 .toList();
+        List<String> ports = new ArrayList<>(List.of(config.gossipPort() + "/tcp", config.gossipPort() + "/udp"));
+        outers.stream().map(Outer::port).filter(port -> port != 0).sorted().forEach(port -> ports.add(port + "/udp"));
+        config.sharedHttp().ifPresent(listen -> ports.add(listen.port() + "/tcp"));
+        List<Integer> inside = new ArrayList<>(config.probe() ? List.of(Probes.PORT) : List.of());
+        Selection.kinds(config)
+                .map(kind -> kind.needs().innerPort())
+                .filter(port -> port != 0)
+                .forEach(inside::add);
         return new Openings(
                 ports,
                 protocols,

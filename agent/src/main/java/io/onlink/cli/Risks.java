@@ -1,6 +1,5 @@
 package io.onlink.cli;
 
-import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
 import io.onlink.config.Setting;
 import io.onlink.inet.Family;
@@ -13,6 +12,7 @@ import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.SubnetPool;
 import io.onlink.mesh.grant.Authority;
+import io.onlink.route.carrier.Selection;
 import io.onlink.state.ListFile;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
@@ -224,16 +224,9 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
     }
 
     private static boolean allows(Config config, String carrier) {
-        CarrierSettings carriers = config.carriers();
-        boolean fallbacks = config.probe() && config.guard() != Config.PacketGuard.TC;
         return switch (carrier) {
-            case "udp" ->
-                fallbacks
-                        && carriers.udp() != CarrierSettings.Udp.NEVER
-                        && carriers.links() == CarrierSettings.Links.SHARED;
-            case "wireguard" -> fallbacks && carriers.wireGuard() != CarrierSettings.WireGuard.NEVER;
-            case "relay" -> fallbacks && carriers.relay() == CarrierSettings.Relay.AUTO;
-            case "relaying" -> allows(config, "relay") && carriers.relayLimit() > 0;
+            case "udp", "wireguard", "relay" -> Selection.allows(config, carrier);
+            case "relaying" -> allows(config, "relay") && config.carriers().relayLimit() > 0;
             default -> true;
         };
     }

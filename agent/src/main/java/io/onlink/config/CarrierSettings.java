@@ -70,6 +70,11 @@ public record CarrierSettings(
         return wireGuard != WireGuard.NEVER || relay == Relay.AUTO;
     }
 
+    /** Whether each peer has a link of this kind. */
+    public boolean hasPeerLinks(Mode kind) {
+        return links == Links.PER_PEER && mode == kind;
+    }
+
     static CarrierSettings read(Values values) {
         int ttl = values.one(Setting.TTL, CarrierSettings::ttl, 0);
         OuterHeader header = new OuterHeader(

@@ -94,7 +94,7 @@ public interface Platform {
         list.add(new Workloads(config, links, startup.original(), history));
         list.add(new LanReport(config, history));
         list.add(new CarrierReport(carriers, System::nanoTime, history));
-        if (startup.host().waitsForUdp(links, guard.coversCarriers())) {
+        if (startup.host().waitsForUdp(guard.coversCarriers())) {
             list.add(new UdpModule(LinuxKernel::hasUdpPortsNow, shared.restart()));
         }
         LinuxKernel own = LinuxKernel.open(config.tunnel());

@@ -17,6 +17,7 @@ import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.Trial;
 import io.onlink.route.UdpEndpoint;
+import io.onlink.route.Way;
 import io.onlink.route.WireGuardPeer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,7 +160,7 @@ public final class Fallbacks {
 
     /** A path that is down tries all fallbacks at once. One that is relayed goes on trying the better ones. */
     private Need needOf(PeerEntry peer) {
-        if (peer.uses(Device.RELAY_LINK)) {
+        if (peer.uses(Way::isRelayed)) {
             return Need.RELAY;
         }
         for (Hop hop : peer.agent().isPresent() ? peer.hops() : List.<Hop>of()) {
@@ -168,7 +169,7 @@ public final class Fallbacks {
                 return Need.RELAY;
             }
         }
-        return peer.uses(Device.WIREGUARD_LINK) ? Need.WIREGUARD : Need.NONE;
+        return peer.uses(way -> way.wireGuard().isPresent()) ? Need.WIREGUARD : Need.NONE;
     }
 
     private void askRelays(PeerEntry peer, Pairing pairing, long now) {

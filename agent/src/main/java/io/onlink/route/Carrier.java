@@ -48,6 +48,11 @@ public interface Carrier {
         return false;
     }
 
+    /** Whether a third node forwards its packets. */
+    default boolean isRelayed() {
+        return false;
+    }
+
     /** The settings of its link, if that is WireGuard's. Such a carrier encrypts without ESP. */
     default Optional<WireGuard> wireGuard() {
         return Optional.empty();

@@ -8,6 +8,7 @@ import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A peer in the {@link PeerIndex}.
@@ -29,9 +30,9 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
         return peer().features().contains(feature);
     }
 
-    /** Whether the traffic of a family uses this link. */
-    public boolean uses(String link) {
-        return hops.stream().anyMatch(hop -> hop.way().via().link().equals(link));
+    /** Whether the traffic of a family takes such a way. */
+    public boolean uses(Predicate<Way> way) {
+        return hops.stream().map(Hop::way).anyMatch(way);
     }
 
     /** Whether the plan has a WireGuard way to the peer, in use or not. */

@@ -64,6 +64,16 @@ public final class PeerLinks {
 
     /** The WireGuard peer of this link that the routes to a peer's first subnet lead to, whether they are in use or on standby. */
     public Optional<Installed> installed(String link, Peer peer) {
+        Map<Prefix, Installed> onLink = wireGuard().get(link);
+        return onLink == null
+                ? Optional.empty()
+                : peer.subnets().stream()
+                        .map(onLink::get)
+                        .filter(found -> found != null && found.route.gateway().equals(peer.nodeIp()))
+                        .findFirst();
+    }
+
+    private Map<String, Map<Prefix, Installed>> wireGuard() {
         if (wireGuard == null) {
             wireGuard = new HashMap<>();
             for (Link one : dump.links()) {
@@ -72,13 +82,7 @@ public final class PeerLinks {
                 }
             }
         }
-        Map<Prefix, Installed> onLink = wireGuard.get(link);
-        return onLink == null
-                ? Optional.empty()
-                : peer.subnets().stream()
-                        .map(onLink::get)
-                        .filter(found -> found != null && found.route.gateway().equals(peer.nodeIp()))
-                        .findFirst();
+        return wireGuard;
     }
 
     private Map<Prefix, Installed> installedOn(Link link) {
@@ -97,6 +101,11 @@ public final class PeerLinks {
     /** Whether traffic to the peer's first subnet uses this WireGuard link now. */
     public boolean isRouted(String link, Peer peer) {
         return installed(link, peer).filter(found -> !found.route.standby()).isPresent();
+    }
+
+    /** The same for any WireGuard link. */
+    public boolean usesWireGuard(Peer peer) {
+        return !wireGuard().isEmpty() && wireGuard().keySet().stream().anyMatch(link -> isRouted(link, peer));
     }
 
     /** The peer that may have this tunnel address. */

@@ -56,7 +56,7 @@ public record Way(
 
     /** Whether it goes through a relay, even if none is known now. */
     public boolean isRelayed() {
-        return via.link().equals(Device.RELAY_LINK);
+        return carrier.isRelayed();
     }
 
     /** For people, such as {@code ipip} or {@code relay via c}. */

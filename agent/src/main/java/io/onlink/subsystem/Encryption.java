@@ -30,6 +30,7 @@ import io.onlink.route.Plan;
 import io.onlink.route.Protection;
 import io.onlink.route.ReconcileResult;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.carrier.Selection;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.PairStatus;
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -192,10 +194,7 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
 
     /** Whether the settings let WireGuard take the place of ESP. */
     public static boolean allowsWireGuard(Config config) {
-        return config.carriers().wireGuard() != CarrierSettings.WireGuard.NEVER
-                && config.probe()
-                && config.guard() != Config.PacketGuard.TC
-                && config.carriers().mode() != CarrierSettings.Mode.VTI;
+        return Selection.allows(config, "wireguard") && config.carriers().mode() != CarrierSettings.Mode.VTI;
     }
 
     /** The problem of a host that cannot use ESP for this reason. */
@@ -230,8 +229,11 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
             bypassed = features.contains(Feature.ENCRYPT) || required(config)
                     ? XfrmSwitches.problem(result.dump(), nodeIp).orElse("")
                     : "";
-            thread.links(result.tunnelLinks(config.tunnel()).stream()
-                    .filter(link -> !link.equals(Device.WIREGUARD_LINK) && !link.equals(Device.RELAY_LINK))
+            thread.links(Stream.concat(
+                            Stream.of(config.tunnel()),
+                            result.dump().devices().stream()
+                                    .filter(link -> !link.isWireGuard())
+                                    .map(Device::name))
                     .toList());
         }
         plan = result == null ? plan : result.plan();

@@ -30,6 +30,7 @@ import io.onlink.route.SharedIpip;
 import io.onlink.route.Table;
 import io.onlink.route.TunnelSettings;
 import io.onlink.route.Way;
+import io.onlink.route.carrier.LocalHost;
 import io.onlink.route.carrier.Selection;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
@@ -117,8 +118,7 @@ class ExplanationTest {
     void anIpv6AddressHasItsOwnCarrier() throws Exception {
         Config config = new ConfigReader().read(List.of("--subnet=fd42:1::/64", "--overlay-cidr=fd42::/16"), Map.of());
         TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("172.16.165.33"), 0, "", true);
-        Carrier carrier = Selection.of(
-                        config.carriers(), config.encrypt(), links, false, Optional.empty(), Neighbours.NONE)
+        Carrier carrier = Selection.of(new LocalHost(config, links, false, Optional.empty(), Neighbours.NONE))
                 .list()
                 .get(0);
         hops = List.of(hops.get(0), hopToB(carrier, Family.IPV6, 1476));

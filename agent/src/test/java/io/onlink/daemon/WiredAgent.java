@@ -55,6 +55,7 @@ import io.onlink.route.Protection;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.carrier.LocalHost;
 import io.onlink.route.carrier.Selection;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.status.NodeStatus;
@@ -105,14 +106,13 @@ final class WiredAgent implements AutoCloseable {
         PacketGuard guard = resources.add(PacketGuard.choose(config, config.subnets(), history));
         metrics.add(guard);
         TunnelSettings links = new TunnelSettings(config.tunnel(), config.subnets(), NODE_IP, 0, "", true);
-        Carriers carriers = Selection.of(
-                config.carriers(),
-                config.encrypt(),
+        Carriers carriers = Selection.of(new LocalHost(
+                config,
                 links,
                 guard.coversCarriers(),
                 Optional.empty(),
                 nodeIp -> Optional.of("eth0")
-                        .filter(link -> Prefix.of(NODE_IP, 24).contains(nodeIp)));
+                        .filter(link -> Prefix.of(NODE_IP, 24).contains(nodeIp))));
         ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority);
         Advertisement self = new Advertisement(
                 new NodeName("a"),

@@ -40,6 +40,11 @@ class GeneratedTablesTest {
     }
 
     @Test
+    void modulesAreDocumented() throws IOException {
+        check("reference/ports.md", "Kernel modules", PortsTable.modules());
+    }
+
+    @Test
     void metricsAreDocumented() throws IOException {
         check("reference/metrics.md", "Series", MetricTable.render());
     }

@@ -3,38 +3,68 @@ package io.onlink.docs;
 import io.onlink.config.Listen;
 import io.onlink.config.Seed;
 import io.onlink.probe.Probes;
-import io.onlink.route.Device;
 import io.onlink.route.Outer;
+import io.onlink.route.carrier.CarrierKind;
+import io.onlink.route.carrier.Selection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Generates the tables of ports from the numbers that the agent uses. */
+/** Generates the tables of ports and kernel modules from the carriers. */
 final class PortsTable {
+    private static final String HEAD =
+            "| traffic | needed for |\n|---|---|\n" + row("TCP and UDP port " + Seed.DEFAULT_PORT, "gossip, always");
+
     private PortsTable() {}
 
-    /** What most firewalls between hosts have to pass. */
+    /** What most firewalls between hosts have to pass. It leaves out the links for each peer. */
     static String common() {
-        return "| traffic | needed for |\n|---|---|\n"
-                + row("TCP and UDP port " + Seed.DEFAULT_PORT, "gossip, always")
-                + row(Outer.IPIP, "the tunnel")
-                + row(Outer.FOU, "the fallback IPIP in UDP")
-                + row(Outer.WIREGUARD, "the fallback WireGuard")
-                + row(Outer.ESP, "encryption")
-                + row(Outer.GRE, "IPv6 subnets, and `mode: gre`");
+        return HEAD + rows(kind -> kind.purpose().contains("mode:") ? "" : outer(kind), Outer.ESP);
     }
 
     static String all() {
-        return common()
-                + row(Outer.SIT, "`mode: sit`")
+        return HEAD
+                + rows(PortsTable::outer, Outer.ESP)
                 + row("TCP port " + Listen.METRICS.port(), "health and metrics; by default on loopback only")
-                + row("UDP port " + Probes.PORT + " inside the tunnel", "probes")
                 + row(
                         "TCP port " + Seed.DEFAULT_PORT + " inside the tunnel",
                         "a sign of life from a host whose agent is silent")
-                + row(
-                        "UDP port " + Device.RELAY_PORT + " inside the tunnel",
-                        "relayed packets; the relay uses ports from 20000 on");
+                + row(inside(Probes.PORT), "probes")
+                + rows(kind -> inside(kind.needs().innerPort()));
     }
 
-    private static String row(Object traffic, String purpose) {
-        return "| " + traffic + " | " + purpose + " |\n";
+    static String modules() {
+        return "| module | needed for |\n|---|---|\n"
+                + rows(kind -> kind.needs().module(), "esp4", "xfrm_user");
+    }
+
+    private static String outer(CarrierKind kind) {
+        return kind.format().outer().map(Outer::toString).orElse("");
+    }
+
+    private static String inside(int port) {
+        return port == 0 ? "" : "UDP port " + port + " inside the tunnel";
+    }
+
+    /** A row for each need that is not empty. */
+    private static String rows(Function<CarrierKind, String> need, Object... ofEncryption) {
+        Map<String, Set<String>> purposes = new TreeMap<>();
+        Stream.of(ofEncryption)
+                .forEach(one -> purposes.put(one.toString(), new LinkedHashSet<>(List.of("encryption"))));
+        Selection.KINDS.forEach(kind -> purposes.computeIfAbsent(need.apply(kind), any -> new LinkedHashSet<>())
+                .add(kind.purpose()));
+        purposes.remove("");
+        return purposes.entrySet().stream()
+                .map(one -> row(one.getKey(), String.join(", ", one.getValue())))
+                .collect(Collectors.joining());
+    }
+
+    private static String row(String need, String purpose) {
+        return "| " + need + " | " + purpose + " |\n";
     }
 }

@@ -25,6 +25,7 @@ import io.onlink.route.ReconcileResult;
 import io.onlink.route.Reconciler;
 import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.carrier.LocalHost;
 import io.onlink.route.carrier.Selection;
 import io.onlink.status.Problem;
 import java.util.List;
@@ -90,8 +91,7 @@ class HostWatchTest {
     @CsvSource({"PASSES, 0", "FAILS, 1"})
     void portOfTheFallbackCountsWhenAPathFails(Trial probes, int problems) throws Exception {
         Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
-        Carriers carriers =
-                Selection.of(config.carriers(), config.encrypt(), LINKS, true, Optional.empty(), Neighbours.NONE);
+        Carriers carriers = Selection.of(new LocalHost(config, LINKS, true, Optional.empty(), Neighbours.NONE));
         Peer b = new Peer(
                 new NodeName("b"),
                 Ipv4.parse("172.16.165.244"),
@@ -155,13 +155,8 @@ class HostWatchTest {
     void directRoutesWaitForThePrintedRule(String table, String chain) throws Exception {
         Config config = new ConfigReader()
                 .read(List.of("--subnet=10.42.1.0/24", "--overlay-cidr=10.42.0.0/16", "--direct=auto"), Map.of());
-        Carriers carriers = Selection.of(
-                config.carriers(),
-                config.encrypt(),
-                WITH_BRIDGE,
-                false,
-                Optional.empty(),
-                nodeIp -> Optional.of("far"));
+        Carriers carriers =
+                Selection.of(new LocalHost(config, WITH_BRIDGE, false, Optional.empty(), nodeIp -> Optional.of("far")));
         Peer b = new Peer(
                 new NodeName("b"),
                 Ipv4.parse("172.16.165.244"),

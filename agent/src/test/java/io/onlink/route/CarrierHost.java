@@ -14,6 +14,7 @@ import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.mesh.PeerView;
+import io.onlink.route.carrier.LocalHost;
 import io.onlink.route.carrier.Selection;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -62,8 +63,7 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
                 0,
                 config.bridge().orElse(""),
                 true);
-        carriers =
-                Selection.of(config.carriers(), config.encrypt(), links, true, Optional.empty(), kernel.neighbours());
+        carriers = Selection.of(new LocalHost(config, links, true, Optional.empty(), kernel.neighbours()));
         reconciler = new Reconciler(kernel, links, Integer.MAX_VALUE, List.of()).with(carriers);
         trials.clear();
         return this;

@@ -16,6 +16,7 @@ import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.mesh.key.WireGuardKey;
 import io.onlink.mesh.key.WireGuardKeyPair;
 import io.onlink.route.Fallback.Need;
+import io.onlink.route.carrier.LocalHost;
 import io.onlink.route.carrier.Selection;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +60,7 @@ class WireGuardCarriersTest implements PathFacts {
             Optional<WireGuardKeyPair> keys =
                     Optional.of(NodeKeyPair.generate(new Random(1)).wireGuard());
             return new Reconciler(kernel, links, Integer.MAX_VALUE, List.of())
-                    .with(Selection.of(config.carriers(), config.encrypt(), links, false, keys, Neighbours.NONE));
+                    .with(Selection.of(new LocalHost(config, links, false, keys, Neighbours.NONE)));
         } catch (ConfigException e) {
             throw new AssertionError(e);
         }

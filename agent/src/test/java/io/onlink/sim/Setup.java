@@ -5,11 +5,16 @@ import io.onlink.config.CarrierSettings.Direct;
 import io.onlink.config.CarrierSettings.Links;
 import io.onlink.config.CarrierSettings.Mode;
 import io.onlink.config.CarrierSettings.Udp;
+import io.onlink.config.Config;
 import io.onlink.config.Config.Encrypt;
+import io.onlink.config.ConfigException;
+import io.onlink.config.ConfigReader;
 import io.onlink.fallback.Relay;
 import io.onlink.mesh.Feature;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -82,6 +87,30 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
 
     private static <T> T any(List<T> all, SplittableRandom random) {
         return all.get(random.nextInt(all.size()));
+    }
+
+    /** These settings as an agent reads them. Name and subnet are not those of the host. */
+    Config config() {
+        String flags =
+                "--config=/dev/null --node-name=a --subnet=10.42.1.0/24 --direct=%s --udp=%s --links=%s --mode=%s --wireguard=%s --relay=%s --encrypt=%s"
+                        .formatted(
+                                carriers.direct(),
+                                carriers.udp(),
+                                carriers.links(),
+                                carriers.mode(),
+                                carriers.wireGuard(),
+                                carriers.relay(),
+                                encrypt);
+        try {
+            return new ConfigReader()
+                    .read(
+                            List.of(flags.toLowerCase(Locale.ROOT)
+                                    .replace('_', '-')
+                                    .split(" ", -1)),
+                            Map.of());
+        } catch (ConfigException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     boolean encrypts() {

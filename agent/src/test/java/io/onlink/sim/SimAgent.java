@@ -26,6 +26,7 @@ import io.onlink.mesh.SubnetChoice;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.Protection;
+import io.onlink.route.carrier.LocalHost;
 import io.onlink.route.carrier.Selection;
 import io.onlink.state.BareFiles;
 import io.onlink.state.NodeStateFile;
@@ -129,13 +130,12 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         this.node = new Node(
                 settings,
                 kernel,
-                Selection.of(
-                        host.setup.carriers(),
-                        host.setup.encrypt(),
+                Selection.of(new LocalHost(
+                        host.setup.config(),
                         settings.links(),
                         true,
                         Optional.of(host.nodeKey.wireGuard()),
-                        this::neighbourOn),
+                        this::neighbourOn)),
                 encryption == null ? List.of(guard, relay) : List.of(encryption.protection, guard, relay),
                 new NodeStateFile(host.disk(), host.name),
                 cachedPeers,

@@ -29,6 +29,7 @@ import io.onlink.route.ReconcileResult;
 import io.onlink.route.Table;
 import io.onlink.route.Trial;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.carrier.LocalHost;
 import io.onlink.route.carrier.Selection;
 import java.util.List;
 import java.util.Map;
@@ -61,13 +62,12 @@ class CarrierReportTest implements PathFacts {
         Config config =
                 new ConfigReader().read(List.of("--node-name=a", "--subnet=10.42.1.0/24,fd42:1::/64", flag), Map.of());
         TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("192.0.2.1"), 0, "", false);
-        Carriers carriers = Selection.of(
-                config.carriers(),
-                config.encrypt(),
+        Carriers carriers = Selection.of(new LocalHost(
+                config,
                 links,
                 true,
                 Optional.of(NodeKeyPair.generate(new Random(1)).wireGuard()),
-                Neighbours.NONE);
+                Neighbours.NONE));
         Peer b = new Peer(
                 new NodeName("b"),
                 Ipv4.parse("192.0.2.2"),

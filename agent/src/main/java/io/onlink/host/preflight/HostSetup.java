@@ -13,11 +13,11 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.Feature;
 import io.onlink.mesh.PeerView;
 import io.onlink.mesh.key.WireGuardKeyPair;
 import io.onlink.route.Carriers;
 import io.onlink.route.Change;
+import io.onlink.route.Device;
 import io.onlink.route.DevicePlan;
 import io.onlink.route.Dump;
 import io.onlink.route.Failure;
@@ -32,6 +32,7 @@ import io.onlink.route.Reconciler;
 import io.onlink.route.Route;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.TunnelSettings;
+import io.onlink.route.carrier.LocalHost;
 import io.onlink.route.carrier.Selection;
 import io.onlink.state.AtomicFiles;
 import io.onlink.state.FactsFile;
@@ -144,18 +145,17 @@ public final class HostSetup {
         }
         boolean wireGuardAlways = settings.wireGuard() == CarrierSettings.WireGuard.ALWAYS;
         boolean wireGuard =
-                settings.usesWireGuard() && config.probe() && (guarded || wireGuardAlways) && linux.hasWireGuard();
+                Selection.usesModule(config, Device.WIREGUARD) && (guarded || wireGuardAlways) && linux.hasWireGuard();
         if (wireGuardAlways && !wireGuard) {
             throw StartupException.unavailable(
                     "wireguard: always needs the kernel module wireguard, which Linux has since 5.6; run 'modprobe wireguard'");
         }
-        Carriers carriers = Selection.of(
-                settings,
-                config.encrypt(),
+        Carriers carriers = Selection.of(new LocalHost(
+                config,
                 links,
                 always || (guarded && config.probe() && linux.hasUdpPorts()),
                 Optional.of(keys).filter(any -> wireGuard),
-                neighbours);
+                neighbours));
         if (guarded) {
             return carriers;
         }
@@ -171,13 +171,8 @@ public final class HostSetup {
     }
 
     /** Whether only the module fou keeps this host from having the UDP fallback. */
-    public boolean waitsForUdp(TunnelSettings links, boolean guarded) {
-        return guarded
-                && config.probe()
-                && !linux.hasUdpPorts()
-                && Selection.of(config.carriers(), config.encrypt(), links, true, Optional.empty(), Neighbours.NONE)
-                        .features()
-                        .contains(Feature.UDP);
+    public boolean waitsForUdp(boolean guarded) {
+        return guarded && Selection.usesModule(config, "fou") && !linux.hasUdpPorts();
     }
 
     /** Rejects an alternative name: the kernel would change the link that has it, such as the underlay. */

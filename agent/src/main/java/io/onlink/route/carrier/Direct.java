@@ -1,5 +1,7 @@
 package io.onlink.route.carrier;
 
+import io.onlink.config.CarrierSettings;
+import io.onlink.config.Config;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Feature;
@@ -12,6 +14,7 @@ import io.onlink.route.PeerLinks;
 import io.onlink.route.Plan;
 import io.onlink.route.Via;
 import io.onlink.route.Way;
+import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +27,16 @@ import java.util.Set;
  */
 record Direct(Ipv4 source, boolean encrypts, Neighbours neighbours) implements Carrier {
     private static final Format FORMAT = new Format(2, "direct", 0, Set.of(Family.IPV4), Optional.empty());
+
+    static final CarrierKind KIND = new CarrierKind(
+            FORMAT,
+            "`direct: auto`",
+            Needs.NOTHING,
+            config -> config.carriers().direct() == CarrierSettings.Direct.AUTO
+                    && config.encrypt() != Config.Encrypt.REQUIRE,
+            host -> host.links()
+                    .subnet(Family.IPV4)
+                    .map(subnet -> new Direct(subnet.tunnelAddress().v4(), host.encrypts(), host.neighbours())));
 
     @Override
     public Format format() {

@@ -1,5 +1,6 @@
 package io.onlink.route.carrier;
 
+import io.onlink.config.CarrierSettings;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
@@ -15,6 +16,7 @@ import io.onlink.route.Plan;
 import io.onlink.route.SharedIpip;
 import io.onlink.route.Trial;
 import io.onlink.route.Way;
+import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.Optional;
 import java.util.Set;
 
@@ -27,6 +29,31 @@ import java.util.Set;
  */
 record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, boolean encrypts) implements Carrier {
     private static final Format FORMAT = new Format(3, "udp", 28, Set.of(Family.IPV4), Optional.of(Outer.FOU));
+
+    /** For the pairs in which a node has {@code udp: always}. */
+    static final CarrierKind PREFERRED = kind(false);
+
+    static final CarrierKind FALLBACK = kind(true);
+
+    private static CarrierKind kind(boolean fallback) {
+        return new CarrierKind(
+                FORMAT,
+                "the fallback IPIP in UDP",
+                Needs.optional("fou"),
+                config -> config.probe()
+                        && config.carriers().udp() != CarrierSettings.Udp.NEVER
+                        && config.carriers().links() == CarrierSettings.Links.SHARED,
+                host -> host.udpWorks() ? Optional.of(on(host, fallback)) : Optional.empty());
+    }
+
+    static Fou on(LocalHost host, boolean fallback) {
+        return new Fou(
+                host.nodeIp(),
+                host.header(),
+                host.config().carriers().udp() == CarrierSettings.Udp.ALWAYS,
+                fallback,
+                host.encrypts());
+    }
 
     @Override
     public Format format() {
@@ -66,7 +93,7 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, bo
 
     /** WireGuard or a relay may have passed its trials first. With ESP, this carrier fails wherever the tunnel does. */
     private boolean usesSlowerFallback(Peer peer, PathFacts facts, PeerLinks links) {
-        return (links.isRouted(Device.WIREGUARD_LINK, peer) || links.isRouted(Device.RELAY_LINK, peer))
+        return links.usesWireGuard(peer)
                 && !(encrypts && peer.features().contains(Feature.ENCRYPT))
                 && facts.fallback(peer.name()).filter(agreed -> !agreed.first()).isPresent();
     }

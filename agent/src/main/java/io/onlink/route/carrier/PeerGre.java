@@ -1,5 +1,6 @@
 package io.onlink.route.carrier;
 
+import io.onlink.config.CarrierSettings;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
@@ -11,6 +12,7 @@ import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerLinks;
 import io.onlink.route.Way;
+import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,10 +22,20 @@ import java.util.Set;
  * <p>With and without a key are two formats with different links, so that a pair can move between them without loss.
  */
 record PeerGre(Ipv4 nodeIp, long key, OuterHeader header) implements Carrier {
+    private static final Format PLAIN = new Format(5, "gre", 24, Set.of(Family.values()), Optional.of(Outer.GRE));
+    private static final Format KEYED = new Format(8, "gre", 28, Set.of(Family.values()), Optional.of(Outer.GRE));
+
+    static final CarrierKind KIND = new CarrierKind(
+            PLAIN,
+            "`mode: gre`",
+            Needs.link("gre", "ip_gre"),
+            config -> config.carriers().hasPeerLinks(CarrierSettings.Mode.GRE),
+            host -> Optional.of(
+                    new PeerGre(host.nodeIp(), host.config().carriers().key(), host.header())));
+
     @Override
     public Format format() {
-        return new Format(
-                key == 0 ? 5 : 8, "gre", key == 0 ? 24 : 28, Set.of(Family.IPV4, Family.IPV6), Optional.of(Outer.GRE));
+        return key == 0 ? PLAIN : KEYED;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.onlink.route.carrier;
 
+import io.onlink.config.CarrierSettings;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
@@ -11,12 +12,21 @@ import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerLinks;
 import io.onlink.route.Way;
+import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.Optional;
 import java.util.Set;
 
 /** IPv6 in IPv4 (RFC 4213 section 3) through a link for each peer. */
 record PeerSit(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     private static final Format FORMAT = new Format(6, "sit", 20, Set.of(Family.IPV6), Optional.of(Outer.SIT));
+
+    /** The kernel's sit driver ignores IPsec policies for incoming packets, so a host that encrypts does without it. */
+    static final CarrierKind KIND = new CarrierKind(
+            FORMAT,
+            "`mode: sit`",
+            Needs.link("sit", "sit"),
+            config -> config.carriers().hasPeerLinks(CarrierSettings.Mode.SIT),
+            host -> host.encrypts() ? Optional.empty() : Optional.of(new PeerSit(host.nodeIp(), host.header())));
 
     @Override
     public Format format() {

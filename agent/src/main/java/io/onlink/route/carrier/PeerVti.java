@@ -1,5 +1,6 @@
 package io.onlink.route.carrier;
 
+import io.onlink.config.CarrierSettings;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
@@ -11,12 +12,20 @@ import io.onlink.route.Outer;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerLinks;
 import io.onlink.route.Way;
+import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.Optional;
 import java.util.Set;
 
 /** ESP in tunnel mode through a link for each peer. Its key, the peer's node IP, selects the pair's IPsec states. */
 record PeerVti(Ipv4 nodeIp) implements Carrier {
     private static final Format FORMAT = new Format(7, "vti", 20, Set.of(Family.IPV4), Optional.of(Outer.ESP));
+
+    static final CarrierKind KIND = new CarrierKind(
+            FORMAT,
+            "`mode: vti`",
+            Needs.link("vti", "ip_vti"),
+            config -> config.carriers().hasPeerLinks(CarrierSettings.Mode.VTI),
+            host -> Optional.of(new PeerVti(host.nodeIp())));
 
     @Override
     public Format format() {

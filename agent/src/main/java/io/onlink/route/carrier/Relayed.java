@@ -1,5 +1,6 @@
 package io.onlink.route.carrier;
 
+import io.onlink.config.CarrierSettings;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Feature;
@@ -14,6 +15,7 @@ import io.onlink.route.PeerLinks;
 import io.onlink.route.UdpEndpoint;
 import io.onlink.route.Way;
 import io.onlink.route.WireGuardPeer;
+import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.Optional;
 import java.util.Set;
 
@@ -23,6 +25,17 @@ import java.util.Set;
  */
 public record Relayed(Ipv4 nodeIp, WireGuardKeyPair keys) implements Carrier {
     public static final Format FORMAT = new Format(10, "relay", 60, Set.of(Family.values()), Optional.empty());
+
+    /** The packets to a relay go between IPv4 tunnel addresses, so the host needs an IPv4 subnet. */
+    static final CarrierKind KIND = new CarrierKind(
+            FORMAT,
+            "relayed packets",
+            Needs.optional(Device.WIREGUARD).andInnerPort(Device.RELAY_PORT),
+            config -> config.probe() && config.carriers().relay() == CarrierSettings.Relay.AUTO,
+            host -> host.links()
+                    .subnet(Family.IPV4)
+                    .flatMap(any -> host.keys())
+                    .map(keys -> new Relayed(host.nodeIp(), keys)));
 
     @Override
     public Format format() {
@@ -38,6 +51,11 @@ public record Relayed(Ipv4 nodeIp, WireGuardKeyPair keys) implements Carrier {
     @Override
     public Set<Feature> features() {
         return Set.of(Feature.RELAYED);
+    }
+
+    @Override
+    public boolean isRelayed() {
+        return true;
     }
 
     @Override

@@ -1,83 +1,70 @@
 package io.onlink.route.carrier;
 
-import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
-import io.onlink.inet.Family;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.OuterHeader;
-import io.onlink.mesh.key.WireGuardKeyPair;
 import io.onlink.route.Carrier;
 import io.onlink.route.Carriers;
-import io.onlink.route.Neighbours;
 import io.onlink.route.SharedIpip;
-import io.onlink.route.TunnelSettings;
-import java.util.ArrayList;
+import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Turns the settings into carriers. This is the only class that knows all of them. */
 public final class Selection {
+    private static final CarrierKind TUNNEL = new CarrierKind(
+            SharedIpip.FORMAT,
+            "the tunnel",
+            Needs.link("ipip", "ipip"),
+            config -> true,
+            host -> Optional.of(new SharedIpip()));
+
+    /** The best one first. Those after the tunnel carry IPv6, or serve when the tunnel is blocked. */
+    public static final List<CarrierKind> KINDS = List.of(
+            WireGuardDirect.PREFERRED,
+            Direct.KIND,
+            PeerIpip.KIND,
+            PeerGre.KIND,
+            PeerSit.KIND,
+            PeerVti.KIND,
+            Fou.PREFERRED,
+            TUNNEL,
+            Fou.FALLBACK,
+            SharedGre.KIND,
+            WireGuardDirect.FALLBACK,
+            Relayed.KIND);
+
     private Selection() {}
 
-    /**
-     * The carriers of a node.
-     *
-     * @param udpWorks whether this host can probe, send and guard IPIP in UDP
-     * @param keys empty unless this host can probe, send and guard WireGuard
-     */
-    public static Carriers of(
-            CarrierSettings settings,
-            Config.Encrypt encrypt,
-            TunnelSettings links,
-            boolean udpWorks,
-            Optional<WireGuardKeyPair> keys,
-            Neighbours neighbours) {
-        Ipv4 nodeIp = links.nodeIp();
-        OuterHeader header = settings.header().orElse(OuterHeader.DEFAULT);
-        boolean perPeer = settings.links() == CarrierSettings.Links.PER_PEER;
-        boolean udp = udpWorks && !perPeer && settings.udp() != CarrierSettings.Udp.NEVER;
-        boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;
-        boolean encrypts = encrypt != Config.Encrypt.OFF;
-        boolean required = encrypt == Config.Encrypt.REQUIRE;
+    /** The kinds that these settings turn on. */
+    public static Stream<CarrierKind> kinds(Config config) {
+        return KINDS.stream().filter(kind -> kind.isOn(config));
+    }
 
-        Optional<WireGuardKeyPair> wireGuard =
-                keys.filter(any -> settings.wireGuard() != CarrierSettings.WireGuard.NEVER);
-        boolean wireGuardAlways = settings.wireGuard() == CarrierSettings.WireGuard.ALWAYS;
-        List<Carrier> list = new ArrayList<>();
-        wireGuard.ifPresent(pair -> list.add(new WireGuardDirect(nodeIp, pair, true, wireGuardAlways)));
-        if (settings.direct() == CarrierSettings.Direct.AUTO && !required) {
-            links.subnet(Family.IPV4)
-                    .ifPresent(
-                            subnet -> list.add(new Direct(subnet.tunnelAddress().v4(), encrypts, neighbours)));
-        }
-        // The kernel's sit driver ignores IPsec policies for incoming packets.
-        if (perPeer && !(encrypts && settings.mode() == CarrierSettings.Mode.SIT)) {
-            list.add(
-                    switch (settings.mode()) {
-                        case IPIP -> new PeerIpip(nodeIp, header);
-                        case GRE -> new PeerGre(nodeIp, settings.key(), header);
-                        case SIT -> new PeerSit(nodeIp, header);
-                        case VTI -> new PeerVti(nodeIp);
-                    });
-        }
-        if (udp) {
-            list.add(new Fou(nodeIp, header, always, false, encrypts));
-        }
-        list.add(new SharedIpip());
-        if (udp) {
-            list.add(new Fou(nodeIp, header, always, true, encrypts));
-        }
-        list.add(new SharedGre(nodeIp, header));
-        wireGuard.ifPresent(pair -> list.add(new WireGuardDirect(nodeIp, pair, false, wireGuardAlways)));
-        // The packets to a relay go between IPv4 tunnel addresses.
-        keys.filter(any -> settings.relay() == CarrierSettings.Relay.AUTO
-                        && links.subnet(Family.IPV4).isPresent())
-                .ifPresent(pair -> list.add(new Relayed(nodeIp, pair)));
-        list.removeIf(carrier -> carrier.format().families().stream()
-                .allMatch(family -> links.subnet(family).isEmpty()));
-        List<Carrier> idle = new ArrayList<>(
-                List.of(new Fou(nodeIp, header, always, true, encrypts), new SharedGre(nodeIp, header)));
-        idle.removeAll(list);
-        return new Carriers(List.copyOf(list), settings.header(), encrypts, required, List.copyOf(idle));
+    /** Whether a carrier of these settings uses this kernel module. */
+    public static boolean usesModule(Config config, String module) {
+        return kinds(config).anyMatch(kind -> kind.needs().module().equals(module));
+    }
+
+    /** Whether these settings allow the carrier with this name besides plain IPIP. The guard tc can check no other. */
+    public static boolean allows(Config config, String carrier) {
+        return config.guard() != Config.PacketGuard.TC
+                && kinds(config).anyMatch(kind -> kind.format().name().equals(carrier));
+    }
+
+    /** The carriers of a host. */
+    public static Carriers of(LocalHost host) {
+        Config config = host.config();
+        List<Carrier> list = KINDS.stream()
+                .filter(kind -> kind.wanted().test(config))
+                .filter(kind -> kind.format().families().stream()
+                        .anyMatch(family -> host.links().subnet(family).isPresent()))
+                .flatMap(kind -> kind.factory().apply(host).stream())
+                .toList();
+        // These receive from any host, so the guard must cover what an earlier run has left of them.
+        List<Carrier> idle = Stream.<Carrier>of(Fou.on(host, true), new SharedGre(host.nodeIp(), host.header()))
+                .filter(carrier -> !list.contains(carrier))
+                .toList();
+        return new Carriers(
+                list, config.carriers().header(), host.encrypts(), config.encrypt() == Config.Encrypt.REQUIRE, idle);
     }
 }

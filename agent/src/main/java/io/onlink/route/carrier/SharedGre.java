@@ -14,6 +14,7 @@ import io.onlink.route.PeerLinks;
 import io.onlink.route.Plan;
 import io.onlink.route.Via;
 import io.onlink.route.Way;
+import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,6 +23,13 @@ record SharedGre(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     private static final Device DEVICE =
             new Device(Device.PREFIX + "gre6", "gre", Ipv4.ANY, Ipv4.ANY, 0, 0, OuterHeader.DEFAULT);
     private static final Format FORMAT = new Format(4, "gre6", 24, Set.of(Family.IPV6), Optional.of(Outer.GRE));
+
+    static final CarrierKind KIND = new CarrierKind(
+            FORMAT,
+            "IPv6 subnets",
+            Needs.link("gre", "ip_gre"),
+            config -> true,
+            host -> Optional.of(new SharedGre(host.nodeIp(), host.header())));
 
     @Override
     public Format format() {

@@ -1,5 +1,6 @@
 package io.onlink.route.carrier;
 
+import io.onlink.config.CarrierSettings;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Feature;
@@ -14,6 +15,7 @@ import io.onlink.route.PathFacts;
 import io.onlink.route.PeerLinks;
 import io.onlink.route.UdpEndpoint;
 import io.onlink.route.Way;
+import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.Optional;
 import java.util.Set;
 
@@ -27,6 +29,25 @@ record WireGuardDirect(Ipv4 nodeIp, WireGuardKeyPair keys, boolean first, boolea
     /** Headers of IPv4 (20), UDP (8) and WireGuard (16), and its tag (16). */
     private static final Format FORMAT =
             new Format(9, "wireguard", 60, Set.of(Family.values()), Optional.of(Outer.WIREGUARD));
+
+    /** For the pairs that rank WireGuard above the tunnel. */
+    static final CarrierKind PREFERRED = kind(true);
+
+    static final CarrierKind FALLBACK = kind(false);
+
+    private static CarrierKind kind(boolean first) {
+        return new CarrierKind(
+                FORMAT,
+                "the fallback WireGuard",
+                Needs.optional(Device.WIREGUARD),
+                config -> config.probe() && config.carriers().wireGuard() != CarrierSettings.WireGuard.NEVER,
+                host -> host.keys()
+                        .map(keys -> new WireGuardDirect(
+                                host.nodeIp(),
+                                keys,
+                                first,
+                                host.config().carriers().wireGuard() == CarrierSettings.WireGuard.ALWAYS)));
+    }
 
     @Override
     public Format format() {
