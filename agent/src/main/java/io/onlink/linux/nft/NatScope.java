@@ -22,7 +22,6 @@ public record NatScope(
         List<Prefix> remoteLans,
         List<String> links,
         String bridge) {
-    static final NatScope NONE = new NatScope(List.of(), List.of(), List.of(), List.of(), List.of(), "");
 
     /** All addresses that may be behind peers. */
     List<Prefix> mesh() {

@@ -12,19 +12,14 @@ import static io.onlink.linux.nft.NftMatch.ANY;
 import io.onlink.guard.GuardCounts;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.linux.netlink.NetlinkError;
-import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.route.KernelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -75,15 +70,15 @@ public final class NatTable implements AutoCloseable {
             Prefix.parse("ff00::/8"));
 
     private final NetlinkConnection connection;
-    private final NftReader reader;
+    private final OwnedTable table;
     private final NatScope scope;
     private final NftTable content;
 
     /** Connects to nf_tables in the calling thread's network namespace. Changes nothing. */
     public NatTable(NatScope scope) throws KernelException {
         this.scope = scope;
-        connection = new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
-        reader = new NftReader(connection, NftUapi.NFPROTO_INET, NAME, true);
+        connection = OwnedTable.connect();
+        table = OwnedTable.of(connection, NAME);
         content = new NftTable(
                 Stream.concat(
                                 Stream.of(
@@ -193,11 +188,11 @@ public final class NatTable implements AutoCloseable {
      * @return whether it was written
      */
     public boolean ensure() throws KernelException {
-        if (exists() && reader.has(content)) {
-            return false;
+        try {
+            return table.ensure(content);
+        } catch (KernelException e) {
+            throw explained(e);
         }
-        transact("write", NAME, batch -> batch.rewrite(content, GuardCounts.NONE));
-        return true;
     }
 
     /**
@@ -217,53 +212,33 @@ public final class NatTable implements AutoCloseable {
 
     /** Fails if the kernel would refuse the table. Changes nothing. */
     public void probe() throws KernelException {
-        transact("write", NAME + "-trial", batch -> {
-            batch.rewrite(content, GuardCounts.NONE);
-            batch.delete();
-        });
-    }
-
-    /** Removes the table; returns whether there was one. A kernel without nf_tables has none. */
-    public static boolean remove() throws KernelException {
-        try (NatTable table = new NatTable(NatScope.NONE)) {
-            boolean exists = table.exists();
-            if (exists) {
-                table.transact("remove", NAME, NftBatch::delete);
-            }
-            return exists;
-        } catch (KernelException e) {
-            if (e.errno().equals("EPROTONOSUPPORT")) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    /** False also if the kernel refuses to tell. The write that may follow has the better error. */
-    public boolean exists() throws KernelException {
         try {
-            return reader.exists();
+            OwnedTable.transact(connection, NAME + "-trial", "write", NftBatch.estimateBytes(content), batch -> {
+                batch.rewrite(content, GuardCounts.NONE);
+                batch.delete();
+            });
         } catch (KernelException e) {
-            if (Set.of("EINVAL", "EOPNOTSUPP", "EPERM").contains(e.errno())) {
-                return false;
-            }
-            throw e;
+            throw explained(e);
         }
     }
 
-    private void transact(String verb, String table, Consumer<NftBatch> change) throws KernelException {
-        Optional<NftBatch.Refusal> refusal =
-                NftBatch.transact(connection, NftBatch.estimateBytes(content), NftUapi.NFPROTO_INET, table, change);
-        if (refusal.isPresent()) {
-            NetlinkError error = refusal.get().error();
-            if (error.errno() == Errno.ENOENT || error.errno() == Errno.EOPNOTSUPP) {
-                throw new KernelException(
+    /** Removes the table; returns whether there was one. */
+    public static boolean remove() throws KernelException {
+        return OwnedTable.remove(NAME);
+    }
+
+    /** False also if the kernel refuses to tell. */
+    public boolean exists() throws KernelException {
+        return table.exists();
+    }
+
+    private static KernelException explained(KernelException refusal) {
+        return Set.of("ENOENT", "EOPNOTSUPP").contains(refusal.errno())
+                ? new KernelException(
                         "this kernel has no NAT for nftables; run 'modprobe -a nft_chain_nat nft_nat nft_masq nft_ct nft_fib_inet',"
                                 + " or install the kernel's extra modules",
-                        Errno.name(error.errno()));
-            }
-            throw error.toException(verb + " the nftables table inet " + NAME);
-        }
+                        refusal.errno())
+                : refusal;
     }
 
     @Override

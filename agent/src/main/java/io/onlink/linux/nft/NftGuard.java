@@ -222,11 +222,9 @@ public final class NftGuard implements Guard {
             changeCarriers(NftBatch.FIXED_BYTES, NftBatch::delete);
             removedCounts = counts;
         } else {
-            NftTable content = NftCarrierLayout.of(tunnel, table);
-            if (!refill(content, cachedCarriers != null && cachedCarriers.generation() == before)) {
-                GuardCounts counts = carrierCounts(true);
-                changeCarriers(NftBatch.estimateBytes(content), batch -> batch.rewrite(content, counts));
-            }
+            boolean intact = cachedCarriers != null && cachedCarriers.generation() == before;
+            new OwnedTable(carrierReader, this::changeCarriers)
+                    .write(NftCarrierLayout.of(tunnel, table), intact, () -> carrierCounts(true));
             removedCounts = GuardCounts.NONE;
         }
         int generation = reader.generation();
@@ -234,26 +232,6 @@ public final class NftGuard implements Guard {
         if (cached != null && generation == cached.generation() + 1) {
             cached = new Cached(generation, cached.reading());
         }
-    }
-
-    /**
-     * Changes the carriers' table in place. Returns false if it is missing, or if another program has changed it in a way
-     * that only a rewrite repairs.
-     *
-     * @param intact whether the table is known to be as an agent wrote it
-     */
-    private boolean refill(NftTable content, boolean intact) throws KernelException {
-        if (!carrierReader.exists()) {
-            return false;
-        }
-        NftTable.Installed installed = carrierReader.installed();
-        try {
-            changeCarriers(NftBatch.estimateBytes(installed, content), batch -> batch.refill(installed, content));
-        } catch (KernelException refused) {
-            // If the old table is not the cause, the rewrite fails with the same error.
-            return false;
-        }
-        return intact || carrierReader.has(content);
     }
 
     private void changeCarriers(long bytes, Consumer<NftBatch> change) throws KernelException {

@@ -4,11 +4,9 @@ import static io.onlink.linux.nft.NftMatch.ANY;
 
 import io.onlink.fallback.RelayKernel;
 import io.onlink.fallback.RelayedPair;
-import io.onlink.guard.GuardCounts;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftLayout.Chain;
 import io.onlink.route.Device;
@@ -22,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -69,21 +66,13 @@ public final class RelayTable implements RelayKernel {
         this.links = List.copyOf(links);
     }
 
-    /** Most hosts need the table never, so none keeps a socket for it. */
-    private static NetlinkConnection connect() throws KernelException {
-        return new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
-    }
-
-    private static NftReader reader(NetlinkConnection connection) {
-        return new NftReader(connection, NftUapi.NFPROTO_INET, NAME, true);
-    }
-
     @Override
     public Set<RelayedPair> read() throws KernelException {
-        try (NetlinkConnection connection = connect()) {
-            return reader(connection).installed().chains().stream()
-                    .flatMap(chain -> pair(chain).stream())
-                    .collect(Collectors.toSet());
+        try (NetlinkConnection connection = OwnedTable.connect()) {
+            return new NftReader(connection, NftUapi.NFPROTO_INET, NAME, true)
+                    .installed().chains().stream()
+                            .flatMap(chain -> pair(chain).stream())
+                            .collect(Collectors.toSet());
         } catch (KernelException e) {
             if (NftReader.isUnavailable(e)) {
                 return Set.of();
@@ -105,32 +94,11 @@ public final class RelayTable implements RelayKernel {
         }
     }
 
+    /** Most hosts never need the table, so none keeps a socket for it. */
     @Override
     public void write(Collection<RelayedPair> pairs) throws KernelException {
-        NftTable content = content(pairs);
-        try (NetlinkConnection connection = connect()) {
-            NftReader reader = reader(connection);
-            if (reader.has(content)) {
-                return;
-            }
-            // Only a change in place loses no packet. If another program has changed the table, it may not be enough.
-            if (reader.exists()) {
-                NftTable.Installed installed = reader.installed();
-                boolean changed = transact(
-                                connection,
-                                NftBatch.estimateBytes(installed, content),
-                                batch -> batch.refill(installed, content))
-                        .isEmpty();
-                if (changed && reader.has(content)) {
-                    return;
-                }
-            }
-            orThrow(
-                    "write",
-                    transact(
-                            connection,
-                            NftBatch.estimateBytes(content),
-                            batch -> batch.rewrite(content, GuardCounts.NONE)));
+        try (NetlinkConnection connection = OwnedTable.connect()) {
+            OwnedTable.of(connection, NAME).ensure(content(pairs));
         }
     }
 
@@ -139,31 +107,9 @@ public final class RelayTable implements RelayKernel {
         remove();
     }
 
-    /** Removes the table; returns whether there was one. A kernel without nf_tables has none. */
+    /** Removes the table; returns whether there was one. */
     public static boolean remove() throws KernelException {
-        try (NetlinkConnection connection = connect()) {
-            boolean exists = reader(connection).exists();
-            if (exists) {
-                orThrow("remove", transact(connection, NftBatch.FIXED_BYTES, NftBatch::delete));
-            }
-            return exists;
-        } catch (KernelException e) {
-            if (NftReader.isUnavailable(e)) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    private static Optional<NftBatch.Refusal> transact(
-            NetlinkConnection connection, long bytes, Consumer<NftBatch> change) throws KernelException {
-        return NftBatch.transact(connection, bytes, NftUapi.NFPROTO_INET, NAME, change);
-    }
-
-    private static void orThrow(String verb, Optional<NftBatch.Refusal> refusal) throws KernelException {
-        if (refusal.isPresent()) {
-            throw refusal.get().error().toException(verb + " the nftables table inet " + NAME);
-        }
+        return OwnedTable.remove(NAME);
     }
 
     private NftTable content(Collection<RelayedPair> pairs) {

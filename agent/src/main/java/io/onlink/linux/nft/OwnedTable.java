@@ -1,0 +1,109 @@
+package io.onlink.linux.nft;
+
+import io.onlink.guard.GuardCounts;
+import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.netlink.Uapi;
+import io.onlink.route.KernelException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A table of the family {@code inet} whose whole content belongs to the agent. The table stays when the agent ends. Not thread-safe. */
+final class OwnedTable {
+    private final NftReader reader;
+    private final Transactions transactions;
+
+    /** Sends a transaction for this table, of at most {@code bytes} bytes. Throws if the kernel refuses it. */
+    interface Transactions {
+        void send(long bytes, Consumer<NftBatch> change) throws KernelException;
+    }
+
+    /** Reads the counters with which a new table begins. */
+    interface Counters {
+        GuardCounts read() throws KernelException;
+    }
+
+    OwnedTable(NftReader reader, Transactions transactions) {
+        this.reader = reader;
+        this.transactions = transactions;
+    }
+
+    /** A table whose transactions fit into the socket's usual buffer. */
+    static OwnedTable of(NetlinkConnection connection, String name) {
+        return new OwnedTable(
+                new NftReader(connection, NftUapi.NFPROTO_INET, name, true),
+                (bytes, change) -> transact(connection, name, "write", bytes, change));
+    }
+
+    /** Connects to nf_tables in the calling thread's network namespace. */
+    static NetlinkConnection connect() throws KernelException {
+        return new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
+    }
+
+    static void transact(NetlinkConnection connection, String name, String verb, long bytes, Consumer<NftBatch> change)
+            throws KernelException {
+        Optional<NftBatch.Refusal> refusal = NftBatch.transact(connection, bytes, NftUapi.NFPROTO_INET, name, change);
+        if (refusal.isPresent()) {
+            throw refusal.get().error().toException(verb + " the nftables table inet " + name);
+        }
+    }
+
+    /** False also if the kernel refuses to tell. The write that may follow has the better error. */
+    boolean exists() throws KernelException {
+        try {
+            return reader.exists();
+        } catch (KernelException e) {
+            if (NftReader.isUnavailable(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Writes the table unless the kernel has exactly this content. Returns whether it was written. */
+    boolean ensure(NftTable content) throws KernelException {
+        if (exists() && reader.has(content)) {
+            return false;
+        }
+        write(content, false, () -> GuardCounts.NONE);
+        return true;
+    }
+
+    /**
+     * Changes the table in place, because only that loses no packet. Replaces the table if it is missing, or if another program has changed it too much.
+     *
+     * @param intact whether the table is known to be as an agent wrote it. It is then not read again
+     */
+    void write(NftTable content, boolean intact, Counters counters) throws KernelException {
+        if (!(exists() && changeInPlace(content) && (intact || reader.has(content)))) {
+            GuardCounts counts = counters.read();
+            transactions.send(NftBatch.estimateBytes(content), batch -> batch.rewrite(content, counts));
+        }
+    }
+
+    private boolean changeInPlace(NftTable content) throws KernelException {
+        NftTable.Installed installed = reader.installed();
+        try {
+            transactions.send(NftBatch.estimateBytes(installed, content), batch -> batch.refill(installed, content));
+            return true;
+        } catch (KernelException refused) {
+            // If the old table is not the cause, its replacement fails with the same error.
+            return false;
+        }
+    }
+
+    /** Removes the table with this name; returns whether there was one. A kernel without nf_tables has none. */
+    static boolean remove(String name) throws KernelException {
+        boolean exists = false;
+        try (NetlinkConnection connection = connect()) {
+            exists = of(connection, name).exists();
+            if (exists) {
+                transact(connection, name, "remove", NftBatch.FIXED_BYTES, NftBatch::delete);
+            }
+        } catch (KernelException e) {
+            if (exists || !NftReader.isUnavailable(e)) {
+                throw e;
+            }
+        }
+        return exists;
+    }
+}
