@@ -199,6 +199,7 @@ class ArchitectureTest {
         "org.bouncycastle.., io.onlink.[crypto|mesh.key]",
         "io.micrometer..,    io.onlink.observe.metrics",
         "io.prometheus..,    io.onlink.observe.metrics",
+        "com.fasterxml..,    io.onlink.[kubernetes|host.workload]",
         "picocli..,          io.onlink.cli",
         "org.snakeyaml..,    io.onlink.config",
     })
@@ -351,7 +352,7 @@ class ArchitectureTest {
                 .resideOutsideOfPackage("io.onlink.kubernetes")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("com.fasterxml..", "java.net.http..", "javax.net.ssl..")
+                .resideInAnyPackage("java.net.http..", "javax.net.ssl..")
                 .check(MAIN);
     }
 }

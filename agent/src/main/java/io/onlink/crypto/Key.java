@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
-import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +28,6 @@ public final class Key {
     private final byte[] secret;
     private final byte[] extracted;
 
-    /** Has {@link #extracted} as its key. Each handshake derives several keys with it. */
-    private final Mac expander;
-
     /** The key of {@link SipHash} for packets made with this key, as two little-endian halves. */
     final long mac0;
 
@@ -41,7 +37,7 @@ public final class Key {
         id = ByteBuffer.wrap(sha256(bytes)).getInt();
         secret = bytes.clone();
         extracted = Hkdf.extract(SALT, bytes);
-        expander = Hkdf.hmac(extracted);
+
         byte[] mac = expand(MAC);
         mac0 = SipHash.little(mac, 0, 8);
         mac1 = SipHash.little(mac, 8, 8);
@@ -121,8 +117,8 @@ public final class Key {
         return expand(ascii(purpose));
     }
 
-    private synchronized byte[] expand(byte[] purpose) {
-        return Hkdf.expand(expander, purpose);
+    private byte[] expand(byte[] purpose) {
+        return Hkdf.expand(extracted, purpose);
     }
 
     @Override

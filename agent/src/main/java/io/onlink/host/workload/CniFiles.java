@@ -1,7 +1,9 @@
 package io.onlink.host.workload;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.onlink.config.InputText;
-import io.onlink.config.JsonText;
 import io.onlink.http.Json;
 import io.onlink.inet.Ip;
 import io.onlink.status.Code;
@@ -34,6 +36,16 @@ public final class CniFiles {
 
     private static final int MAX_BYTES = 64 * 1024;
 
+    /** Loaded only on hosts that have a foreign file. The parser recurses, so the depth has a limit. */
+    private static final class Parser {
+        static final JSON JSON_READER = JSON.builder(JsonFactory.builder()
+                        .streamReadConstraints(StreamReadConstraints.builder()
+                                .maxNestingDepth(200)
+                                .build())
+                        .build())
+                .build();
+    }
+
     private CniFiles() {}
 
     /** The text for our file: {@code wanted}, and the plugins that other programs such as Istio have chained into the file. */
@@ -42,14 +54,14 @@ public final class CniFiles {
         if (text.equals(wanted)) {
             return wanted;
         }
-        Map<?, ?> found = JsonText.object(text);
+        Map<?, ?> found = object(text);
         List<Map<?, ?>> chained = plugins(found).stream()
                 .filter(plugin -> !OWN_PLUGINS.contains(String.valueOf(plugin.get("type"))))
                 .toList();
         if (chained.isEmpty()) {
             return wanted;
         }
-        Map<Object, Object> merged = new LinkedHashMap<>(JsonText.object(wanted));
+        Map<Object, Object> merged = new LinkedHashMap<>(object(wanted));
         merged.put(
                 "plugins",
                 Stream.concat(plugins(merged).stream(), chained.stream()).toList());
@@ -58,7 +70,7 @@ public final class CniFiles {
 
     /** The configuration of the plugin bridge in a file's text. */
     private static Optional<Map<?, ?>> bridge(String text) {
-        return plugins(JsonText.object(text)).stream()
+        return plugins(object(text)).stream()
                 .filter(plugin -> "bridge".equals(plugin.get("type")))
                 .findFirst();
     }
@@ -70,6 +82,17 @@ public final class CniFiles {
                         .<Map<?, ?>>map(plugin -> (Map<?, ?>) plugin)
                         .toList()
                 : List.of();
+    }
+
+    /** The members of a JSON object; none if the text is something else. */
+    private static Map<?, ?> object(String text) {
+        try {
+            return !text.isBlank() && Parser.JSON_READER.anyFrom(text) instanceof Map<?, ?> members
+                    ? members
+                    : Map.of();
+        } catch (IOException e) {
+            return Map.of();
+        }
     }
 
     private static String read(Path file) {
