@@ -91,7 +91,7 @@ final class CommandTable {
             Option.of(Setting.NODE_IP, "Default: the address from which this host reaches other networks."),
             Option.of(Setting.SUBNET, "Default: auto."),
             Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
-            Option.of(Setting.BRIDGE, "Default: " + InitCommand.BRIDGE + "."));
+            Option.of(Setting.BRIDGE, "Default: " + Setting.BRIDGE.recommended().orElseThrow() + "."));
     private static final List<Option> JOIN = with(
             settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.EPHEMERAL, Setting.LAN, Setting.CONFIG),
             OPEN_FIREWALL,

@@ -81,6 +81,11 @@ final class HostSettings {
         }
     }
 
+    /** Adds those of these settings that have a {@link Setting#recommended} value, unless they are there already. */
+    void recommend(Setting... settings) {
+        Stream.of(settings).forEach(setting -> setting.recommended().ifPresent(value -> add(setting, value)));
+    }
+
     /** Adds {@code KEY=VALUE} settings. Repeated ones are a list. */
     void addAll(List<String> settings) {
         flags.addAll(settings.stream()

@@ -14,8 +14,6 @@ import java.util.Optional;
 
 /** {@code onlink init}: makes this host the first one of a new mesh. */
 final class InitCommand {
-    /** The name in deploy/systemd and deploy/networkmanager. */
-    static final String BRIDGE = "mybr0";
 
     private final Invocation call;
     private final PrintStream out;
@@ -75,10 +73,7 @@ final class InitCommand {
         if (settings.has(Setting.LAN)) {
             settings.add(Setting.ACCEPT_LANS, String.join(",", settings.values(Setting.LAN)));
         }
-        host.addDefaults();
-        settings.add(Setting.BRIDGE, BRIDGE);
-        settings.add(Setting.WIREGUARD, "auto");
-        settings.add(Setting.RELAY, "auto");
+        settings.recommend(Setting.values());
         var unused = settings.check();
         host.nameNetwork();
         Config config = settings.check();

@@ -1,5 +1,6 @@
 package io.onlink.cli;
 
+import io.onlink.config.Scope;
 import io.onlink.config.Seed;
 import io.onlink.config.Setting;
 import io.onlink.mesh.key.NodeKeyPair;
@@ -207,8 +208,7 @@ record Invitation(List<String> settings, Map<Setting, String> files, Extras extr
 
     /** Whether {@code KEY=VALUE} is a setting that version 0.2.0 would reject. */
     private static boolean isExtra(String setting) {
-        return Stream.of(Setting.WIREGUARD, Setting.RELAY, Setting.NAMES)
-                .anyMatch(extra -> setting.startsWith(extra.key() + "="));
+        return Scope.INVITED_AS_EXTRA.settings().anyMatch(extra -> setting.startsWith(extra.key() + "="));
     }
 
     /** The setting among {@link #FILES} that {@code KEY=VALUE} sets. */

@@ -37,12 +37,9 @@ final class NewHost {
 
     /** Adds the defaults that are better than those of a file without them. */
     void addDefaults() {
-        settings.add(Setting.SUBNET, "auto");
-        settings.add(Setting.FORWARD_RULES, "true");
-        settings.add(Setting.ACCEPT_KEYS, "true");
+        settings.recommend(Setting.SUBNET, Setting.FORWARD_RULES, Setting.ACCEPT_KEYS);
         if (settings.has(Setting.OVERLAY_CIDR)) {
-            settings.add(Setting.OVERLAY_UNREACHABLE, "true");
-            settings.add(Setting.MASQUERADE, "true");
+            settings.recommend(Setting.OVERLAY_UNREACHABLE, Setting.MASQUERADE);
         }
     }
 

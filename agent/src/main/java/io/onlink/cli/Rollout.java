@@ -2,41 +2,28 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.Listen;
+import io.onlink.config.Scope;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
 import io.onlink.control.MeshWide;
 import io.onlink.inet.Ipv4;
 import io.onlink.status.Problem;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The command that brings a mesh-wide setting to the other hosts. Of all that they report, only parsed IPv4 addresses get into it. */
 record Rollout(Invocation call, Config config) {
-    /** Most meshes share these too, but hosts do not report them. So the command goes to all hosts. */
-    private static final Set<Setting> UNREPORTED = EnumSet.of(
-            Setting.ACCEPT_LANS,
-            Setting.OVERLAY_UNREACHABLE,
-            Setting.AUTHORITY,
-            Setting.MTU,
-            Setting.MASQUERADE,
-            Setting.FORWARD_RULES,
-            Setting.TTL,
-            Setting.TOS,
-            Setting.PMTUDISC);
 
     /** Those of these settings that should be equal on all hosts. An address of this host is not. */
     List<Setting> meshWide(Stream<Setting> given) {
         boolean ownAddress =
                 config.http().flatMap(Listen::address).filter(Ipv4::isUnicast).isPresent();
-        return given.filter(setting ->
-                        (MeshWide.settings(config).containsKey(setting.key()) || UNREPORTED.contains(setting))
-                                && !(setting == Setting.HTTP && ownAddress))
+        return given.filter(setting -> (setting.is(Scope.COMPARED) || setting.is(Scope.UNREPORTED))
+                        && !(setting == Setting.HTTP && ownAddress))
                 .toList();
     }
 
@@ -52,7 +39,8 @@ record Rollout(Invocation call, Config config) {
                 page.lines().map(line -> List.of(line.split("\t", -1))).toList()) {
             if (host.size() == 1) {
                 unknown.add(host.get(0));
-            } else if (settings.stream().anyMatch(UNREPORTED::contains) || !host.containsAll(wanted)) {
+            } else if (settings.stream().anyMatch(setting -> setting.is(Scope.UNREPORTED))
+                    || !host.containsAll(wanted)) {
                 // Every version with this command reports the setting names.
                 if (host.stream().anyMatch(field -> field.startsWith(Setting.NAMES.key() + "="))) {
                     differing.put(Ipv4.parse(host.get(1)), host.get(0));

@@ -116,7 +116,10 @@ final class Service {
                 .filter(bridge -> !Files.exists(Path.of("/sys/class/net", bridge)))
                 .ifPresent(links::add);
         if (Files.exists(PACKAGED_NETWORK)
-                && List.of(Setting.TUNNEL.defaultText(), Device.PREFIX + "*", InitCommand.BRIDGE)
+                && List.of(
+                                Setting.TUNNEL.defaultText(),
+                                Device.PREFIX + "*",
+                                Setting.BRIDGE.recommended().orElseThrow())
                         .containsAll(links)) {
             return;
         }

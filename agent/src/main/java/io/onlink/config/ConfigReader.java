@@ -21,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads settings from flags, environment, file and defaults. The first of them that has a setting wins. */
 public final class ConfigReader {
@@ -88,7 +89,7 @@ public final class ConfigReader {
         addHostName(settings, problems);
         settings.addMissing(RawSettings.defaults());
         Config config = config(new Values(settings, problems), fileRead);
-        problems.throwIfAny(fileRead ? Recommended.missingLines(config) : "");
+        problems.throwIfAny(fileRead ? missingLines(config) : "");
         return config;
     }
 
@@ -266,5 +267,19 @@ public final class ConfigReader {
             lengths = lengths.with(family, length.value());
         }
         return lengths;
+    }
+
+    /** The lines that a host with seeds and without a subnet lacks, for people; empty for other hosts. */
+    private static String missingLines(Config config) {
+        if (config.isSet(Setting.SUBNET) || config.seeds().isEmpty() || config.kubernetes()) {
+            return "";
+        }
+        return Stream.of(Setting.values())
+                .filter(setting -> !config.isSet(setting))
+                .flatMap(setting -> setting.recommended().map(value -> "\n" + setting.key() + ": " + value).stream())
+                .collect(Collectors.joining(
+                        "",
+                        "For a mesh like that of 'onlink init', add these lines to the settings file of every host. No other network may use overlay-cidr.",
+                        ""));
     }
 }

@@ -1,9 +1,16 @@
 package io.onlink.config;
 
+import static io.onlink.config.Scope.COMPARED;
+import static io.onlink.config.Scope.INVITED;
+import static io.onlink.config.Scope.INVITED_AS_EXTRA;
+import static io.onlink.config.Scope.INVITED_IF_FALSE;
+import static io.onlink.config.Scope.UNREPORTED;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Every setting of the agent. {@code GOSSIP_PORT} is the flag {@code --gossip-port}, the environment variable {@code
@@ -30,7 +37,7 @@ public enum Setting {
             "A name for this host's private network. Hosts with the same name ignore each other's public-ip. Up to 15 characters of A-Z a-z 0-9 . _ -.",
             "'onlink init' and 'onlink join' set it. It must be the same on all hosts of that network, and differ from that of any other."),
     SUBNET(
-            Form.many("PREFIX", "", "none, required"),
+            Form.many("PREFIX", "", "none, required").init("auto"),
             "The network behind this node. Every peer routes it here. 1 to 64 IPv4 prefixes, or up to 16 prefixes"
                     + " if any is IPv6. Or auto: the agent chooses a free /24 of overlay-cidr, and a /64 if that"
                     + " has an IPv6 prefix, and keeps them. auto/26 chooses a /26, auto/80 a /80.",
@@ -42,7 +49,7 @@ public enum Setting {
                     + " one that joined first and has its link is the gateway.",
             "Such as 192.168.75.0/24, outside overlay-cidr. With masquerade, that network needs no route back. Other hosts need accept-lans."),
     ACCEPT_LANS(
-            Form.many("PREFIX", "", "none"),
+            Form.many("PREFIX", "", "none").scope(INVITED, UNREPORTED),
             "The prefixes in which the LANs of other hosts must lie to get a route here; at most 64.",
             "The LANs that this host should reach through the mesh. It then also answers them through the mesh, so their machines can no"
                     + " longer reach its node IP."),
@@ -56,24 +63,26 @@ public enum Setting {
             "Whether this host is short-lived. When it shuts down or dies, the other hosts forget it as if it had left.",
             "true on hosts that an autoscaler starts and ends. Their end then raises no alert, and does not stop a change of the mesh key."),
     OVERLAY_CIDR(
-            Form.many("PREFIX", "", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7"),
+            Form.many("PREFIX", "", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7")
+                    .scope(INVITED, COMPARED)
+                    .init("10.50.0.0/16"),
             "The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused,"
                     + " this node's own and a peer's.",
             "One prefix that covers all subnets of the mesh, such as 10.42.0.0/16, limits the effect of a peer's"
                     + " mistake."),
     OVERLAY_UNREACHABLE(
-            Form.one("BOOLEAN", "", "false"),
+            Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, UNREPORTED).init("true"),
             "Whether packets for overlay-cidr that have no route into the mesh are refused. With false they follow the"
                     + " default route, unencrypted. Needs overlay-cidr.",
             "true, if only this mesh uses overlay-cidr. A prefix that contains a node IP, a seed, the default gateway"
                     + " or a name server is left out."),
     MIN_PREFIX_LENGTH(
-            Form.many("LENGTH", "bits", "8,48"),
+            Form.many("LENGTH", "bits", "8,48").scope(INVITED, COMPARED),
             "The shortest prefix length that a subnet may have: 0 to 32 for IPv4, 33 to 128 for IPv6, or one of"
                     + " each. A shorter one is refused, this node's own and a peer's.",
             "The prefix length of the largest subnet in the mesh, such as 24 or 24,64; the same on all nodes."),
     AUTHORITY(
-            Form.one("FILE", "", "none"),
+            Form.one("FILE", "", "none").scope(UNREPORTED),
             "The public key of the authority that signs grants. If it is set, claims without a valid grant are"
                     + " refused. Absolute path, or none.",
             "Set it on every node after every node has its grant. With none, every holder of the mesh key is trusted."),
@@ -86,7 +95,7 @@ public enum Setting {
             "The local address on which gossip listens.",
             "Leave it at node-ip. 0.0.0.0 listens on every address of the host."),
     GOSSIP_PORT(
-            Form.one("PORT", "TCP and UDP port", "5114"),
+            Form.one("PORT", "TCP and UDP port", "5114").scope(INVITED),
             "The port for gossip between nodes.",
             "Any free port, normally the same on all nodes. Open it for TCP and UDP, but only between the nodes."),
     KEY_FILE(
@@ -95,16 +104,16 @@ public enum Setting {
                     + " first key and decrypted with any of them.",
             "The same file on every node, owned by root, mode 600. 'onlink key rotate' changes the key without writing this file, so run 'onlink key save' before you copy it."),
     INSECURE(
-            Form.one("BOOLEAN", "", "false"),
+            Form.one("BOOLEAN", "", "false").scope(INVITED),
             "Whether to run without a key file. Any host that reaches the gossip port can then change this host's"
                     + " routes.",
             "Leave it at false. Use true only for a trial on a network where you trust every host."),
     ACCEPT_KEYS(
-            Form.one("BOOLEAN", "", "false"),
+            Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, COMPARED).init("true"),
             "Whether 'onlink key rotate' and 'onlink remove' on any host may change this host's mesh key.",
             "true, unless Kubernetes, Ansible or another tool writes the key file. Without an authority, every member can then change the key."),
     HTTP(
-            Form.one("ADDRESS:PORT", "TCP port", "127.0.0.1:5115"),
+            Form.one("ADDRESS:PORT", "TCP port", "127.0.0.1:5115").scope(COMPARED),
             "The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.",
             "node-ip:5115 on all hosts, if one Prometheus monitors the mesh. Anyone who reaches that address can read the pages."),
     METRICS_PEER_SERIES(
@@ -117,26 +126,26 @@ public enum Setting {
             "Leave it at tunl0, which every kernel with the ipip module has. If another program uses tunl0, choose another"
                     + " name and set guard to off."),
     MTU(
-            Form.one("SIZE", "bytes", "auto"),
+            Form.one("SIZE", "bytes", "auto").scope(INVITED, UNREPORTED),
             "The tunnel's MTU in bytes, 68 to 65508. auto is the underlay's MTU minus 20 for the outer header.",
             "Leave it at auto. Set it if the path between nodes has a smaller MTU than the interface of the node IP."),
     BRIDGE(
-            Form.one("NAME", "", "none"),
+            Form.one("NAME", "", "none").scope(INVITED).init("mybr0"),
             "A bridge to create for workloads, with the first address of the first subnet of each IP version;"
                     + " none creates no bridge.",
             "A name such as mybr0, on a host whose workloads have no network yet."),
     MASQUERADE(
-            Form.one("BOOLEAN", "", "false"),
+            Form.one("BOOLEAN", "", "false").scope(INVITED, UNREPORTED).init("true"),
             "Whether to translate addresses at the edge of the mesh: packets from this node's subnets to the outside, and packets that"
                     + " this host sends or port-forwards into the mesh, get one of its addresses as source. Needs overlay-cidr.",
             "true, unless the network has a route back to the subnets and must see the addresses of workloads."),
     FORWARD_RULES(
-            Form.one("BOOLEAN", "", "false"),
+            Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, UNREPORTED).init("true"),
             "Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the bridge, replies, and"
                     + " forwarded ports.",
             "true, so that a policy of DROP does not stop the mesh; Docker and ufw set one. Rules that drop packets still have priority."),
     NAMES(
-            Form.one("BOOLEAN", "", "false"),
+            Form.one("BOOLEAN", "", "false").scope(INVITED_AS_EXTRA, COMPARED),
             "Whether /etc/hosts has a line NAME.onlink for each host of the mesh. The systemd service keeps these lines in a marked block.",
             "true, unless another program writes /etc/hosts. A name server can read the file hosts in run-dir in any case."),
     CNI(
@@ -149,25 +158,25 @@ public enum Setting {
             "Whether the agent runs in a pod and uses the API server: for seeds, to clear NetworkUnavailable, and to remove deleted Nodes.",
             "The Kubernetes manifests set it. The node-name must be that of the Node."),
     ENCRYPT(
-            Form.one("WHEN", "", "off"),
+            Form.one("WHEN", "", "off").scope(INVITED, COMPARED),
             "Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require"
                     + " (no traffic with other peers).",
             "Set prefer on every node, then require on every node. Firewalls must allow IP protocol 50 (ESP)."),
     DIRECT(
-            Form.one("WHEN", "", "off"),
+            Form.one("WHEN", "", "off").scope(INVITED, COMPARED),
             "Whether IPv4 packets to peers on the same link go without a tunnel: auto (once a probe has passed that"
                     + " way), or off.",
             "auto on every node, if you trust all hosts on the link: the guard cannot tell who sent such a packet."),
     UDP(
-            Form.one("WHEN", "", "auto"),
+            Form.one("WHEN", "", "auto").scope(INVITED, COMPARED),
             "Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.",
             "Leave it at auto. Use always in a network that never passes IP protocol 4, such as Azure."),
     WIREGUARD(
-            Form.one("WHEN", "", "never"),
+            Form.one("WHEN", "", "never").scope(INVITED_AS_EXTRA, COMPARED).init("auto"),
             "Whether packets go through the kernel's WireGuard, UDP port 5118: auto (on paths where ESP or the tunnel does not pass), always, or never.",
             "auto on every node, as onlink init writes it. Both nodes of a pair need auto or always."),
     RELAY(
-            Form.one("MODE", "", "off"),
+            Form.one("MODE", "", "off").scope(INVITED_AS_EXTRA, COMPARED).init("auto"),
             "Whether two nodes that do not reach each other talk through a third one: auto or off. All three need auto.",
             "auto on every node, as onlink init writes it. Use off if a firewall separates hosts on purpose."),
     RELAY_LIMIT(
@@ -175,28 +184,28 @@ public enum Setting {
             "For how many pairs of other nodes this one relays at most, 0 to 10000.",
             "Leave it. Use 0 on a host whose traffic is expensive; it can still use other relays."),
     LINKS(
-            Form.one("HOW", "", "shared"),
+            Form.one("HOW", "", "shared").scope(INVITED, COMPARED),
             "Whether all peers share one tunnel interface, or each has its own: shared or per-peer.",
             "Leave it at shared. Use per-peer for another mode, or for counters and queues for each peer."),
     MODE(
-            Form.one("KIND", "", "ipip"),
+            Form.one("KIND", "", "ipip").scope(INVITED, COMPARED),
             "The kind of the interfaces with links: per-peer. It is ipip, gre, sit (for IPv6), or vti (encrypted).",
             "The kind that your network requires, the same on all nodes."),
     KEY(
-            Form.one("NUMBER", "", "none"),
+            Form.one("NUMBER", "", "none").scope(INVITED, COMPARED),
             "The key in GRE headers with mode: gre, 1 to 4294967295, or none. It is a label, not a secret.",
             "Set it if your network requires one, the same on all nodes."),
     TTL(
-            Form.one("HOPS", "", "inherit"),
+            Form.one("HOPS", "", "inherit").scope(INVITED, UNREPORTED),
             "The TTL of outer packets: 1 to 255, or inherit to copy it from the inner packet.",
             "64, if traceroute or routing protocols must work through the tunnel across routers."),
     TOS(
-            Form.one("BYTE", "", "0x00"),
+            Form.one("BYTE", "", "0x00").scope(INVITED, UNREPORTED),
             "The type of service of outer packets: 0x00 to 0xfc in steps of 4, or inherit to copy it from the inner"
                     + " packet.",
             "inherit, if the underlay has to see the DSCP marks of workloads."),
     PMTUDISC(
-            Form.one("BOOLEAN", "", "auto"),
+            Form.one("BOOLEAN", "", "auto").scope(INVITED, UNREPORTED),
             "Whether all outer packets have the flag Don't Fragment. auto is true with a fixed ttl, which requires"
                     + " it.",
             "Leave it at auto. Use true if the underlay drops fragments."),
@@ -280,29 +289,39 @@ public enum Setting {
             "The YAML file with settings, at most 64 KiB. Can be given as a flag or in the environment only.",
             "Leave it, unless several agents share a disk.");
 
-    /** How a value is written. {@code defaultText} is shown to people; {@link #defaultValues()} is parsed. */
-    private record Form(String placeholder, String unit, String defaultText, boolean repeatable) {
+    /** How a value is written and shared. {@code defaultText} is shown to people; {@link #defaultValues()} is parsed. */
+    private record Form(
+            String placeholder,
+            String unit,
+            String defaultText,
+            boolean repeatable,
+            Set<Scope> scopes,
+            Optional<String> recommended) {
         static Form one(String placeholder, String unit, String defaultText) {
-            return new Form(placeholder, unit, defaultText, false);
+            return new Form(placeholder, unit, defaultText, false, Set.of(), Optional.empty());
         }
 
         static Form many(String placeholder, String unit, String defaultText) {
-            return new Form(placeholder, unit, defaultText, true);
+            return new Form(placeholder, unit, defaultText, true, Set.of(), Optional.empty());
+        }
+
+        Form scope(Scope... all) {
+            return new Form(placeholder, unit, defaultText, repeatable, Set.of(all), recommended);
+        }
+
+        Form init(String value) {
+            return new Form(placeholder, unit, defaultText, repeatable, scopes, Optional.of(value));
         }
     }
 
-    private final String placeholder;
-    private final String unit;
-    private final String defaultText;
-    private final boolean repeatable;
+    @SuppressWarnings("ImmutableEnumChecker") // its set is unmodifiable
+    private final Form form;
+
     private final String help;
     private final String advice;
 
     Setting(Form form, String help, String advice) {
-        this.placeholder = form.placeholder();
-        this.unit = form.unit();
-        this.defaultText = form.defaultText();
-        this.repeatable = form.repeatable();
+        this.form = form;
         this.help = help;
         this.advice = advice;
     }
@@ -324,27 +343,27 @@ public enum Setting {
 
     /** Whether it takes a list: a repeated flag, values separated by commas, or a YAML sequence. */
     public boolean repeatable() {
-        return repeatable;
+        return form.repeatable;
     }
 
     /** Whether it takes true or false. Its flag alone means true. */
     public boolean isBoolean() {
-        return placeholder.equals("BOOLEAN");
+        return form.placeholder.equals("BOOLEAN");
     }
 
     /** The name of the value in help texts, such as {@code PORT}. */
     public String placeholder() {
-        return placeholder;
+        return form.placeholder;
     }
 
     /** The unit of the value, or an empty string. */
     public String unit() {
-        return unit;
+        return form.unit;
     }
 
     /** The default for people, such as {@code 5114} or {@code the host name}. */
     public String defaultText() {
-        return defaultText;
+        return form.defaultText;
     }
 
     /** What the setting does, with its range. */
@@ -357,6 +376,15 @@ public enum Setting {
         return advice;
     }
 
+    public boolean is(Scope scope) {
+        return form.scopes.contains(scope);
+    }
+
+    /** The value for a new mesh, as {@code onlink init} and the example file have it. As a default, it would change existing meshes. */
+    public Optional<String> recommended() {
+        return form.recommended;
+    }
+
     /** Whether it may be set in the YAML file. */
     boolean inFile() {
         return this != CONFIG;
@@ -367,7 +395,7 @@ public enum Setting {
         if (this == NODE_NAME || this == SUBNET || this == SEED || this == CONFIG) {
             return List.of();
         }
-        return repeatable() ? List.of(defaultText.split(",")) : List.of(defaultText);
+        return repeatable() ? List.of(form.defaultText.split(",")) : List.of(form.defaultText);
     }
 
     public static Optional<Setting> ofKey(String key) {

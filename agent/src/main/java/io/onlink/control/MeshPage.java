@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import io.onlink.config.Config;
 import io.onlink.config.Config.Effective;
+import io.onlink.config.Scope;
 import io.onlink.config.Seed;
 import io.onlink.config.Setting;
 import io.onlink.inet.Ipv4;
@@ -11,11 +12,9 @@ import io.onlink.status.NodeStatus;
 import io.onlink.status.PeerStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,29 +24,6 @@ public final class MeshPage {
     private static final int MAX_SEEDS = 4;
 
     private static final int MAX_NAMED_SEEDS = 16;
-
-    /** Sent if they are set. The others belong to one host, or have defaults that suit every host. */
-    private static final Set<Setting> SHARED = EnumSet.of(
-            Setting.OVERLAY_CIDR,
-            Setting.MIN_PREFIX_LENGTH,
-            Setting.GOSSIP_PORT,
-            Setting.BRIDGE,
-            Setting.INSECURE,
-            Setting.MASQUERADE,
-            Setting.NAMES,
-            Setting.MTU,
-            Setting.ACCEPT_LANS,
-            Setting.ENCRYPT,
-            Setting.DIRECT,
-            Setting.UDP,
-            Setting.WIREGUARD,
-            Setting.RELAY,
-            Setting.LINKS,
-            Setting.MODE,
-            Setting.KEY,
-            Setting.TTL,
-            Setting.TOS,
-            Setting.PMTUDISC);
 
     private MeshPage() {}
 
@@ -72,7 +48,8 @@ public final class MeshPage {
         List<String> lines = new ArrayList<>();
         for (Effective line : config.effective()) {
             // Subnets of one size, but not one subnet.
-            boolean shared = SHARED.contains(line.setting())
+            boolean shared = line.setting().is(Scope.INVITED)
+                    || line.setting().is(Scope.INVITED_AS_EXTRA)
                     || (line.setting() == Setting.SUBNET && line.value().contains("auto/"));
             if (shared && !line.isDefault()) {
                 for (String value : line.value().split(",", -1)) {
@@ -81,8 +58,10 @@ public final class MeshPage {
             }
         }
         config.sharedHttp().ifPresent(listen -> add(lines, Setting.HTTP, listen));
-        // Only false is sent: join sets true by itself, and version 0.2.0 does not know these settings.
-        Stream.of(Setting.OVERLAY_UNREACHABLE, Setting.FORWARD_RULES, Setting.ACCEPT_KEYS)
+        // Invitations of all versions have them in this order.
+        Scope.INVITED_IF_FALSE
+                .settings()
+                .sorted(Comparator.comparing(Setting::key).reversed())
                 .filter(setting -> config.isSet(setting) && config.text(setting).equals("false"))
                 .forEach(setting -> add(lines, setting, false));
         return lines;

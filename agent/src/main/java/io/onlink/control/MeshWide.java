@@ -1,12 +1,14 @@
 package io.onlink.control;
 
 import io.onlink.config.Config;
+import io.onlink.config.Scope;
 import io.onlink.config.Setting;
 import io.onlink.crypto.Keyring;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.status.Report;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,25 +18,18 @@ import java.util.stream.Stream;
 
 /** What should be equal on all hosts, in the form in which {@code onlink members} compares it. */
 public final class MeshWide {
-    private static final List<Setting> SETTINGS = List.of(
-            Setting.MIN_PREFIX_LENGTH,
-            Setting.ENCRYPT,
-            Setting.DIRECT,
-            Setting.UDP,
-            Setting.WIREGUARD,
-            Setting.RELAY,
-            Setting.LINKS,
-            Setting.MODE,
-            Setting.KEY,
-            Setting.ACCEPT_KEYS,
-            Setting.NAMES);
 
     private MeshWide() {}
 
     /** By the keys of the settings. */
     public static Map<String, String> settings(Config config) {
         Map<String, String> values = new LinkedHashMap<>();
-        SETTINGS.forEach(setting -> values.put(setting.key(), unordered(config.text(setting))));
+        // Reports of all versions have the switches after the other values, and end with the two settings below.
+        Scope.COMPARED
+                .settings()
+                .filter(setting -> setting != Setting.OVERLAY_CIDR && setting != Setting.HTTP)
+                .sorted(Comparator.comparing(Setting::isBoolean))
+                .forEach(setting -> values.put(setting.key(), unordered(config.text(setting))));
         values.put(
                 Setting.OVERLAY_CIDR.key(),
                 unordered(config.overlay().stream().map(Prefix::toString).collect(Collectors.joining(","))));

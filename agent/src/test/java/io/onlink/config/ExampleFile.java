@@ -43,8 +43,9 @@ final class ExampleFile {
                 """;
         return start
                 + Arrays.stream(Setting.values())
-                        .filter(setting ->
-                                setting.inFile() && setting != Setting.SEED && !Recommended.VALUES.containsKey(setting))
+                        .filter(setting -> setting.inFile()
+                                && setting != Setting.SEED
+                                && setting.recommended().isEmpty())
                         .map(ExampleFile::entry)
                         .collect(Collectors.joining());
     }

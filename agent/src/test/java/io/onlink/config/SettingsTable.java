@@ -14,7 +14,7 @@ public final class SettingsTable {
 
     private static String row(Setting setting) {
         String value = setting.placeholder().replace("|", "\\|") + (setting.repeatable() ? ",..." : "");
-        String init = Recommended.VALUES.containsKey(setting) ? "; *init:* " + Recommended.VALUES.get(setting) : "";
+        String init = setting.recommended().map(text -> "; *init:* " + text).orElse("");
         String unit = setting.unit().isEmpty() ? "" : " Unit: " + setting.unit() + ".";
         return "| `%s: %s` | %s%s | %s%s |\n"
                 .formatted(
