@@ -4,6 +4,7 @@ import io.onlink.config.IoErrors;
 import io.onlink.config.StartupException;
 import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.state.StateFile;
 import io.onlink.state.StoredKeys;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ record HostKeys(Keyring file, StoredKeys stored) {
         try {
             return new HostKeys(parse(HostFiles.read(keyFile), keyFile.toString()), StoredKeys.read(stateDir));
         } catch (IOException e) {
-            throw StartupException.config("cannot read " + stateDir.resolve(StoredKeys.FILE) + ": " + IoErrors.text(e));
+            throw StartupException.config("cannot read " + StateFile.KEYS.in(stateDir) + ": " + IoErrors.text(e));
         }
     }
 

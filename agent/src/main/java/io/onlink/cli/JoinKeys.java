@@ -9,6 +9,8 @@ import io.onlink.inet.Ipv4;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.state.FactsFile;
 import io.onlink.state.NodeKeyFile;
+import io.onlink.state.StateDirectory;
+import io.onlink.state.StateFile;
 import io.onlink.state.StoredKeys;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -74,7 +76,7 @@ record JoinKeys(Invitation invitation, Config config) {
             if (!invitation.extras().retired().isEmpty()) {
                 new StoredKeys(invited().keys(), invitation.extras().retired(), "").write(config.stateDir());
             } else {
-                Files.deleteIfExists(config.stateDir().resolve(StoredKeys.FILE));
+                Files.deleteIfExists(StateFile.KEYS.in(config.stateDir()));
             }
         } catch (IOException e) {
             throw StartupException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
@@ -85,8 +87,8 @@ record JoinKeys(Invitation invitation, Config config) {
     void replace(PrintStream out) throws StartupException {
         renewIdentity();
         // These name hosts that the mesh may have dropped meanwhile.
-        for (String file : List.of("nodes", "view", "dead")) {
-            HostFiles.delete(config.stateDir().resolve(file));
+        for (StateFile file : List.of(StateFile.NODES, StateFile.VIEW, StateFile.DEAD)) {
+            HostFiles.delete(file.in(config.stateDir()));
         }
         writeState();
         HostFiles.writeSecret(config.keyFile(), invited().text());
@@ -116,7 +118,7 @@ record JoinKeys(Invitation invitation, Config config) {
     /** Stores a fact for the agent's next start. */
     void write(FactsFile.Fact fact, List<?> values) throws StartupException {
         try {
-            new FactsFile(config.stateDir(), Runnable::run).write(fact, values);
+            new FactsFile(StateDirectory.of(config.stateDir())).write(fact, values);
         } catch (IOException e) {
             throw StartupException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
         }

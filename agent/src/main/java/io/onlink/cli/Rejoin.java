@@ -19,6 +19,8 @@ import io.onlink.state.FactsFile.Fact;
 import io.onlink.state.NodeKeyFile;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.RejoinFile;
+import io.onlink.state.StateDirectory;
+import io.onlink.state.StateFile;
 import io.onlink.subsystem.SeedReport;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -53,7 +55,7 @@ final class Rejoin {
         this.keys = keys;
         this.invitation = keys.invitation();
         this.config = keys.config();
-        this.facts = new FactsFile(config.stateDir(), Runnable::run);
+        this.facts = new FactsFile(StateDirectory.of(config.stateDir()));
         this.out = out;
     }
 
@@ -97,8 +99,8 @@ final class Rejoin {
 
     /** The host may be healthy if its agent cannot be asked. Its settings then change only if they are certainly wrong. */
     private void repair(boolean former, boolean isOut) throws ConfigException, StartupException {
-        boolean neverJoined = Files.notExists(config.stateDir().resolve("view"))
-                && RejoinFile.read(config.stateDir().resolve(RejoinFile.FILE)).isEmpty();
+        boolean neverJoined = Files.notExists(StateFile.VIEW.in(config.stateDir()))
+                && RejoinFile.read(config.stateDir()).isEmpty();
         addSeeds(former);
         if ((changed && neverJoined) || (former && config.autoSubnet().isPresent())) {
             // Its claim is from a mesh of its own, or from before it was out. It must not displace a member.

@@ -6,9 +6,7 @@ import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
 import io.onlink.config.StartupException;
-import io.onlink.state.FactsFile;
-import io.onlink.state.NodeKeyFile;
-import io.onlink.state.StoredKeys;
+import io.onlink.state.StateFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -20,24 +18,12 @@ import java.util.stream.Stream;
 /** {@code onlink reset}: leaves the mesh for good, and takes back all that {@code init}, {@code join} and the agent have done. */
 final class ResetCommand {
     /** The files in the state directory, which may have others too. Cleanup removes its own notes. */
-    private static final List<String> STATE = List.of(
-            "view",
-            "places",
-            "subnets",
-            "fingerprints",
-            "dead",
-            "nodes",
-            "former",
-            "forgotten",
-            "removed",
-            StoredKeys.FILE,
-            NodeKeyFile.FILE,
-            NodeKeyFile.NEXT,
-            FactsFile.FILE,
-            "generation",
-            "seniority",
-            "seniority6",
-            "podman.json");
+    private static final List<String> STATE = Stream.concat(
+                    Stream.of(StateFile.values())
+                            .filter(file -> file != StateFile.BEFORE)
+                            .map(StateFile::fileName),
+                    Stream.of("podman.json"))
+            .toList();
 
     private ResetCommand() {}
 

@@ -16,6 +16,7 @@ import io.onlink.route.carrier.Selection;
 import io.onlink.state.ListFile;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
+import io.onlink.state.StateDirectory;
 import io.onlink.status.Problem;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -65,17 +66,16 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                                             .skip(2)
                                     : Stream.empty())
                     .collect(Collectors.toSet());
-            try (ListFile<KnownNode> nodes = ListFile.nodes(config.stateDir())) {
-                return new Mesh(
-                        new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets(),
-                        peers,
-                        nodes.last().stream()
-                                .map(KnownNode::name)
-                                .filter(name -> !present.contains(name))
-                                .toList(),
-                        carriers,
-                        () -> askRequire(config));
-            }
+            ListFile<KnownNode> nodes = ListFile.nodes(StateDirectory.of(config.stateDir()));
+            return new Mesh(
+                    new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets(),
+                    peers,
+                    nodes.last().stream()
+                            .map(KnownNode::name)
+                            .filter(name -> !present.contains(name))
+                            .toList(),
+                    carriers,
+                    () -> askRequire(config));
         }
 
         private static Optional<String> askRequire(Config config) {

@@ -14,6 +14,8 @@ import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.state.FactsFile;
 import io.onlink.state.ListFile;
 import io.onlink.state.NodeKeyFile;
+import io.onlink.state.StateDirectory;
+import io.onlink.state.StateFile;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import java.io.IOException;
@@ -28,7 +30,7 @@ final class StoppedAgent {
 
     /** What stops the next start, or else what kept the last run out of the mesh. */
     static Optional<Problem> problem(Config config) {
-        boolean hasRun = Files.isReadable(config.stateDir().resolve(NodeKeyFile.FILE));
+        boolean hasRun = Files.isReadable(StateFile.NODE_KEY.in(config.stateDir()));
         if (hasRun && isRemoved(config)) {
             return Optional.of(Code.REMOVED
                     .error("this host was removed from the mesh")
@@ -41,7 +43,7 @@ final class StoppedAgent {
                 .stream()
                         .map(Code.SETTINGS::error)
                         .findFirst()
-                        .or(() -> new FactsFile(config.stateDir(), Runnable::run)
+                        .or(() -> new FactsFile(StateDirectory.of(config.stateDir()))
                                 .get(FactsFile.Fact.ALONE).stream()
                                         .map(text ->
                                                 Code.NO_SEED.error("in the last run of the agent, there was " + text))
@@ -49,7 +51,8 @@ final class StoppedAgent {
     }
 
     static boolean isRemoved(Config config) {
-        try (ListFile<Removal> removals = ListFile.removed(config.stateDir())) {
+        try {
+            ListFile<Removal> removals = ListFile.removed(StateDirectory.of(config.stateDir()));
             if (removals.last().isEmpty()) {
                 return false;
             }

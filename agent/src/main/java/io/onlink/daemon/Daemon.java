@@ -54,6 +54,7 @@ import io.onlink.route.UnreachableRoutes;
 import io.onlink.state.ListFile;
 import io.onlink.state.PeerCacheFile;
 import io.onlink.state.RejoinFile;
+import io.onlink.state.StateDirectory;
 import io.onlink.status.NodeStatus;
 import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.DiskReport;
@@ -196,6 +197,8 @@ public final class Daemon implements ControlApi.Agent {
                         Cluster.ofPod(given, new Cluster.Loop(api::isReady, events::deleted, events::stop), history));
             }
             api.open();
+            // Commands take the end of the control socket for the end of the agent, so the state is written before.
+            resources.add(loaded.memory().directory()::flush);
             loaded.unreachable().install(loaded.kernel());
             Startup startup = chooseSubnet(loaded).orElse(null);
             if (startup == null) {
@@ -254,8 +257,8 @@ public final class Daemon implements ControlApi.Agent {
         EventRouter router =
                 new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, loaded.keyProofs());
         Optional<Prefix> chosen;
-        try (RejoinFile places = new RejoinFile(given.stateDir());
-                GossipDriver driver = searching.gossip(sockets, places, router)) {
+        try (GossipDriver driver =
+                searching.gossip(sockets, new RejoinFile(loaded.memory().directory()), router)) {
             SubnetSearch search = auto.search(searching.self(), loaded.rules(), driver, System::nanoTime);
             start(loaded, sockets, driver);
             chosen = search.run(events, () -> afterSearchStep(loaded));
@@ -265,6 +268,7 @@ public final class Daemon implements ControlApi.Agent {
             }
         }
         sockets.awaitClosed();
+        loaded.memory().directory().flush();
         events.forgetGossip();
         return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));
     }
@@ -317,16 +321,15 @@ public final class Daemon implements ControlApi.Agent {
     private Joined join(Startup startup, Prepared host, ControlApi api) throws KernelException, MembershipException {
         ConvergenceTimer convergence = new ConvergenceTimer(metrics::converged);
         EventRouter router = new EventRouter(events, convergence, attribution, startup.keyProofs());
-        PeerCacheFile peerCache = resources.add(new PeerCacheFile(given.stateDir()));
-        RejoinFile rejoinFile = resources.add(new RejoinFile(given.stateDir()));
+        StateDirectory disk = startup.memory().directory();
+        PeerCacheFile peerCache = new PeerCacheFile(disk);
         GossipSockets sockets = new GossipSockets(host.node.gossipSettings());
-        GossipDriver driver = resources.add(host.node.gossip(sockets, rejoinFile, router));
+        GossipDriver driver = resources.add(host.node.gossip(sockets, new RejoinFile(disk), router));
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
         subsystems.add(new StaleSeeds(given.seeds(), host.node.self(), driver::namedSeeds));
-        subsystems.add(new DiskReport(List.of(peerCache, rejoinFile)));
+        subsystems.add(new DiskReport(disk));
         subsystems.add(new SizeReport(driver::isFull, history));
-        Roster roster =
-                subsystems.add(new Roster(host.node.self(), ListFile.dead(given.stateDir()), InstantSource.system()));
+        Roster roster = subsystems.add(new Roster(host.node.self(), ListFile.dead(disk), InstantSource.system()));
         MeshKeys meshKeys = subsystems.add(meshKeys(startup, host.node.self(), roster));
         subsystems.add(new MeshApi(
                 api::status,
@@ -373,7 +376,6 @@ public final class Daemon implements ControlApi.Agent {
         driver.counts().onRoundTrip(metrics::roundTrip);
         NetlinkCounts netlink = startup.linux().counts();
         metrics.add(to -> {
-            to.set(Metric.STATE_WRITE_ERRORS, (double) (peerCache.failures() + rejoinFile.failures()));
             to.set(Metric.NETLINK_REQUESTS, netlink.requests());
             to.set(Metric.NETLINK_ERRORS, netlink.errors());
             to.set(Metric.NETLINK_DUMP_RETRIES, (double) netlink.interruptedDumps());
@@ -407,7 +409,7 @@ public final class Daemon implements ControlApi.Agent {
                 self,
                 startup.keys(),
                 startup.exclusions(),
-                given.stateDir(),
+                startup.memory().directory(),
                 new MeshKeys.Loop(events::pathsChanged, events::leave, roster::hasLeftUnseen, !given.kubernetes()),
                 history);
     }

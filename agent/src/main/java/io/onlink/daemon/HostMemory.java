@@ -9,14 +9,14 @@ import io.onlink.mesh.key.NodeKey;
 import io.onlink.state.FactsFile;
 import io.onlink.state.FactsFile.Fact;
 import io.onlink.state.NodeKeyFile;
-import io.onlink.state.RejoinFile;
+import io.onlink.state.StateDirectory;
+import io.onlink.state.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,14 +29,14 @@ final class HostMemory {
 
     private final Config config;
     private final FactsFile facts;
-    private final Executor disk;
+    private final StateDirectory disk;
     private final Optional<String> machineId;
     private final List<Seed> invited;
 
-    HostMemory(Config config, Executor disk, Path machineId) {
+    HostMemory(Config config, StateDirectory disk, Path machineId) {
         this.config = config;
         this.disk = disk;
-        this.facts = new FactsFile(config.stateDir(), disk);
+        this.facts = new FactsFile(disk);
         this.machineId = read(machineId);
         this.invited = facts.get(Fact.SEED, Seed::parse);
     }
@@ -48,6 +48,10 @@ final class HostMemory {
         } catch (IOException none) {
             return Optional.empty();
         }
+    }
+
+    StateDirectory directory() {
+        return disk;
     }
 
     FactsFile facts() {
@@ -78,7 +82,7 @@ final class HostMemory {
     /** All checks have passed, and the agent has claimed its subnets. */
     void started(Ipv4 nodeIp, NodeKey key) {
         facts.keep(Fact.MACHINE, machine(nodeIp));
-        disk.execute(() -> NodeKeyFile.settle(config.stateDir(), config.nodeName(), key));
+        NodeKeyFile.settle(disk, config.nodeName(), key);
     }
 
     /** This host leaves the mesh. The addresses of its members stay in the file {@code places}. */
@@ -91,7 +95,7 @@ final class HostMemory {
         List<String> left = facts.get(Fact.LEFT);
         if (!left.isEmpty() && Collections.disjoint(left, meshes(keys))) {
             try {
-                Files.deleteIfExists(config.stateDir().resolve(RejoinFile.FILE));
+                Files.deleteIfExists(StateFile.PLACES.in(config.stateDir()));
             } catch (IOException e) {
                 LOG.warn("cannot delete the addresses of the mesh that this host has left: {}", IoErrors.text(e));
             }

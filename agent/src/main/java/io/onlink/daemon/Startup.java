@@ -30,12 +30,13 @@ import io.onlink.path.PathSettings;
 import io.onlink.route.Kernel;
 import io.onlink.route.KernelException;
 import io.onlink.route.TunnelSettings;
-import io.onlink.state.DiskWriter;
 import io.onlink.state.FactsFile;
 import io.onlink.state.ListFile;
 import io.onlink.state.NodeKeyFile;
 import io.onlink.state.NodeStateFile;
 import io.onlink.state.PeerCacheFile;
+import io.onlink.state.StateDirectory;
+import io.onlink.state.StateFile;
 import io.onlink.state.StoredKeys;
 import io.onlink.status.Problem;
 import io.onlink.subsystem.AutoSubnet;
@@ -89,20 +90,20 @@ public record Startup(
         resources.add(platform.lock());
         // Before the other files: a user without permission gets this one error only.
         HostSetup.prepareRunDir(config.runDir());
-        DiskWriter disk = new DiskWriter();
-        OriginalState original = OriginalState.in(config.stateDir(), disk);
+        StateDirectory disk = resources.add(StateDirectory.ofAgent(config.stateDir()));
+        OriginalState original = OriginalState.in(disk);
         Kernel kernel = platform.kernel(linux, original);
         UnreachablePrefixes.restore(config, kernel);
         HostSetup host = new HostSetup(config, kernel, linux, original);
-        ListFile<String> fingerprints = resources.add(ListFile.fingerprints(config.stateDir()));
+        ListFile<String> fingerprints = ListFile.fingerprints(disk);
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
-        KeyReloader keys = shared.subsystems().add(keys(config, proofs, shared));
+        KeyReloader keys = shared.subsystems().add(keys(config, disk, proofs, shared));
         HostMemory memory = new HostMemory(config, disk, HostMemory.MACHINE_ID);
         memory.returnWith(keys.keyring());
         Ipv4 nodeIp = host.nodeIp(memory.seeds());
-        NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(config.stateDir(), config.nodeName(), disk);
+        NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(disk, config.nodeName());
         GrantFiles grants = GrantFiles.read(config, nodeIp, nodeKey.key());
-        ListFile<Removal> removals = resources.add(ListFile.removed(config.stateDir()));
+        ListFile<Removal> removals = ListFile.removed(disk);
         Exclusions exclusions = new Exclusions(removals.last(), removals::keepNow);
         if (exclusions.isRemoved(new KnownNode(
                 new NodeName(config.nodeName()),
@@ -114,7 +115,7 @@ public record Startup(
             throw new StartupException(
                     0, "this host was removed from the mesh; to bring it back, run " + Problem.INVITE + " on a member");
         }
-        NodeStateFile state = new NodeStateFile(config.stateDir(), new NodeName(config.nodeName()), disk);
+        NodeStateFile state = new NodeStateFile(disk, new NodeName(config.nodeName()));
         AutoSubnet auto = null;
         if (config.autoSubnet().isPresent()) {
 
@@ -124,8 +125,8 @@ public record Startup(
         TunnelSettings links = host.links(nodeIp, auto == null ? config.subnets() : auto.subnets(auto.first()));
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
         Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
-        UnreachablePrefixes unreachable =
-                shared.subsystems().add(new UnreachablePrefixes(config, links, () -> NameServers.of(Path.of("/"))));
+        UnreachablePrefixes unreachable = shared.subsystems()
+                .add(new UnreachablePrefixes(config, links, disk, () -> NameServers.of(Path.of("/"))));
         PublicAddress publicAddress = shared.subsystems()
                 .add(new PublicAddress(
                         config,
@@ -178,7 +179,8 @@ public record Startup(
         return startup;
     }
 
-    private static KeyReloader keys(Config config, KeyProofs proofs, Daemon.Shared shared) throws StartupException {
+    private static KeyReloader keys(Config config, StateDirectory disk, KeyProofs proofs, Daemon.Shared shared)
+            throws StartupException {
         try {
             KeyFile file = config.insecure()
                     ? null
@@ -186,7 +188,7 @@ public record Startup(
                             config.keyFile(), ConfigFileCheck.credentials().orElse(null));
             return new KeyReloader(
                     file,
-                    new KeyReloader.Directory(config.stateDir(), storedKeys(config)),
+                    new KeyReloader.Directory(disk, storedKeys(config)),
                     proofs,
                     shared.subsystems().all(),
                     shared.events()::pathsChanged,
@@ -198,7 +200,7 @@ public record Startup(
 
     /** Without them, a retired key would count again. */
     private static StoredKeys storedKeys(Config config) throws StartupException {
-        Path file = config.stateDir().resolve(StoredKeys.FILE);
+        Path file = StateFile.KEYS.in(config.stateDir());
         try {
             return config.insecure() || !Files.exists(file) ? StoredKeys.NONE : StoredKeys.read(config.stateDir());
         } catch (IOException e) {

@@ -1,23 +1,19 @@
 package io.onlink.state;
 
-import io.onlink.config.IoErrors;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.key.Sha256;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code facts}: what this host has found out about itself. Each line has the name of a fact and one value.
@@ -25,10 +21,9 @@ import org.slf4j.LoggerFactory;
  * <p>The agent and {@code onlink join} both write it, so each write reads the file again and replaces one fact.
  */
 public final class FactsFile {
-    public static final String FILE = "facts";
+    private static final StateFile FILE = StateFile.FACTS;
 
     private static final int MAX_BYTES = 64 * 1024;
-    private static final Logger LOG = LoggerFactory.getLogger(FactsFile.class);
 
     /** The names are part of the format. */
     public enum Fact {
@@ -46,25 +41,25 @@ public final class FactsFile {
         ALONE
     }
 
-    private final Path file;
-    private final Executor disk;
+    private final StateDirectory state;
+    private final Map<Fact, List<?>> unwritten = new ConcurrentHashMap<>();
     private volatile List<String> lines;
 
-    /** Reads the file, if this user may. {@code disk} runs the writes of {@link #keep}. */
-    public FactsFile(Path directory, Executor disk) {
-        this.file = directory.resolve(FILE);
-        this.disk = disk;
+    /** Reads the file, if this user may. */
+    public FactsFile(StateDirectory state) {
+        this.state = state;
         this.lines = read();
     }
 
     private List<String> read() {
-        return !Files.isReadable(file)
+        return !Files.isReadable(FILE.in(state.path()))
                 ? List.of()
-                : AsyncFile.read(
-                        file,
-                        MAX_BYTES,
-                        bytes -> ListFile.decode(FILE, bytes, line -> line),
-                        "this host finds out its addresses again");
+                : FILE.readOrIgnore(
+                                state.path(),
+                                MAX_BYTES,
+                                bytes -> ListFile.decode(FILE.fileName(), bytes, line -> line),
+                                FILE.consequence())
+                        .orElse(List.of());
     }
 
     /** Any thread. */
@@ -86,24 +81,24 @@ public final class FactsFile {
         }
     }
 
-    /** Replaces a fact if it has changed. A failure is only logged. Any thread. */
+    /** Replaces a fact if it has changed.  Any thread. */
     public synchronized void keep(Fact fact, List<?> values) {
         if (get(fact).equals(values.stream().map(Object::toString).toList())) {
             return;
         }
         lines = with(lines, fact, values);
-        disk.execute(() -> {
-            try {
-                write(fact, values);
-            } catch (IOException e) {
-                LOG.warn("cannot write {}: {}", file, IoErrors.text(e));
+        unwritten.put(fact, values);
+        state.now(FILE, directory -> {
+            for (Map.Entry<Fact, List<?>> one : Map.copyOf(unwritten).entrySet()) {
+                write(one.getKey(), one.getValue());
+                unwritten.remove(one.getKey(), one.getValue());
             }
         });
     }
 
     /** Replaces a fact in the file, and returns when it is on the disk. */
     public void write(Fact fact, List<?> values) throws IOException {
-        AtomicFiles.replace(file, ByteBuffer.wrap(ListFile.encode(FILE, with(read(), fact, values))));
+        FILE.write(state.path(), ListFile.encode(FILE.fileName(), with(read(), fact, values)));
     }
 
     private static List<String> with(List<String> lines, Fact fact, List<?> values) {

@@ -7,90 +7,66 @@ import io.onlink.mesh.FormerHost;
 import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.Removal;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** A state file in {@link ChecksummedFormat} whose content is ASCII text, one value in each line. */
-public final class ListFile<T> extends AsyncFile<T> {
+public final class ListFile<T> {
     /** Longest file, in bytes: room for 200,000 IPv4 prefixes. */
     private static final int MAX_BYTES = 4 << 20;
 
+    private final StateDirectory state;
+    private final StateFile file;
     private volatile List<T> last;
 
-    private ListFile(Path directory, String name, Function<String, T> parser, String consequence) {
-        super(directory.resolve(name), RETRY, values -> encode(name, values), consequence);
-        last = read(file, MAX_BYTES, bytes -> decode(name, bytes, parser), consequence);
+    private ListFile(StateDirectory state, StateFile file, Function<String, T> parser) {
+        this.state = state;
+        this.file = file;
+        last = file.readOrIgnore(
+                        state.path(), MAX_BYTES, bytes -> decode(file.fileName(), bytes, parser), file.consequence())
+                .orElse(List.of());
     }
 
     /** Reads the file {@code subnets}: the subnets of present and lost peers. */
-    public static ListFile<Prefix> subnets(Path directory) {
-        return new ListFile<>(
-                directory,
-                "subnets",
-                Prefix::parse,
-                "after a reboot, the subnets of lost peers get no unreachable routes");
+    public static ListFile<Prefix> subnets(StateDirectory state) {
+        return new ListFile<>(state, StateFile.SUBNETS, Prefix::parse);
     }
 
     /** Reads the file {@code fingerprints}: the mesh keys that may have admitted the present peers. */
-    public static ListFile<String> fingerprints(Path directory) {
-        return new ListFile<>(
-                directory,
-                "fingerprints",
-                line -> line,
-                "a key that is deleted while the agent is stopped expels no host");
+    public static ListFile<String> fingerprints(StateDirectory state) {
+        return new ListFile<>(state, StateFile.FINGERPRINTS, line -> line);
     }
 
     /** Reads the file {@code dead}: the hosts that have died lately. */
-    public static ListFile<DeadHost> dead(Path directory) {
-        return new ListFile<>(
-                directory,
-                "dead",
-                DeadHost::parse,
-                "after a restart, Prometheus no longer finds the hosts that have died");
+    public static ListFile<DeadHost> dead(StateDirectory state) {
+        return new ListFile<>(state, StateFile.DEAD, DeadHost::parse);
     }
 
     /** Reads the file {@code nodes}: the lasting hosts that have not left. */
-    public static ListFile<KnownNode> nodes(Path directory) {
-        return new ListFile<>(
-                directory,
-                "nodes",
-                KnownNode::parse,
-                "after a restart, this host no longer knows the dead hosts and the ages of node keys");
+    public static ListFile<KnownNode> nodes(StateDirectory state) {
+        return new ListFile<>(state, StateFile.NODES, KnownNode::parse);
     }
 
     /** Reads the file {@code removed}: the hosts that {@code onlink remove} has taken out. */
-    public static ListFile<Removal> removed(Path directory) {
-        return new ListFile<>(
-                directory,
-                "removed",
-                Removal::parse,
-                "after a restart, this host accepts removed hosts until a peer tells it of them");
+    public static ListFile<Removal> removed(StateDirectory state) {
+        return new ListFile<>(state, StateFile.REMOVED, Removal::parse);
     }
 
     /** Reads the file {@code former}: the hosts that the mesh does not wait for. */
-    public static ListFile<FormerHost> former(Path directory) {
-        return new ListFile<>(
-                directory,
-                "former",
-                FormerHost::parse,
-                "after a restart, 'onlink remove' does not know short-lived hosts that are gone");
+    public static ListFile<FormerHost> former(StateDirectory state) {
+        return new ListFile<>(state, StateFile.FORMER, FormerHost::parse);
     }
 
     /** Reads the file {@code forgotten}: the latest runs of {@code onlink forget}. */
-    public static ListFile<Forgetting> forgotten(Path directory) {
-        return new ListFile<>(
-                directory,
-                "forgotten",
-                Forgetting::parse,
-                "after a restart, this host cannot tell others which hosts were forgotten");
+    public static ListFile<Forgetting> forgotten(StateDirectory state) {
+        return new ListFile<>(state, StateFile.FORGOTTEN, Forgetting::parse);
     }
 
     /** As {@link #keep}, but the writing begins at once. */
     public void keepNow(List<T> list) {
         keep(list);
-        hurry();
+        state.hurry(file);
     }
 
     /** The list that was read or kept last. Empty if there was no usable file. */
@@ -98,11 +74,11 @@ public final class ListFile<T> extends AsyncFile<T> {
         return last;
     }
 
-    @Override
+    /** Writes this list soon, unless it is the last one. Returns at once. */
     public void keep(List<T> list) {
         if (!list.equals(last)) {
             last = List.copyOf(list);
-            super.keep(list);
+            state.soon(file, directory -> file.write(directory, encode(file.fileName(), last)));
         }
     }
 

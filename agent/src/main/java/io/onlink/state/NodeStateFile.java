@@ -1,18 +1,14 @@
 package io.onlink.state;
 
-import io.onlink.config.IoErrors;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.ClaimPolicy;
 import io.onlink.mesh.NodeName;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -30,36 +26,34 @@ public final class NodeStateFile {
     private static final int MAX_BYTES = 4096;
 
     /** Like {@code seniority}, for the IPv6 subnets. Agents of version 0.1.0 would lose their rank if that file had them. */
-    private static final String IPV6_FILE = "seniority6";
+    private static final StateFile IPV6_FILE = StateFile.SENIORITY6;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStateFile.class);
 
-    private final Path directory;
+    private final StateDirectory state;
     private final String node;
-    private final Executor disk;
 
     /** For the node of this name. The name is checked, because the directory may be a copy from another host. */
     public NodeStateFile(Path directory, NodeName name) {
-        this(directory, name, Runnable::run);
+        this(StateDirectory.of(directory), name);
     }
 
-    /** The same, with an executor for the writes, which may finish later. */
-    public NodeStateFile(Path directory, NodeName name, Executor disk) {
-        this.directory = directory;
-        this.disk = disk;
+    /** The same for a running agent. */
+    public NodeStateFile(StateDirectory state, NodeName name) {
+        this.state = state;
         this.node = name.text();
     }
 
     /** The generation for this run: one more than the last one, or 1. */
     public long nextGeneration() {
-        String text = read("generation");
+        String text = read(StateFile.GENERATION);
         if (text.isEmpty()) {
             return 1;
         }
         if (isValid(text)) {
             return Math.min(Long.parseLong(text) + 1, ClaimPolicy.MAX_COUNT);
         }
-        LOG.warn("ignoring {}: it does not contain a number", directory.resolve("generation"));
+        LOG.warn("ignoring {}: it does not contain a number", StateFile.GENERATION.in(state.path()));
         return 1;
     }
 
@@ -70,7 +64,7 @@ public final class NodeStateFile {
     }
 
     private String rank() {
-        return read("seniority").split(" ", 2)[0];
+        return read(StateFile.SENIORITY).split(" ", 2)[0];
     }
 
     /** The subnets of this node's last claim; empty if there was none, or if it has left the mesh. */
@@ -81,13 +75,13 @@ public final class NodeStateFile {
     /** The same. With {@code anyName}, the last claim counts also if it had another name. */
     public List<Prefix> subnets(boolean anyName) {
         String rank = rank();
-        return Stream.of("seniority", IPV6_FILE)
+        return Stream.of(StateFile.SENIORITY, IPV6_FILE)
                 .flatMap(file -> subnets(file, rank, anyName).stream())
                 .toList();
     }
 
     /** A file with another rank is left from an earlier claim. */
-    private List<Prefix> subnets(String file, String rank, boolean anyName) {
+    private List<Prefix> subnets(StateFile file, String rank, boolean anyName) {
         String[] words = read(file).split(" ", -1);
         if (words.length != 3 || !words[0].equals(rank) || !(anyName || words[2].equals(node))) {
             return List.of();
@@ -107,53 +101,44 @@ public final class NodeStateFile {
 
     /** Writes both for the next run. Without subnets, the last claim stays: this node chooses its subnet again. */
     public void keep(long generation, long seniority, List<Prefix> subnets) {
-        disk.execute(() -> {
-            write("generation", Long.toString(generation));
-            if (!subnets.isEmpty()) {
-                write("seniority", seniority + " " + text(Family.IPV4.among(subnets)));
-                keepIpv6(seniority, Family.IPV6.among(subnets));
-            }
-        });
+
+        write(StateFile.GENERATION, Long.toString(generation));
+        if (!subnets.isEmpty()) {
+            write(StateFile.SENIORITY, seniority + " " + text(Family.IPV4.among(subnets)));
+            keepIpv6(seniority, Family.IPV6.among(subnets));
+        }
     }
 
     /** This node leaves the mesh, so other nodes may take over its subnets: its next claim starts without seniority. */
     public void surrender() {
-        disk.execute(() -> {
-            write("seniority", "0");
-            keepIpv6(0, List.of());
-        });
+
+        write(StateFile.SENIORITY, "0");
+        keepIpv6(0, List.of());
     }
 
     private void keepIpv6(long seniority, List<Prefix> subnets) {
-        if (!subnets.isEmpty() || Files.exists(directory.resolve(IPV6_FILE))) {
-            write(IPV6_FILE, seniority + " " + text(subnets));
-        }
+        state.now(IPV6_FILE, directory -> {
+            if (!subnets.isEmpty() || Files.exists(IPV6_FILE.in(directory))) {
+                IPV6_FILE.write(directory, (seniority + " " + text(subnets) + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        });
     }
 
     private String text(List<Prefix> subnets) {
         return subnets.stream().map(Prefix::toString).collect(Collectors.joining(",")) + " " + node;
     }
 
-    private void write(String name, String text) {
-        Path file = directory.resolve(name);
-        try {
-            AtomicFiles.replace(file, ByteBuffer.wrap((text + "\n").getBytes(StandardCharsets.UTF_8)));
-        } catch (IOException e) {
-            LOG.warn(
-                    "cannot write {}: {}; peers may take longer to accept this host after its next restart",
-                    file,
-                    IoErrors.text(e));
-        }
+    private void write(StateFile file, String text) {
+        state.now(file, directory -> file.write(directory, (text + "\n").getBytes(StandardCharsets.UTF_8)));
     }
 
     /** The file's text; empty if there is none or it cannot be read. */
-    private String read(String name) {
-        Path file = directory.resolve(name);
-        try {
-            return new String(AtomicFiles.read(file, MAX_BYTES).orElse(new byte[0]), StandardCharsets.UTF_8).trim();
-        } catch (IOException e) {
-            LOG.warn("ignoring {}: {}", file, IoErrors.text(e));
-            return "";
-        }
+    private String read(StateFile file) {
+        return file.readOrIgnore(
+                        state.path(),
+                        MAX_BYTES,
+                        bytes -> new String(bytes, StandardCharsets.UTF_8).trim(),
+                        "peers may take longer to accept this host")
+                .orElse("");
     }
 }

@@ -7,9 +7,9 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code view}: the peers of the last run. A host that starts while no other host answers routes to them.
@@ -17,7 +17,7 @@ import java.util.List;
  * <p>{@link ChecksummedFormat}; the number of peers (4 bytes), then for each peer the length of its advertisement (2 bytes)
  * and the advertisement as in gossip. Numbers are in network order.
  */
-public final class PeerCacheFile extends AsyncFile<Advertisement> {
+public final class PeerCacheFile {
     /** Most peers in the file. */
     static final int MAX_PEERS = PeerView.MAX_MEMBERS;
 
@@ -28,31 +28,32 @@ public final class PeerCacheFile extends AsyncFile<Advertisement> {
             + Integer.BYTES
             + MAX_PEERS * (Short.BYTES + AdvertisementCodec.MAX_BYTES);
 
-    /** The file in this state directory; it need not exist yet. */
-    public PeerCacheFile(Path directory) {
-        this(directory, RETRY);
+    private final StateDirectory state;
+    private @Nullable List<Advertisement> kept;
+
+    public PeerCacheFile(StateDirectory state) {
+        this.state = state;
     }
 
-    PeerCacheFile(Path directory, Duration retry) {
-        super(
-                file(directory),
-                retry,
-                PeerCacheFile::encode,
-                "routes are not affected, but after a restart this host would have none until a peer answers");
-    }
-
-    private static Path file(Path directory) {
-        return directory.resolve("view");
+    /** Writes this list soon, unless it is the last one. For one thread; returns at once. */
+    public void keep(List<Advertisement> list) {
+        if (!list.equals(kept)) {
+            List<Advertisement> copy = List.copyOf(list);
+            kept = copy;
+            state.soon(StateFile.VIEW, directory -> StateFile.VIEW.write(directory, encode(copy)));
+        }
     }
 
     /** The peers of the last run. Empty if there is no file, or if it cannot be used, which is logged. */
     public static List<Advertisement> read(Path directory) {
-        return read(file(directory), MAX_BYTES, PeerCacheFile::decode, "routes are added when a seed answers");
+        return StateFile.VIEW
+                .readOrIgnore(directory, MAX_BYTES, PeerCacheFile::decode, "routes are added when a seed answers")
+                .orElse(List.of());
     }
 
     /** The same for a command, whose user may not be allowed to read the file. */
     public static List<Advertisement> readIfAllowed(Path directory) {
-        return Files.isReadable(file(directory)) ? read(directory) : List.of();
+        return Files.isReadable(StateFile.VIEW.in(directory)) ? read(directory) : List.of();
     }
 
     /** The file's content for these peers; only the first {@value #MAX_PEERS} are written. */

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code places}: addresses at which this agent tries to rejoin the mesh after a restart. So the two sides of a
@@ -15,30 +16,40 @@ import java.util.List;
  *
  * <p>{@link ChecksummedFormat}; for each address the IP (4 bytes) and the port (2 bytes), in network order.
  */
-public final class RejoinFile extends AsyncFile<Contact> implements RejoinStore {
-    public static final String FILE = "places";
+public final class RejoinFile implements RejoinStore {
 
     private static final String FORMAT = "onlink places 1";
     private static final int LENGTH = Integer.BYTES + Short.BYTES;
     private static final int MAX_BYTES = ChecksummedFormat.overhead(FORMAT) + Swim.MAX_REJOIN_TARGETS * LENGTH;
 
-    /** The file in this state directory; it need not exist yet. */
-    public RejoinFile(Path directory) {
-        super(
-                directory.resolve(FILE),
-                RETRY,
-                RejoinFile::encode,
-                "after a restart, this agent would not try to rejoin lost members");
+    private final StateDirectory state;
+    private @Nullable List<Contact> kept;
+
+    public RejoinFile(StateDirectory state) {
+        this.state = state;
+    }
+
+    /** Writes this list soon, unless it is the last one. For one thread; returns at once. */
+    @Override
+    public void keep(List<Contact> list) {
+        if (!list.equals(kept)) {
+            List<Contact> copy = List.copyOf(list);
+            kept = copy;
+            state.soon(StateFile.PLACES, directory -> StateFile.PLACES.write(directory, encode(copy)));
+        }
     }
 
     @Override
     public List<Contact> last() {
-        return read(file);
+        return read(state.path());
     }
 
     /** Empty if there is no usable file. */
-    public static List<Contact> read(Path file) {
-        return read(file, MAX_BYTES, RejoinFile::decode, "members lost before this start are not contacted");
+    public static List<Contact> read(Path directory) {
+        return StateFile.PLACES
+                .readOrIgnore(
+                        directory, MAX_BYTES, RejoinFile::decode, "members lost before this start are not contacted")
+                .orElse(List.of());
     }
 
     static byte[] encode(List<Contact> addresses) {

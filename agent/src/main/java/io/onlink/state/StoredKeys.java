@@ -3,13 +3,11 @@ package io.onlink.state;
 import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +19,6 @@ import java.util.stream.Stream;
  */
 public record StoredKeys(List<Key> keys, List<String> replaced, String rotation) {
     public static final StoredKeys NONE = new StoredKeys(List.of(), List.of(), "");
-    public static final String FILE = "keys";
 
     private static final int MAX_REPLACED = 256;
     private static final int MAX_BYTES = 16 * 1024;
@@ -73,17 +70,15 @@ public record StoredKeys(List<Key> keys, List<String> replaced, String rotation)
      * @throws IOException also if it is damaged
      */
     public static StoredKeys read(Path directory) throws IOException {
-        try {
-            List<String> lines = AtomicFiles.read(directory.resolve(FILE), MAX_BYTES)
-                    .map(bytes -> ListFile.decode(FILE, bytes, Function.identity()))
-                    .orElse(List.of());
-            return new StoredKeys(
-                    values(lines, "key ").map(Key::parse).toList(),
-                    values(lines, "replaced ").toList(),
-                    values(lines, "rotation ").findFirst().orElse(""));
-        } catch (IllegalArgumentException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        return StateFile.KEYS.read(directory, MAX_BYTES, StoredKeys::decode).orElse(NONE);
+    }
+
+    private static StoredKeys decode(byte[] bytes) {
+        List<String> lines = ListFile.decode(StateFile.KEYS.fileName(), bytes, line -> line);
+        return new StoredKeys(
+                values(lines, "key ").map(Key::parse).toList(),
+                values(lines, "replaced ").toList(),
+                values(lines, "rotation ").findFirst().orElse(""));
     }
 
     private static Stream<String> values(List<String> lines, String start) {
@@ -96,6 +91,6 @@ public record StoredKeys(List<Key> keys, List<String> replaced, String rotation)
         keys.forEach(key -> lines.add("key " + key.text()));
         replaced.forEach(fingerprint -> lines.add("replaced " + fingerprint));
         lines.add("rotation " + rotation);
-        AtomicFiles.replace(directory.resolve(FILE), ByteBuffer.wrap(ListFile.encode(FILE, lines)));
+        StateFile.KEYS.write(directory, ListFile.encode(StateFile.KEYS.fileName(), lines));
     }
 }

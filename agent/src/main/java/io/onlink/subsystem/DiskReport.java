@@ -1,18 +1,22 @@
 package io.onlink.subsystem;
 
-import io.onlink.state.AsyncFile;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
+import io.onlink.state.StateDirectory;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
-import java.util.List;
 
-/** Notes that the state directory cannot be written. */
-public record DiskReport(List<AsyncFile<?>> files) implements Subsystem {
+/** Reports the failed writes of state files. */
+public record DiskReport(StateDirectory state) implements Subsystem {
     @Override
     public void describe(NodeStatus.Builder to) {
-        files.stream()
-                .flatMap(file -> file.failure().stream())
-                .findFirst()
+        state.failure()
                 .ifPresent(text ->
                         to.problem(Code.STATE_DIR.note(text).advise("make room on that disk, or make it writable")));
+    }
+
+    @Override
+    public void measure(Readings to) {
+        to.set(Metric.STATE_WRITE_ERRORS, (double) state.failureCount());
     }
 }

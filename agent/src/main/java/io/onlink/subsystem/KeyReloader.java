@@ -13,6 +13,8 @@ import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
+import io.onlink.state.StateDirectory;
+import io.onlink.state.StateFile;
 import io.onlink.state.StoredKeys;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
@@ -21,7 +23,6 @@ import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class KeyReloader implements Subsystem, KeyStore {
     private volatile RetiredKeyUsers retired = new RetiredKeyUsers();
 
     /** The state directory, and the keys that it had at the start. */
-    public record Directory(Path path, StoredKeys keys) {}
+    public record Directory(StateDirectory state, StoredKeys keys) {}
 
     /**
      * Reads the file. Without a file, gossip is not protected.
@@ -125,7 +126,7 @@ public final class KeyReloader implements Subsystem, KeyStore {
 
     @Override
     public void store(StoredKeys keys) throws IOException {
-        keys.write(directory.path);
+        directory.state.beforeReturn(StateFile.KEYS, keys::write);
         stored = keys;
         apply();
     }

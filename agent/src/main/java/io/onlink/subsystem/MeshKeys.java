@@ -24,11 +24,11 @@ import io.onlink.message.Attempt;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.state.ListFile;
+import io.onlink.state.StateDirectory;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.Problem;
 import io.onlink.thread.Worker;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -54,7 +54,7 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     private final Self self;
     private final KeyStore store;
     private final Exclusions exclusions;
-    private final Path directory;
+    private final StateDirectory directory;
     private final Loop loop;
     private final History history;
     private volatile @Nullable Messenger gossip;
@@ -77,7 +77,8 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     public record Loop(Runnable passSoon, Runnable leave, LongPredicate leftUnseen, boolean notesGone) {}
 
     /** Reads the state directory later, on its thread. */
-    public MeshKeys(Self self, KeyStore store, Exclusions exclusions, Path directory, Loop loop, History history) {
+    public MeshKeys(
+            Self self, KeyStore store, Exclusions exclusions, StateDirectory directory, Loop loop, History history) {
         this.self = self;
         this.store = store;
         this.exclusions = exclusions;
@@ -272,6 +273,5 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     @Override
     public void close() {
         stop();
-        files.forEach(ListFile::close);
     }
 }

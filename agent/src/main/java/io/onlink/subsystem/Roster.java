@@ -46,7 +46,6 @@ public final class Roster implements Subsystem {
     /** The state after a pass. The lists are the loop's own, so that a pass copies nothing for this. */
     private record Known(PassReport.News news, Status status, List<DeadHost> dead) {}
 
-    /** Closes the file with itself. */
     public Roster(Advertisement self, ListFile<DeadHost> file, InstantSource clock) {
         this.self = Member.of(self, Member.Kind.SELF);
         this.claim = self;
@@ -188,10 +187,5 @@ public final class Roster implements Subsystem {
     @Override
     public void leave(boolean clean) {
         file.keep(List.of());
-    }
-
-    @Override
-    public void close() {
-        file.close();
     }
 }

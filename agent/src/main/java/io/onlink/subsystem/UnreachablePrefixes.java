@@ -18,6 +18,7 @@ import io.onlink.route.TunnelSettings;
 import io.onlink.route.UnreachableRoutes;
 import io.onlink.state.ListFile;
 import io.onlink.state.PeerCacheFile;
+import io.onlink.state.StateDirectory;
 import io.onlink.status.Code;
 import io.onlink.status.NodeStatus;
 import java.util.ArrayList;
@@ -65,12 +66,13 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     /** Null before the first dump. */
     private @Nullable KnownSubnets known;
 
-    public UnreachablePrefixes(Config config, TunnelSettings links, Supplier<List<Ip>> nameServers) {
+    public UnreachablePrefixes(
+            Config config, TunnelSettings links, StateDirectory state, Supplier<List<Ip>> nameServers) {
         this.config = config;
         this.links = links;
         this.required = config.encrypt() == Config.Encrypt.REQUIRE;
         this.nameServers = nameServers;
-        this.file = ListFile.subnets(config.stateDir());
+        this.file = ListFile.subnets(state);
         if (needsAdvice()) {
             LOG.warn("{}", ADVICE);
         }
@@ -84,19 +86,18 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         if (config.encrypt() != Config.Encrypt.REQUIRE) {
             return;
         }
-        try (ListFile<Prefix> stored = ListFile.subnets(config.stateDir())) {
-            Dump dump = kernel.dump();
-            var unused = kernel.apply(new KnownSubnets(stored.last())
-                            .update(
-                                    PeerView.EMPTY,
-                                    networks(config, dump),
-                                    seedsAndGateways(config, dump).navigableKeySet())
-                            .stream()
-                            .filter(dst -> isAccepted(config, dst)
-                                    && !dump.table().unreachable().contains(dst))
-                            .<Change>map(dst -> new Change.SetUnreachable(dst, true))
-                            .toList());
-        }
+        ListFile<Prefix> stored = ListFile.subnets(StateDirectory.of(config.stateDir()));
+        Dump dump = kernel.dump();
+        var unused = kernel.apply(new KnownSubnets(stored.last())
+                        .update(
+                                PeerView.EMPTY,
+                                networks(config, dump),
+                                seedsAndGateways(config, dump).navigableKeySet())
+                        .stream()
+                        .filter(dst -> isAccepted(config, dst)
+                                && !dump.table().unreachable().contains(dst))
+                        .<Change>map(dst -> new Change.SetUnreachable(dst, true))
+                        .toList());
     }
 
     private boolean needsAdvice() {
@@ -238,10 +239,5 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     public void describe(NodeStatus.Builder to) {
         (needsAdvice() ? Stream.of(ADVICE) : exempt.values().stream())
                 .forEach(text -> to.problem(Code.OVERLAY.note(text)));
-    }
-
-    @Override
-    public void close() {
-        file.close();
     }
 }

@@ -14,6 +14,7 @@ import io.onlink.state.FactsFile;
 import io.onlink.state.ListFile;
 import io.onlink.state.NodeKeyFile;
 import io.onlink.state.NodeStateFile;
+import io.onlink.state.StateDirectory;
 import io.onlink.state.StoredKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -379,7 +380,7 @@ class NewHostTest {
     }
 
     private List<String> addedSeeds() {
-        return new FactsFile(file("b/state"), Runnable::run).get(FactsFile.Fact.SEED);
+        return new FactsFile(StateDirectory.of(file("b/state"))).get(FactsFile.Fact.SEED);
     }
 
     @Test
@@ -464,15 +465,14 @@ class NewHostTest {
     @Test
     void statusSaysWhyNoAgentRuns() throws Exception {
         assertThat(join("b", invite(MESH), "--node-name=b")).isZero();
-        new FactsFile(file("b/state"), Runnable::run).write(FactsFile.Fact.ALONE, List.of("no answer from a"));
+        new FactsFile(StateDirectory.of(file("b/state"))).write(FactsFile.Fact.ALONE, List.of("no answer from a"));
         assertThat(run("", "status", "b")).isEqualTo(69);
         assertThat(printed(err)).contains("in the last run of the agent, there was no answer from a\n");
 
-        NodeKey key =
-                NodeKeyFile.readOrCreate(file("b/state"), "b", Runnable::run).key();
-        try (ListFile<Removal> removals = ListFile.removed(file("b/state"))) {
-            removals.keep(List.of(Removal.parse("b 172.16.0.7 " + key + " NO 0 -")));
-        }
+        NodeKey key = NodeKeyFile.readOrCreate(StateDirectory.of(file("b/state")), "b")
+                .key();
+        ListFile<Removal> removals = ListFile.removed(StateDirectory.of(file("b/state")));
+        removals.keep(List.of(Removal.parse("b 172.16.0.7 " + key + " NO 0 -")));
         assertThat(run("", "status", "b")).isEqualTo(69);
         assertThat(printed(err)).contains("this host was removed from the mesh; to bring it back, run 'onlink invite");
 

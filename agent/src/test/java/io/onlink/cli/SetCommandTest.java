@@ -7,6 +7,7 @@ import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
 import io.onlink.mesh.KnownNode;
 import io.onlink.state.ListFile;
+import io.onlink.state.StateDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -95,9 +96,8 @@ class SetCommandTest {
 
     @Test
     void hostThatIsOffStopsRequire() {
-        try (ListFile<KnownNode> nodes = ListFile.nodes(work)) {
-            nodes.keep(List.of(KnownNode.parse("c 192.0.2.3 - NO 0")));
-        }
+        ListFile<KnownNode> nodes = ListFile.nodes(StateDirectory.of(work));
+        nodes.keep(List.of(KnownNode.parse("c 192.0.2.3 - NO 0")));
 
         assertThat(run("set encrypt=require")).isEqualTo(1);
         assertThat(file).hasContent(TEXT);

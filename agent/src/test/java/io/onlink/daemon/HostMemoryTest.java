@@ -10,6 +10,7 @@ import io.onlink.inet.Ipv4;
 import io.onlink.mesh.key.NodeKey;
 import io.onlink.mesh.key.NodeKeyPair;
 import io.onlink.state.FactsFile;
+import io.onlink.state.StateDirectory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,9 @@ class HostMemoryTest {
                                 "--state-dir=" + state),
                         Map.of());
         return new HostMemory(
-                config, Runnable::run, Files.writeString(state.resolve("machine-id"), machineId.repeat(32) + "\n"));
+                config,
+                StateDirectory.of(state),
+                Files.writeString(state.resolve("machine-id"), machineId.repeat(32) + "\n"));
     }
 
     private static Keyring key(int seed) {

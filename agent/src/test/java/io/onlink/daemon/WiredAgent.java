@@ -58,6 +58,7 @@ import io.onlink.route.TunnelSettings;
 import io.onlink.route.carrier.LocalHost;
 import io.onlink.route.carrier.Selection;
 import io.onlink.state.PeerCacheFile;
+import io.onlink.state.StateDirectory;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.PairStatus;
 import io.onlink.subsystem.LoopStatus;
@@ -128,7 +129,7 @@ final class WiredAgent implements AutoCloseable {
                 .with(carriers);
         AgentContext context = new AgentContext(reconciler, new SilentHosts(), events, () -> now)
                 .cachedPeers(PeerCacheFile.read(config.stateDir()))
-                .storePeers(resources.add(new PeerCacheFile(config.stateDir()))::keep)
+                .storePeers(new PeerCacheFile(StateDirectory.of(config.stateDir()))::keep)
                 .askHosts(peer -> events.answered(peer.name(), peer.boot(), Reachability.SILENT))
                 .paths(WorkingPaths::new)
                 .reportTo(report -> last = report);

@@ -7,6 +7,7 @@ import io.onlink.config.SettingsTable;
 import io.onlink.monitoring.AlertTable;
 import io.onlink.observe.metrics.MetricTable;
 import io.onlink.route.Outer;
+import io.onlink.state.StateFile;
 import io.onlink.status.Code;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +43,14 @@ class GeneratedTablesTest {
     @Test
     void modulesAreDocumented() throws IOException {
         check("reference/ports.md", "Kernel modules", PortsTable.modules());
+    }
+
+    @Test
+    void stateFilesAreDocumented() throws IOException {
+        String rows = Stream.of(StateFile.values())
+                .map(file -> "| `" + file.fileName() + "` | " + file.content() + " |\n")
+                .collect(Collectors.joining());
+        check("internals/protocol.md", "State files", "| file | content |\n|---|---|\n" + rows);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.inet.Prefix;
 import io.onlink.state.ListFile;
+import io.onlink.state.StateDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,9 +44,8 @@ class FatalFaultIT {
     @Test
     void failedStartLeavesNoWayForPlainText() throws Exception {
         try (Netns net = new Netns(1, work)) {
-            try (ListFile<Prefix> earlierPeers = ListFile.subnets(Files.createDirectories(net.dir(1)))) {
-                earlierPeers.keep(List.of(Prefix.parse("10.42.2.0/24"), Prefix.parse("10.43.2.0/24")));
-            }
+            ListFile<Prefix> earlierPeers = ListFile.subnets(StateDirectory.of(Files.createDirectories(net.dir(1))));
+            earlierPeers.keep(List.of(Prefix.parse("10.42.2.0/24"), Prefix.parse("10.43.2.0/24")));
             // Replaces the provider of elliptic curves.
             Path security = Files.writeString(work.resolve("security"), "security.provider.3=SunRsaSign\n");
             net.environment("ONLINK_JAVA_OPTS", "-Djava.security.properties=" + security);

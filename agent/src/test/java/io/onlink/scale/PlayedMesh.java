@@ -19,6 +19,7 @@ import io.onlink.probe.Packet;
 import io.onlink.proto.v1.Reply;
 import io.onlink.proto.v1.Request;
 import io.onlink.state.PeerCacheFile;
+import io.onlink.state.StateDirectory;
 import io.onlink.status.Report;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
@@ -95,9 +96,8 @@ public final class PlayedMesh {
         PlayedMesh mesh = new PlayedMesh(
                 new KeyFile(Path.of(args[1]), null).read(), args[3].equals("require"), args[4].equals("ipip"));
         IntStream.range(0, Integer.parseInt(args[0])).forEach(any -> mesh.add());
-        try (PeerCacheFile remembered = new PeerCacheFile(Path.of(args[2]))) {
-            remembered.keep(mesh.all.stream().map(peer -> peer.self).toList());
-        }
+        PeerCacheFile remembered = new PeerCacheFile(StateDirectory.of(Path.of(args[2])));
+        remembered.keep(mesh.all.stream().map(peer -> peer.self).toList());
         mesh.start();
         System.out.println("ready");
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -23,7 +23,7 @@ public final class BareFiles {
 
     /** The rejoin addresses in the file. */
     public static List<Contact> places(Path directory) {
-        return RejoinFile.read(directory.resolve("places"));
+        return RejoinFile.read(directory);
     }
 
     private static void write(Path directory, String name, byte[] bytes) {

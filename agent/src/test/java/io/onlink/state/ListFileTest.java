@@ -26,28 +26,23 @@ class ListFileTest {
     @Test
     void subnetsOfVersionOneAreRead() throws Exception {
         write("subnets", "onlink subnets 1\n10.42.2.0/24\nfd42:2::/64\n", "000785e2");
-        try (ListFile<Prefix> file = ListFile.subnets(state)) {
-            assertThat(file.last()).containsExactly(Prefix.parse("10.42.2.0/24"), Prefix.parse("fd42:2::/64"));
-        }
+        ListFile<Prefix> file = ListFile.subnets(StateDirectory.of(state));
+        assertThat(file.last()).containsExactly(Prefix.parse("10.42.2.0/24"), Prefix.parse("fd42:2::/64"));
     }
 
     @Test
     void fingerprintsOfVersionOneAreRead() throws Exception {
         write("fingerprints", "onlink fingerprints 1\n630dcd29\n", "49d9116c");
-        try (ListFile<String> file = ListFile.fingerprints(state)) {
-            assertThat(file.last()).containsExactly("630dcd29");
-        }
+        ListFile<String> file = ListFile.fingerprints(StateDirectory.of(state));
+        assertThat(file.last()).containsExactly("630dcd29");
     }
 
     @Test
     void damagedFileIsIgnoredAndReplaced() throws Exception {
         write("fingerprints", "onlink fingerprints 1\n630dcd28\n", "49d9116c");
-        try (ListFile<String> file = ListFile.fingerprints(state)) {
-            assertThat(file.last()).isEmpty();
-            file.keep(List.of("b5bd547b"));
-        }
-        try (ListFile<String> file = ListFile.fingerprints(state)) {
-            assertThat(file.last()).containsExactly("b5bd547b");
-        }
+        ListFile<String> file = ListFile.fingerprints(StateDirectory.of(state));
+        assertThat(file.last()).isEmpty();
+        file.keep(List.of("b5bd547b"));
+        assertThat(ListFile.fingerprints(StateDirectory.of(state)).last()).containsExactly("b5bd547b");
     }
 }

@@ -3,10 +3,8 @@ package io.onlink.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.control.Statuses;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Claims;
-import io.onlink.subsystem.DiskReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,9 +29,8 @@ class PeerCacheFileTest {
     }
 
     private static void write(Path directory, List<Advertisement> peers) {
-        try (PeerCacheFile file = new PeerCacheFile(directory)) {
-            file.keep(peers);
-        }
+        PeerCacheFile file = new PeerCacheFile(StateDirectory.of(directory));
+        file.keep(peers);
     }
 
     @Test
@@ -48,7 +45,8 @@ class PeerCacheFileTest {
 
     @Test
     void onlyChangesAreWritten() throws IOException {
-        try (PeerCacheFile file = new PeerCacheFile(directory)) {
+        try (StateDirectory disk = StateDirectory.ofAgent(directory)) {
+            PeerCacheFile file = new PeerCacheFile(disk);
             file.keep(List.of());
             file.keep(PEERS);
             await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(file()));
@@ -95,46 +93,5 @@ class PeerCacheFileTest {
         Files.delete(file());
         Files.createDirectories(file().resolve("inside"));
         assertThat(PeerCacheFile.read(directory)).isEmpty();
-    }
-
-    @Test
-    void failedWritesAreCounted() throws IOException {
-        Path blocked = Files.writeString(directory.resolve("file"), "").resolve("under");
-        try (PeerCacheFile file = new PeerCacheFile(blocked)) {
-            file.keep(PEERS);
-            await().atMost(Duration.ofSeconds(60)).until(() -> file.failures() == 1);
-        }
-        assertThat(PeerCacheFile.read(blocked)).isEmpty();
-    }
-
-    @Test
-    void failedWriteIsRepeated() throws IOException {
-        Path obstacle = Files.writeString(directory.resolve("file"), "");
-        Path blocked = obstacle.resolve("under");
-        try (PeerCacheFile file = new PeerCacheFile(blocked, Duration.ofMillis(100))) {
-            file.keep(PEERS);
-            await().atMost(Duration.ofSeconds(60)).until(() -> file.failures() > 0);
-            DiskReport report = new DiskReport(List.of(file));
-            assertThat(Statuses.of(report).problems())
-                    .singleElement()
-                    .asString()
-                    .startsWith("cannot write " + blocked);
-            Files.delete(obstacle);
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() -> Statuses.of(report).problems().isEmpty());
-        }
-        assertThat(PeerCacheFile.read(blocked)).isEqualTo(PEERS);
-    }
-
-    @Test
-    void closeRepeatsAFailedWrite() throws IOException {
-        Path obstacle = Files.writeString(directory.resolve("file"), "");
-        Path blocked = obstacle.resolve("under");
-        try (PeerCacheFile file = new PeerCacheFile(blocked)) {
-            file.keep(PEERS);
-            await().atMost(Duration.ofSeconds(60)).until(() -> file.failures() == 1);
-            Files.delete(obstacle);
-        }
-        assertThat(PeerCacheFile.read(blocked)).isEqualTo(PEERS);
     }
 }

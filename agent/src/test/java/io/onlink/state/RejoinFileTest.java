@@ -29,15 +29,13 @@ class RejoinFileTest {
     }
 
     private void write(List<Contact> addresses) {
-        try (RejoinFile file = new RejoinFile(directory)) {
-            file.keep(addresses);
-        }
+        RejoinFile file = new RejoinFile(StateDirectory.of(directory));
+        file.keep(addresses);
     }
 
     private List<Contact> read() {
-        try (RejoinFile file = new RejoinFile(directory)) {
-            return file.last();
-        }
+        RejoinFile file = new RejoinFile(StateDirectory.of(directory));
+        return file.last();
     }
 
     @Test

@@ -44,7 +44,7 @@ class ReleasedFormatsTest {
 
     @Test
     void rejoinAddressesAreRead() {
-        List<Contact> addresses = RejoinFile.read(directory.resolve("places"));
+        List<Contact> addresses = RejoinFile.read(directory);
         assertThat(addresses).containsExactly(new Contact(Ipv4.parse("172.31.7.2"), 5114, 0));
         assertThat(directory.resolve("places")).hasBinaryContent(RejoinFile.encode(addresses));
     }

@@ -43,7 +43,7 @@ class ReleasedStateTest {
     @Test
     void rejoinAddressesAreRead() {
         Path file = Recorded.STATE.resolve("places");
-        List<Contact> addresses = RejoinFile.read(file);
+        List<Contact> addresses = RejoinFile.read(Recorded.STATE);
         assertThat(addresses)
                 .isEqualTo(Stream.of(2, 3, 4)
                         .map(host -> new Contact(Recorded.nodeIp(host), 5114, 0))
@@ -83,7 +83,7 @@ class ReleasedStateTest {
 
     @Test
     void knownHostsAreRead() {
-        assertThat(roundTrip("nodes", ListFile.nodes(Recorded.STATE)))
+        assertThat(roundTrip("nodes", ListFile.nodes(StateDirectory.of(Recorded.STATE))))
                 .extracting(node -> node.name() + " " + node.key().orElseThrow().fingerprint())
                 .containsExactly(
                         "h2 72216414dbf3dfa10be3a1f81513d5",
@@ -94,7 +94,7 @@ class ReleasedStateTest {
     @Test
     void removalIsStillApproved() throws IOException {
         Authority authority = Recorded.authority();
-        assertThat(roundTrip("removed", ListFile.removed(Recorded.STATE)))
+        assertThat(roundTrip("removed", ListFile.removed(StateDirectory.of(Recorded.STATE))))
                 .allMatch(removal -> authority.approves(Removal.statement(removal.node()), removal.approval()))
                 .extracting(removal -> removal.node().name().text())
                 .containsExactly("h5");
@@ -102,28 +102,27 @@ class ReleasedStateTest {
 
     @Test
     void deadHostsAreRead() {
-        assertThat(roundTrip("dead", ListFile.dead(Recorded.STATE)))
+        assertThat(roundTrip("dead", ListFile.dead(StateDirectory.of(Recorded.STATE))))
                 .containsExactly(
                         new DeadHost(new NodeName("h4"), Recorded.nodeIp(4), 0, Instant.ofEpochSecond(1798436707)));
     }
 
     @Test
     void subnetsAreRead() {
-        assertThat(roundTrip("subnets", ListFile.subnets(Recorded.STATE)))
+        assertThat(roundTrip("subnets", ListFile.subnets(StateDirectory.of(Recorded.STATE))))
                 .contains(Prefix.parse("10.42.4.0/24"), Prefix.parse("fd42:0:0:4::/64"));
     }
 
     @Test
     void fingerprintsAreRead() {
-        assertThat(roundTrip("fingerprints", ListFile.fingerprints(Recorded.STATE)))
+        assertThat(roundTrip("fingerprints", ListFile.fingerprints(StateDirectory.of(Recorded.STATE))))
                 .containsExactly("28b36092", "a872632d", "f3f67cb8");
     }
 
     private static <T> List<T> roundTrip(String name, ListFile<T> file) {
-        try (file) {
-            assertThat(Recorded.STATE.resolve(name)).hasBinaryContent(ListFile.encode(name, file.last()));
-            return file.last();
-        }
+
+        assertThat(Recorded.STATE.resolve(name)).hasBinaryContent(ListFile.encode(name, file.last()));
+        return file.last();
     }
 
     private void assertWrittenAlike(String name) {

@@ -67,14 +67,15 @@ class StoredKeysTest {
     @Test
     void formatsAreFixed() throws IOException {
         StoredKeys.NONE.with(ring("1").keys(), ring("0")).at("4 step").write(directory);
-        NodeKeyPair node = NodeKeyFile.readOrCreate(directory, "a", Runnable::run);
+        NodeKeyPair node = NodeKeyFile.readOrCreate(StateDirectory.of(directory), "a");
 
         assertThat(text("keys"))
                 .startsWith("onlink keys 1\nkey " + key('1').text() + "\nreplaced " + key('0') + "\nrotation 4 step\n");
         assertThat(text("node-key")).startsWith("onlink node-key 1\n" + node.text() + "\na\n");
-        assertThat(NodeKeyFile.readOrCreate(directory, "a", Runnable::run).key())
+        assertThat(NodeKeyFile.readOrCreate(StateDirectory.of(directory), "a").key())
                 .isEqualTo(node.key());
-        assertThat(NodeKeyFile.readOrCreate(directory, "clone", Runnable::run).key())
+        assertThat(NodeKeyFile.readOrCreate(StateDirectory.of(directory), "clone")
+                        .key())
                 .isNotEqualTo(node.key());
     }
 
@@ -88,7 +89,7 @@ class StoredKeysTest {
         Files.writeString(directory.resolve("node-key"), "damaged");
 
         assertThatThrownBy(() -> StoredKeys.read(directory)).isInstanceOf(IOException.class);
-        assertThat(NodeKeyFile.readOrCreate(directory, "a", Runnable::run)).isNotNull();
+        assertThat(NodeKeyFile.readOrCreate(StateDirectory.of(directory), "a")).isNotNull();
         assertThat(directory.resolve("node-key")).hasContent("damaged");
     }
 
@@ -98,10 +99,10 @@ class StoredKeysTest {
         NodeKey other = nodeKey("b");
         assertThat(nodeKey("b")).as("a grant can be signed for it").isEqualTo(other);
         assertThat(nodeKey("a")).isEqualTo(own);
-        NodeKeyFile.settle(directory, "a", own);
+        NodeKeyFile.settle(StateDirectory.of(directory), "a", own);
         assertThat(nodeKey("a")).isEqualTo(own);
 
-        NodeKeyFile.settle(directory, "b", other);
+        NodeKeyFile.settle(StateDirectory.of(directory), "b", other);
         assertThat(NodeKeyFile.read(directory, "b").map(NodeKeyPair::key)).contains(other);
         assertThat(directory.toFile().list())
                 .as("a clone keeps no key of its original")
@@ -109,6 +110,6 @@ class StoredKeysTest {
     }
 
     private NodeKey nodeKey(String name) {
-        return NodeKeyFile.readOrCreate(directory, name, Runnable::run).key();
+        return NodeKeyFile.readOrCreate(StateDirectory.of(directory), name).key();
     }
 }

@@ -11,6 +11,7 @@ import io.onlink.log.LogLines;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Scrapes;
+import io.onlink.state.StateDirectory;
 import io.onlink.state.StoredKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ class KeyReloaderTest {
         };
         return new KeyReloader(
                 file,
-                new KeyReloader.Directory(directory, StoredKeys.NONE),
+                new KeyReloader.Directory(StateDirectory.of(directory), StoredKeys.NONE),
                 KeyProofs.none(),
                 List.of(other),
                 () -> {},

@@ -10,6 +10,7 @@ import io.onlink.mesh.Claims;
 import io.onlink.mesh.Departure;
 import io.onlink.mesh.NodeName;
 import io.onlink.state.ListFile;
+import io.onlink.state.StateDirectory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,12 +38,7 @@ class RosterTest {
 
     @BeforeEach
     void start() {
-        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), ListFile.dead(state), () -> now);
-    }
-
-    @AfterEach
-    void stop() {
-        roster.close();
+        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), ListFile.dead(StateDirectory.of(state)), () -> now);
     }
 
     private String pass(String alive, String known, Map<NodeName, Departure> departed) {
@@ -74,7 +69,7 @@ class RosterTest {
     @Test
     void deadHostOutlastsARestartForAnHour() {
         loseB(Departure.Cause.SILENT);
-        stop();
+
         assertThat(state.resolve("dead"))
                 .content(StandardCharsets.ISO_8859_1)
                 .startsWith("onlink dead 1\nb 192.0.2.2 -1 1769860800\n");

@@ -19,6 +19,7 @@ import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.state.FactsFile;
+import io.onlink.state.StateDirectory;
 import io.onlink.status.Problem;
 import java.nio.file.Path;
 import java.util.List;
@@ -92,7 +93,7 @@ class SeedReportTest {
     }
 
     private FactsFile facts() {
-        return new FactsFile(state, Runnable::run);
+        return new FactsFile(StateDirectory.of(state));
     }
 
     private static PassReport pass(boolean viewComplete, int alive) {

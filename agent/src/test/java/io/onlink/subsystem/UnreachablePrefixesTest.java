@@ -16,6 +16,7 @@ import io.onlink.mesh.Claims;
 import io.onlink.mesh.PeerView;
 import io.onlink.route.Reconciler;
 import io.onlink.route.TunnelSettings;
+import io.onlink.state.StateDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +45,8 @@ class UnreachablePrefixesTest {
                 + flags;
         Config config = new ConfigReader().read(List.of(all.split(" ", -1)), Map.of());
         TunnelSettings own = new TunnelSettings("tunl0", config.subnets(), NODE_IP, 0, "", true);
-        UnreachablePrefixes prefixes = new UnreachablePrefixes(config, own, () -> List.of(Ip.parse("10.53.0.53")));
+        UnreachablePrefixes prefixes = new UnreachablePrefixes(
+                config, own, StateDirectory.of(config.stateDir()), () -> List.of(Ip.parse("10.53.0.53")));
         prefixes.resolvedSeeds(() -> Set.of(Ipv4.parse("10.54.0.1")));
         return prefixes;
     }

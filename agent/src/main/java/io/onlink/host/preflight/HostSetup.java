@@ -406,7 +406,7 @@ public final class HostSetup {
         }
         if (sources.isEmpty()) {
             // After a leave, only the addresses of the members are left.
-            for (Contact member : RejoinFile.read(config.stateDir().resolve(RejoinFile.FILE))) {
+            for (Contact member : RejoinFile.read(config.stateDir())) {
                 sourceFor(member.ip(), dump, linux).ifPresent(source -> sources.put(member.ip(), source));
             }
         }

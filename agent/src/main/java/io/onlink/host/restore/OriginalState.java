@@ -5,6 +5,7 @@ import io.onlink.host.workload.Notes;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.route.Link;
 import io.onlink.state.NotesFile;
+import io.onlink.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,25 +36,22 @@ public final class OriginalState implements Notes {
 
     private static final Logger LOG = LoggerFactory.getLogger(OriginalState.class);
 
-    private final NotesFile file;
-    private final Executor disk;
+    private final StateDirectory state;
     private final String here;
     private final Map<String, String> notes = new LinkedHashMap<>();
 
-    private OriginalState(NotesFile file, Executor disk, String here) {
-        this.file = file;
-        this.disk = disk;
+    private OriginalState(StateDirectory state, String here) {
+        this.state = state;
         this.here = here;
     }
 
     /** Reads the notes in a state directory. */
     public static OriginalState in(Path stateDirectory) {
-        return in(stateDirectory, Runnable::run);
+        return in(StateDirectory.of(stateDirectory));
     }
 
-    /** The same; {@code disk} runs all later writes, possibly after the method that needs them has returned. */
-    public static OriginalState in(Path stateDirectory, Executor disk) {
-        NotesFile file = new NotesFile(stateDirectory.resolve("before"));
+    /** The same for a running agent. */
+    public static OriginalState in(StateDirectory state) {
         String here = "";
         try {
             here = ProcFiles.here();
@@ -63,8 +60,8 @@ public final class OriginalState implements Notes {
                     "cannot identify this boot and network namespace: {}; 'onlink cleanup' will restore no settings",
                     IoErrors.text(e));
         }
-        OriginalState original = new OriginalState(file, disk, here);
-        Map<String, String> found = file.read();
+        OriginalState original = new OriginalState(state, here);
+        Map<String, String> found = NotesFile.read(state.path());
         if (!here.isEmpty() && here.equals(found.remove(HERE))) {
             original.notes.putAll(found);
         }
@@ -158,12 +155,12 @@ public final class OriginalState implements Notes {
 
     private void write() {
         if (notes.isEmpty()) {
-            disk.execute(file::delete);
+            NotesFile.delete(state);
             return;
         }
         Map<String, String> all = new LinkedHashMap<>();
         all.put(HERE, here);
         all.putAll(notes);
-        disk.execute(() -> file.write(all));
+        NotesFile.write(state, all);
     }
 }

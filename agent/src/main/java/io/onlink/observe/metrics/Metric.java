@@ -39,7 +39,7 @@ public enum Metric {
     STATE_WRITE_ERRORS(
             Type.COUNTER,
             "onlink_state_write_errors_total",
-            "Failed attempts to store the known peers in the state directory; retried every minute"),
+            "Failed attempts to write a state file; retried every minute"),
     MEMBERS_SUSPECTED(
             Type.GAUGE,
             "onlink_members_suspected",

@@ -25,6 +25,7 @@ import io.onlink.route.Reconciler;
 import io.onlink.route.Table;
 import io.onlink.route.TunnelSettings;
 import io.onlink.state.FactsFile;
+import io.onlink.state.StateDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -304,20 +305,20 @@ class HostSetupTest {
             Namespace.run("ip route add default via 192.168.9.1 metric 500");
             Config config = new ConfigReader()
                     .read(List.of("--subnet=10.42.1.0/24", "--seed=172.31.1.2", "--config=/dev/null"), Map.of());
-            FactsFile facts = new FactsFile(directory, Runnable::run);
+            FactsFile facts = new FactsFile(StateDirectory.of(directory));
             try (LinuxKernel linux = LinuxKernel.open("tunl0")) {
                 HostSetup host = new HostSetup(config, linux, linux, OriginalState.in(directory));
                 TunnelSettings links = host.links(host.nodeIp(config.seeds()), config.subnets());
-                host.rememberCard(new FactsFile(directory.resolve("other"), Runnable::run), linux.dump(), links);
+                host.rememberCard(new FactsFile(StateDirectory.of(directory.resolve("other"))), linux.dump(), links);
                 Namespace.run("ip route add default via 172.31.2.1");
                 assertThat(host.otherNodeIp(linux.dump(), links, true)).isEmpty();
 
                 host.rememberCard(facts, linux.dump(), host.links(Ipv4.parse("172.31.2.3"), config.subnets()));
-                host.rememberCard(new FactsFile(directory, Runnable::run), linux.dump(), links);
+                host.rememberCard(new FactsFile(StateDirectory.of(directory)), linux.dump(), links);
                 assertThat(host.otherNodeIp(linux.dump(), links, true)).contains(Ipv4.parse("172.31.2.3"));
 
                 TunnelSettings returned = host.links(Ipv4.parse("172.31.2.3"), config.subnets());
-                host.rememberCard(new FactsFile(directory, Runnable::run), linux.dump(), returned);
+                host.rememberCard(new FactsFile(StateDirectory.of(directory)), linux.dump(), returned);
                 Namespace.run("ip route del default via 172.31.2.1");
                 assertThat(host.otherNodeIp(linux.dump(), returned, true)).isEmpty();
             }
