@@ -5,7 +5,6 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Departure;
-import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.LocalClaim;
 import io.onlink.mesh.LocalConstraints;
 import io.onlink.mesh.MemberTable;
@@ -20,7 +19,6 @@ import io.onlink.route.Change;
 import io.onlink.route.Dump;
 import io.onlink.route.Hop;
 import io.onlink.route.KernelException;
-import io.onlink.route.Link;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
@@ -55,16 +53,8 @@ public final class Agent {
     /** How long gossip needs after a pause to hear who is alive. */
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
-    /** The loop's rest after a pass, for each peer: half a second with 5,000. News of that time shares the next pass. */
-    private static final Duration REST = Duration.ofNanos(100_000);
-
-    /** The same after events that needed no pass. */
-    private static final Duration SHORT_REST = REST.dividedBy(5);
-
-    /** Above this many peers, news that changes no claim waits {@link #UNHURRIED} for its pass. Only the status is late then. */
+    /** Above this many peers, news that changes no claim can wait for its pass. Only the status is late then. */
     static final int LARGE_MESH = 1000;
-
-    private static final Duration UNHURRIED = Duration.ofSeconds(5);
 
     private final NodeSettings settings;
     private final Set<Ipv4> seedAddresses = new HashSet<>();
@@ -73,49 +63,35 @@ public final class Agent {
     private final LocalClaim claim;
     private final NodeKeyCheck keyCheck;
     private final RecentDuplicates duplicates;
-    private final RetrySchedule schedule;
+    private final PassSchedule schedule;
+    private final Drift drift;
+    private final Adoption adoption = new Adoption();
     private final RepairBackoff backoff = new RepairBackoff();
     private final ChangeLog changeLog = new ChangeLog();
     private final LoopProblems problems = new LoopProblems();
     private final Lag lag = new Lag();
     private final long startedAt;
 
-    /** What gossip reported last, the part of it that node keys allow, and the part of that which counts. */
-    private MembershipSnapshot reported = MembershipSnapshot.NONE;
+    /** What gossip has reported last. */
+    private MembershipSnapshot unchecked = MembershipSnapshot.NONE;
 
-    private MembershipSnapshot heard = MembershipSnapshot.NONE;
+    /** The part of it that passes the {@link NodeKeyCheck}. */
+    private MembershipSnapshot authentic = MembershipSnapshot.NONE;
 
-    private MembershipSnapshot gossip = MembershipSnapshot.NONE;
+    /** The same without this node's own runs, and without newcomers that use a known name. */
+    private MembershipSnapshot others = MembershipSnapshot.NONE;
 
     /** When the first gossip that led to this pass arrived. */
     private OptionalLong gossipAt = OptionalLong.empty();
-
-    /** Whether routes of the previous run stay although no member claims them. */
-    private boolean adopting = true;
-
-    private long adoptingUntil = Long.MAX_VALUE;
-
-    /** How many hosts those routes lead to, while the view is incomplete. */
-    private int adoptedHosts;
-
-    /** Subnets that a member has claimed since the start. While adopting, only their routes may be deleted. */
-    private final Set<Prefix> claimedSubnets = new HashSet<>();
 
     // The state after the previous pass.
     private Status status = Status.STARTING;
     private PeerView view = PeerView.EMPTY;
     private List<Hop> hops = List.of();
     private PeerIndex index = PeerIndex.NONE;
-    private OptionalLong linksDueAt = OptionalLong.empty();
-    private long restUntil;
-    private OptionalLong newsDueAt = OptionalLong.empty();
+
     private LongSupplier viewHash = Status.STARTING.viewHash();
-    private boolean wasGood;
 
-    /** The tunnel's MTU after the last pass; 0 before the first. */
-    private int tunnelMtu;
-
-    private Set<Prefix> conflicts = Set.of();
     private @Nullable List<Advertisement> storedPeers;
     private @Nullable Decided decided;
 
@@ -141,7 +117,8 @@ public final class Agent {
                         !peer.name().equals(self.name()) && isCredible(peer) && !context.exclusions.isRemoved(peer))
                 .toList();
         members.restore(cached, settings.cachedPeersMaxAge(), now);
-        this.schedule = new RetrySchedule(settings.resync(), random, now);
+        this.drift = new Drift(settings.links().tunnel());
+        this.schedule = new PassSchedule(settings.resync(), random, now);
         if (members.cached() > 0) {
             LOG.info(
                     "routing to the peers of the previous run until another host answers; peers: {}", members.cached());
@@ -155,11 +132,11 @@ public final class Agent {
 
     /** Runs until a stop or leave event. Returns true for leave. */
     public boolean run() throws InterruptedException {
-        pass("startup", false);
+        pass(Trigger.STARTUP, false);
         while (true) {
             long now = context.clock.getAsLong();
-            long due = now + Math.max(idle(now), restUntil - now);
-            context.events.rest(restUntil - now);
+            long due = now + Math.max(idle(now), schedule.rest(now));
+            context.events.rest(schedule.rest(now));
             now = context.clock.getAsLong();
             EventQueue.Batch batch = context.events.take(due - now, pause(now));
             if (batch.leave() || batch.stop()) {
@@ -174,9 +151,9 @@ public final class Agent {
     /** Kernel notifications may be delayed on purpose, so their waiting time does not count. */
     private void measureLag(EventQueue.Batch batch, long due) {
         long now = context.clock.getAsLong();
-        boolean kernelOnly = batch.kernelChanged() || batch.overrun();
-        long since = batch.times().queuedAt().orElse(kernelOnly ? now : due);
-        lag.late(now, Math.min(now - since, now - restUntil));
+
+        long since = batch.times().queuedAt().orElse(batch.fromKernel() ? now : due);
+        lag.late(now, Math.min(now - since, -schedule.rest(now)));
     }
 
     /**
@@ -191,8 +168,7 @@ public final class Agent {
             if (now - due > CATCH_UP.toNanos()) {
                 members.interrupted(now);
             }
-            long heard = now + CATCH_UP.toNanos();
-            adoptingUntil = adoptingUntil == Long.MAX_VALUE || adoptingUntil - heard > 0 ? adoptingUntil : heard;
+            adoption.extend(CATCH_UP, now);
         }
     }
 
@@ -201,61 +177,82 @@ public final class Agent {
         return lag;
     }
 
-    /** Takes in a batch of events and runs one pass. */
+    /** Takes in a batch of events, and runs a pass if that is needed. */
     void handle(EventQueue.Batch batch) {
         gossipAt = batch.times().gossipAt();
         long now = context.clock.getAsLong();
-        boolean changed = !batch.confirmed().isEmpty();
-        boolean updated = batch.gossip() != null || changed || untilUpdate(now) <= 0;
-        if (updated) {
-            reported = batch.gossip() != null ? batch.gossip() : reported;
-            MembershipSnapshot before = gossip;
-            List<Rejection> doubted = keyCheck.rejections();
-            update(keyCheck.filter(reported, batch.confirmed(), now));
-            changed |= batch.gossip() == null && !(gossip.equals(before) && doubted.equals(keyCheck.rejections()));
-            changed |= problems.unconfirmed(keyCheck.unconfirmed());
+        boolean judge = batch.gossip() != null || !batch.confirmed().isEmpty() || untilUpdate(now) <= 0;
+        boolean news = judge && judgeGossip(batch, now);
+        news |= takeAnswers(batch, now);
+        if (news && !batch.pathsChanged() && !batch.fromKernel() && changesNoClaim(now)) {
+            schedule.passLater(now);
+            passOnlyIfDue(Trigger.EVENT, now);
+        } else if (news || batch.pathsChanged()) {
+            pass(Trigger.EVENT, batch.overrun());
+        } else if (batch.fromKernel()) {
+            pass(Trigger.NETLINK, batch.overrun());
+        } else if (judge || !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0) {
+            passOnlyIfDue(Trigger.TIMER, now);
+        } else {
+            pass(Trigger.TIMER, false);
         }
+    }
+
+    /** Decides which of the runs that gossip hears count. Returns whether there is news. */
+    private boolean judgeGossip(EventQueue.Batch batch, long now) {
+        unchecked = batch.gossip() != null ? batch.gossip() : unchecked;
+        MembershipSnapshot before = others;
+        List<Rejection> doubted = keyCheck.rejections();
+        update(keyCheck.filter(unchecked, batch.confirmed(), now));
+        return problems.unconfirmed(keyCheck.unconfirmed())
+                || batch.gossip() != null
+                || !batch.confirmed().isEmpty()
+                || !others.equals(before)
+                || !doubted.equals(keyCheck.rejections());
+    }
+
+    /** Takes what is known about the hosts of silent peers. Returns whether the state of a peer has changed. */
+    private boolean takeAnswers(EventQueue.Batch batch, long now) {
+        boolean changed = false;
         for (EventQueue.Answer answer : batch.answers()) {
             changed |= members.answered(answer.name(), answer.boot(), answer.reachability(), now);
         }
         for (Advertisement peer : batch.deleted()) {
             changed |= members.deleted(peer, now);
         }
-        boolean event = batch.gossip() != null || changed || batch.pathsChanged();
-        boolean kernel = batch.kernelChanged() || batch.overrun();
-        boolean asking =
-                updated || !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0;
-        boolean unhurried = event && !batch.pathsChanged() && !kernel && changesNoClaim(now);
-        if (unhurried) {
-            newsDueAt = OptionalLong.of(newsDueAt.orElse(now + UNHURRIED.toNanos()));
-        }
-        if ((unhurried || (asking && !event && !kernel)) && untilPass(now) > 0) {
+        return changed;
+    }
+
+    /** Silent hosts are asked every two seconds. That alone is not worth a pass. */
+    private void passOnlyIfDue(Trigger trigger, long now) {
+        if (untilPass(now) <= 0) {
+            pass(trigger, false);
+        } else {
             members.due(now).forEach(context.askHost);
-            restUntil = now + SHORT_REST.toNanos() * view.peers().size();
-            return;
+            schedule.skipped(view.peers().size(), now);
         }
-        pass(event ? "event" : kernel ? "netlink" : "timer", batch.overrun());
     }
 
     private boolean changesNoClaim(long now) {
         return view.peers().size() > LARGE_MESH
-                && status.viewComplete() == gossip.complete()
+                && status.viewComplete() == others.complete()
                 && decided != null
                 && decided.claims.equals(members.claims(now));
     }
 
     private void update(MembershipSnapshot snapshot) {
         long now = context.clock.getAsLong();
-        heard = snapshot;
+        authentic = snapshot;
         duplicates.waitLonger(context.membership.agreementDelay());
-        MembershipSnapshot others = claim.others(snapshot, duplicates.among(snapshot.alive(), now));
-        if (others.complete() && !gossip.complete()) {
-            adoptingUntil = now + settings.hold().toNanos();
+        boolean wasComplete = others.complete();
+        others = claim.others(snapshot, duplicates.among(snapshot.alive(), now));
+        if (others.complete() && !wasComplete) {
+            adoption.endAfter(settings.hold(), now);
             int count = others.alive().size();
             LOG.info(
                     "connected to the mesh; {}", count == 0 ? "no other host has joined yet" : "other hosts: " + count);
         }
-        gossip = others;
+
         members.gossip(others, now);
     }
 
@@ -276,11 +273,9 @@ public final class Agent {
 
     /** Nanoseconds until a pass is due without any event. */
     private long untilPass(long now) {
-        long next = schedule.next() - now;
-        next = Math.min(next, members.untilChange(now).orElse(Long.MAX_VALUE));
-        next = newsDueAt.isPresent() ? Math.min(next, newsDueAt.getAsLong() - now) : next;
-        next = linksDueAt.isPresent() ? Math.min(next, linksDueAt.getAsLong() - now) : next;
-        return adopting && adoptingUntil != Long.MAX_VALUE ? Math.min(next, adoptingUntil - now) : next;
+        return Math.min(
+                Math.min(schedule.untilPass(now), adoption.untilEnd(now)),
+                members.untilChange(now).orElse(Long.MAX_VALUE));
     }
 
     /** How long kernel notifications alone must wait, in nanoseconds. */
@@ -288,17 +283,15 @@ public final class Agent {
         return backoff.pause(now);
     }
 
-    private void pass(String trigger, boolean overrun) {
+    private void pass(Trigger trigger, boolean overrun) {
         long start = context.clock.getAsLong();
-        newsDueAt = OptionalLong.empty();
+
         members.expire(start);
         Map<NodeName, Departure> departures = members.departures();
-        boolean adoptionEnds = adopting && adoptionEnds(start);
+        boolean adoptionEnds = adoption.endIfDue(
+                context.keyProofs.isPending(), hosts -> others.complete() || members.expelsUnknown(hosts), start);
         List<Advertisement> claims = updateMembers(departures, start);
-        if (adoptionEnds) {
-            adopting = false;
-            claimedSubnets.clear();
-        }
+
         PathFacts paths = context.paths.get();
         ReconcileResult result = null;
         List<Change> repairs = List.of();
@@ -307,23 +300,27 @@ public final class Agent {
         try {
             result = context.reconciler.reconcile(
                     dump -> admit(dump, claims), this::mayDelete, paths, OptionalLong.of(start));
-            newMtu = newMtu(result);
-            repairs = adoptionEnds ? List.of() : repairs(result, newMtu);
+            newMtu = drift.newMtu(result);
+            repairs = adoptionEnds
+                            || !result.view().equals(view)
+                            || !result.hops().equals(hops)
+                    ? List.of()
+                    : drift.repairs(result, newMtu);
             remember(result.view());
             hops = result.hops();
-            String reason = repairs.isEmpty() ? trigger : "drift";
+            String reason = repairs.isEmpty() ? trigger.label() : "drift";
             rejections = changeLog.pass(reason, result, context.clock.getAsLong());
             status = status(result, "");
             storePeers();
-            schedule.after(result.settled(), result.refused(), context.clock.getAsLong());
+
         } catch (KernelException e) {
-            schedule.afterBroken(context.clock.getAsLong());
+
             status = status(null, e.text());
         }
-        linksDueAt = result != null && result.tunnelUp() ? context.reconciler.dueAt() : OptionalLong.empty();
-        index = index.updated(hops, heard.alive());
+
+        index = index.updated(hops, authentic.alive());
         long end = context.clock.getAsLong();
-        restUntil = end + REST.toNanos() * view.peers().size();
+        schedule.passed(result, context.reconciler.dueAt(), view.peers().size(), end);
         slowDownRepairs(trigger, result, end - start, end);
         PassReport report = new PassReport(
                 trigger,
@@ -334,45 +331,27 @@ public final class Agent {
                 overrun,
                 repairs,
                 newMtu,
-                new PassReport.News(heard.alive(), members.peers(), heard.left(), gossipAt, departures, rejections),
+                new PassReport.News(
+                        authentic.alive(), members.peers(), authentic.left(), gossipAt, departures, rejections),
                 index,
                 paths,
                 context.paths);
-        wasGood = result != null && result.good();
-        conflicts = report.conflicts();
+        drift.passed(report);
         context.reports.accept(report);
-        context.keyProofs.afterPass(members.peers(), wasGood && !adopting, end);
-    }
-
-    /**
-     * After the deletion of a key, adoption ends earlier, and also without a view of the mesh: a route of the previous run
-     * may lead to a host that has no other key.
-     */
-    private boolean adoptionEnds(long now) {
-        long latest = now + KeyProofs.GRACE.toNanos();
-        if (context.keyProofs.isPending() && (adoptingUntil == Long.MAX_VALUE || adoptingUntil - latest > 0)) {
-            adoptingUntil = latest;
-        }
-        if (adoptingUntil == Long.MAX_VALUE || now - adoptingUntil < 0) {
-            return false;
-        }
-        adoptingUntil = latest;
-        return gossip.complete() || members.expelsUnknown(adoptedHosts);
+        context.keyProofs.afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), end);
     }
 
     /** Asks the hosts of lost peers and ranks this node's claim. Returns all claims that count now. */
     private List<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
         ChangeLog.members(members, departures);
         members.due(now).forEach(context.askHost);
-        view.peers().stream()
-                .filter(peer -> adopting && departures.containsKey(peer.name()))
-                .forEach(peer -> claimedSubnets.addAll(peer.destinations()));
+        adoption.claim(view.peers().stream().filter(peer -> departures.containsKey(peer.name())));
         List<Advertisement> claims = members.claims(now);
         schedule.wants(claims);
         if (now - startedAt > LocalClaim.TRIAL.toNanos()) {
             claim.keepName();
         }
-        boolean changed = claim.reconsider(members.peers(), gossip.complete());
+        boolean changed = claim.reconsider(members.peers(), others.complete());
         changed |= claim.answer(
                 members.held(view.peers(), claim.now().reservations().held()));
         if (changed) {
@@ -399,17 +378,12 @@ public final class Agent {
         if (decided == null || !decided.here.equals(here) || !decided.claims.equals(claims)) {
             decided = new Decided(here, claims, PeerView.of(here, claims, members::advertised));
         }
-        PeerView admitted = decided.view;
-        if (adopting && !gossip.complete()) {
-            AdoptedRoutes adopted = AdoptedRoutes.of(dump, claimedSubnets);
-            adoptedHosts = adopted.hosts();
-            admitted = adopted.withoutConflicts(admitted);
-        }
+        PeerView admitted = others.complete() ? decided.view : adoption.withoutConflicts(decided.view, dump);
 
         List<Rejection> rejections = new ArrayList<>();
         admitted.rejections().forEach(rejection -> rejections.add(withAdvice(rejection)));
         rejections.addAll(keyCheck.rejections());
-        gossip.malformed()
+        others.malformed()
                 .forEach(m -> rejections.add(new Rejection(m.member(), Rejection.Reason.MALFORMED, m.reason())));
         return new PeerView(admitted.peers(), rejections, admitted.lans());
     }
@@ -432,7 +406,7 @@ public final class Agent {
     }
 
     private boolean mayDelete(Prefix dst) {
-        return !adopting || claimedSubnets.contains(dst) || coversAMember(dst);
+        return !adoption.protects(dst) || coversAMember(dst);
     }
 
     /** A host may have joined from inside a LAN while this agent was stopped. */
@@ -458,68 +432,16 @@ public final class Agent {
         return seeds;
     }
 
-    /**
-     * Changes that repair what another program did: the previous pass left nothing to do, and the peers are the same. A
-     * route that replaces a conflicting one is no repair, nor is an MTU that follows the underlay's.
-     */
-    private List<Change> repairs(ReconcileResult result, Optional<Change.SetMtu> newMtu) {
-        if (!wasGood || !result.view().equals(view) || !result.hops().equals(hops)) {
-            return List.of();
-        }
-        return result.applied().stream()
-                .filter(change -> !(change instanceof Change.AddRoute add
-                        && conflicts.contains(add.route().dst())))
-                .filter(change -> !isRoutine(change) && !isRenewal(change, result))
-                .filter(change -> !newMtu.equals(Optional.of(change)))
-                .toList();
-    }
-
-    /**
-     * Unused links, ports and WireGuard peers are deleted some time after their last use, udev sets the filter of each new link, WireGuard moves endpoints, and
-     * unreachable routes give way to new addresses of the underlay.
-     */
-    static boolean isRoutine(Change change) {
-        return change instanceof Change.DeleteLink
-                || change instanceof Change.DeleteWireGuardPeer
-                || change instanceof Change.SetLooseFilter
-                || change instanceof Change.SetWireGuardEndpoint
-                || (change instanceof Change.SetUnreachable route && !route.present())
-                || (change instanceof Change.SetUdpPort port && !port.open());
-    }
-
-    /** The pass itself has deleted this WireGuard peer, because it was stuck. */
-    private static boolean isRenewal(Change change, ReconcileResult result) {
-        return change instanceof Change.SetWireGuardPeer set
-                && result.applied()
-                        .contains(new Change.DeleteWireGuardPeer(
-                                set.link(), set.peer().key()));
-    }
-
-    /** The change of the tunnel's MTU, if the last pass wanted another value: then the underlay's MTU has changed. */
-    private Optional<Change.SetMtu> newMtu(ReconcileResult result) {
-        int before = tunnelMtu;
-        tunnelMtu = result.dump().link(settings.links().tunnel()).map(Link::mtu).orElse(0);
-        return result.applied().stream()
-                .filter(Change.SetMtu.class::isInstance)
-                .map(Change.SetMtu.class::cast)
-                .filter(set -> before != 0 && set.link().equals(settings.links().tunnel()) && set.mtu() != before)
-                .findFirst();
-    }
-
-    private void slowDownRepairs(String trigger, @Nullable ReconcileResult result, long nanos, long now) {
+    private void slowDownRepairs(Trigger trigger, @Nullable ReconcileResult result, long nanos, long now) {
         boolean changed = result != null && (!result.applied().isEmpty() || context.reconciler.filterRepaired());
-        if (backoff.after(trigger.equals("netlink") && changed, nanos, now)) {
+        if (backoff.after(trigger == Trigger.NETLINK && changed, nanos, now)) {
             LOG.warn("another program keeps changing Onlink's routes; limiting repairs to one per second"
                     + " ('ip -ts monitor all' shows which program)");
         }
     }
 
     private void remember(PeerView now) {
-        if (adopting) {
-            now.peers().stream()
-                    .filter(peer -> !members.isCached(peer.name()))
-                    .forEach(peer -> claimedSubnets.addAll(peer.destinations()));
-        }
+        adoption.claim(now.peers().stream().filter(peer -> !members.isCached(peer.name())));
         Advertisement self = claim.now();
         Set<NodeName> lost = members.lost().keySet();
         Collection<Advertisement> claims = settings.site().network().isEmpty() ? List.of() : members.peers();
@@ -533,7 +455,7 @@ public final class Agent {
      */
     private void storePeers() {
         boolean keyDeleted = context.keyProofs.isPending();
-        if (!gossip.complete() && !keyDeleted) {
+        if (!others.complete() && !keyDeleted) {
             return;
         }
         List<Advertisement> peers = view.peers().stream()
@@ -552,7 +474,7 @@ public final class Agent {
         int before = up ? status.routesInstalled() : 0;
         return new Status(
                 up,
-                gossip.complete(),
+                others.complete(),
                 result == null
                         ? status.routesDesired()
                         : result.desired().routes().size(),

@@ -31,7 +31,11 @@ public final class EventQueue {
             boolean overrun,
             boolean stop,
             boolean leave,
-            Times times) {}
+            Times times) {
+        boolean fromKernel() {
+            return kernelChanged || overrun;
+        }
+    }
 
     /**
      * Times of the oldest gossip in a batch, in nanoseconds of one monotonic clock; empty if there is none.

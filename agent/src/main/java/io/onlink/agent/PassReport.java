@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one reconcile pass did.
  *
- * @param trigger startup, event, netlink or timer
  * @param nanos how long the pass took
  * @param result changes to the kernel; null if the kernel could not be read or written
  * @param status the state after the pass
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param latestPaths the same facts at the time of the call, on any thread. A change that affects no route causes no pass
  */
 public record PassReport(
-        String trigger,
+        Trigger trigger,
         long nanos,
         @Nullable ReconcileResult result,
         Status status,

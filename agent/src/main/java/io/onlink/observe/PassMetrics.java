@@ -37,7 +37,7 @@ public final class PassMetrics implements Source {
     }
 
     public synchronized void count(PassReport report) {
-        metrics.passed(report.trigger(), Math.max(0, report.nanos()));
+        metrics.passed(report.trigger().label(), Math.max(0, report.nanos()));
         status = report.status();
         members = report.members();
         ReconcileResult result = report.result();

@@ -1,6 +1,7 @@
 package io.onlink.subsystem;
 
 import io.onlink.agent.PassReport;
+import io.onlink.agent.Trigger;
 import io.onlink.config.Config;
 import io.onlink.config.IoErrors;
 import io.onlink.host.workload.NetworkFiles;
@@ -79,7 +80,7 @@ public final class Workloads implements Subsystem {
             lastPass = report;
             // The first routes come first.
             boolean joining =
-                    report.trigger().equals("startup") && !report.status().ready();
+                    report.trigger() == Trigger.STARTUP && !report.status().ready();
             job.runWithin(Duration.ofSeconds(joining ? 1 : 0));
         }
     }

@@ -164,7 +164,7 @@ class AgentReportTest {
     void deletingAnUnusedWireGuardPeerIsNoRepair() {
         WireGuardKey key =
                 NodeKeyPair.generate(new SplittableRandom(1)).wireGuard().key();
-        assertThat(Agent.isRoutine(new Change.DeleteWireGuardPeer("ol-wg", key)))
+        assertThat(Drift.isRoutine(new Change.DeleteWireGuardPeer("ol-wg", key)))
                 .isTrue();
     }
 }

@@ -185,7 +185,7 @@ class AgentTest {
         events.kernelChanged();
         step(0.001);
         assertThat(routes()).isEqualTo(BOTH);
-        assertThat(driven.lastReport().trigger()).isEqualTo("netlink");
+        assertThat(driven.lastReport().trigger()).isEqualTo(Trigger.NETLINK);
         kernel.flushAddresses("tunl0");
         step(30);
         assertThat(routes()).isEqualTo(BOTH);
@@ -351,7 +351,7 @@ class AgentTest {
     void theLoopEndsOnStopAndOnLeave() throws InterruptedException {
         events.stop();
         assertThat(driven.agent.run()).isFalse();
-        assertThat(reports).extracting(PassReport::trigger).containsExactly("startup");
+        assertThat(reports).extracting(PassReport::trigger).containsExactly(Trigger.STARTUP);
         DrivenAgent leaving = new DrivenAgent(0);
         leaving.events.leave();
         assertThat(leaving.agent.run()).isTrue();

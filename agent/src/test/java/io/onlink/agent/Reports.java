@@ -5,6 +5,7 @@ import io.onlink.route.PathFacts;
 import io.onlink.route.PeerIndex;
 import io.onlink.route.ReconcileResult;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,7 +18,7 @@ public final class Reports {
     /** A pass with news from gossip, and without a result. */
     public static PassReport of(Status status, PassReport.News news) {
         return new PassReport(
-                "event",
+                Trigger.EVENT,
                 0,
                 null,
                 status,
@@ -41,7 +42,7 @@ public final class Reports {
             boolean overrun,
             List<Change> repairs) {
         return new PassReport(
-                trigger,
+                Trigger.valueOf(trigger.toUpperCase(Locale.ROOT)),
                 nanos,
                 result,
                 status,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.agent.PassReport;
 import io.onlink.agent.Status;
+import io.onlink.agent.Trigger;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.control.Statuses;
@@ -94,7 +95,7 @@ class CarrierReportTest implements PathFacts {
                 new ReconcileResult(view, plan, empty, Table.EMPTY, List.of(), List.of(), true, hops, 1400);
         CarrierReport report = new CarrierReport(carriers, () -> now, Statuses.history());
         report.afterPass(new PassReport(
-                "event",
+                Trigger.EVENT,
                 0,
                 result,
                 Status.STARTING,
