@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pages of {@code onlink key}, {@code remove} and {@code forget}. A POST starts a job and returns its id; the command then fetches its
@@ -47,29 +48,11 @@ final class KeysApi {
         if (mesh == null) {
             return Response.text(503, "this host has not joined the mesh yet; see 'onlink status'");
         }
-        String[] words = request.split("/", -1);
         if (mesh.hasAuthority() && request.matches("(plan/.*|describe/.*|gone)/" + KnownNode.NONE)) {
             return Response.text(409, "this mesh has an authority, which has to sign this; add --authority DIR");
         }
-        BiConsumer<Coordinator, Transcript> command;
-        if (request.matches("list/(text|json)")) {
-            command = (host, out) -> host.list(words[1].equals("json"), out);
-        } else if (request.matches("plan/(rotate|force)/(-|signed)")) {
-            command = (host, out) -> host.plan(words[1].equals("force"), out);
-        } else if (request.matches("rotate/[^/]+/" + APPROVAL)) {
-            Transcript planned = jobs.getOrDefault(words[1], new Transcript());
-            command = (host, out) -> host.rotate(planned, words[2], out);
-        } else if (request.matches("gone/(-|signed)")) {
-            command = Coordinator::listGone;
-        } else if (request.matches("forget/[^/]+/" + APPROVAL)) {
-            Transcript listed = jobs.getOrDefault(words[1], new Transcript());
-            command = (host, out) -> host.forget(listed, words[2], out);
-        } else if (request.matches("describe/" + NAME + "/(-|signed)")) {
-            command = (host, out) -> host.describe(new NodeName(words[1]), out);
-        } else if (request.matches("remove/" + NAME + "/(keep|rotate|force)/" + APPROVAL)) {
-            Coordinator.Then then = Coordinator.Then.valueOf(words[2].toUpperCase(Locale.ROOT));
-            command = (host, out) -> host.remove(new NodeName(words[1]), words[3], then, out);
-        } else {
+        BiConsumer<Coordinator, Transcript> command = command(request);
+        if (command == null) {
             return Response.text(404, "There is no such job.");
         }
         String id = UUID.randomUUID().toString();
@@ -78,6 +61,41 @@ final class KeysApi {
             jobs.remove(jobs.keySet().iterator().next());
         }
         return Response.text(200, id);
+    }
+
+    /**
+     * The job that a path names; null if there is none. A change takes two jobs, so that the command can have the authority sign in between.
+     *
+     * <pre>
+     * first job: what would change   second job: the change
+     * plan/HOW/SIGNED                rotate/ID/APPROVAL
+     * gone/SIGNED                    forget/ID/APPROVAL
+     * describe/NAME/SIGNED           remove/NAME/THEN/APPROVAL
+     * </pre>
+     *
+     * <p>ID names the first job. SIGNED says that the command has the authority's key, and APPROVAL is its signature. Both are {@code -} without an authority.
+     */
+    private @Nullable BiConsumer<Coordinator, Transcript> command(String request) {
+        String[] words = request.split("/", -1);
+        if (request.matches("list/(text|json)")) {
+            return (host, out) -> host.list(words[1].equals("json"), out);
+        } else if (request.matches("plan/(rotate|force)/(-|signed)")) {
+            return (host, out) -> host.plan(words[1].equals("force"), out);
+        } else if (request.matches("rotate/[^/]+/" + APPROVAL)) {
+            Transcript planned = jobs.getOrDefault(words[1], new Transcript());
+            return (host, out) -> host.rotate(planned, words[2], out);
+        } else if (request.matches("gone/(-|signed)")) {
+            return Coordinator::listGone;
+        } else if (request.matches("forget/[^/]+/" + APPROVAL)) {
+            Transcript listed = jobs.getOrDefault(words[1], new Transcript());
+            return (host, out) -> host.forget(listed, words[2], out);
+        } else if (request.matches("describe/" + NAME + "/(-|signed)")) {
+            return (host, out) -> host.describe(new NodeName(words[1]), out);
+        } else if (request.matches("remove/" + NAME + "/(keep|rotate|force)/" + APPROVAL)) {
+            Coordinator.Then then = Coordinator.Then.valueOf(words[2].toUpperCase(Locale.ROOT));
+            return (host, out) -> host.remove(new NodeName(words[1]), words[3], then, out);
+        }
+        return null;
     }
 
     /** The request is the id and the number of lines that the command has. The status is 202 until the job ends. */

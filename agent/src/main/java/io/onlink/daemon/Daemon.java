@@ -15,6 +15,7 @@ import io.onlink.control.MeshApi;
 import io.onlink.control.MeshWide;
 import io.onlink.gossip.AdvertisementCodec;
 import io.onlink.gossip.GossipDriver;
+import io.onlink.gossip.GossipIo;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.MembershipException;
@@ -326,21 +327,9 @@ public final class Daemon implements ControlApi.Agent {
         GossipSockets sockets = new GossipSockets(host.node.gossipSettings());
         GossipDriver driver = resources.add(host.node.gossip(sockets, new RejoinFile(disk), router));
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
-        subsystems.add(new StaleSeeds(given.seeds(), host.node.self(), driver::namedSeeds));
-        subsystems.add(new DiskReport(disk));
-        subsystems.add(new SizeReport(driver::isFull, history));
-        Roster roster = subsystems.add(new Roster(host.node.self(), ListFile.dead(disk), InstantSource.system()));
-        MeshKeys meshKeys = subsystems.add(meshKeys(startup, host.node.self(), roster));
-        subsystems.add(new MeshApi(
-                api::status,
-                roster,
-                () -> MeshWide.of(
-                        given, startup.keys().keyring(), startup.grants().authority()),
-                meshKeys::gone,
-                driver::send));
 
-        HistoryRecorder recorder = new HistoryRecorder(history, attribution);
-        Consumer<PassReport> nodeIpWatch = watchNodeIp(startup);
+        Advertisement self = host.node.self();
+        addMemberSubsystems(startup, self, driver, api);
 
         SignOfLife hosts = Node.signOfLife(sockets, driver, host.routing.tunnel());
         AgentContext context = host.node
@@ -350,41 +339,10 @@ public final class Daemon implements ControlApi.Agent {
                 .storePeers(peerCache::keep)
                 .keyProofs(startup.keyProofs())
                 .exclusions(startup.exclusions())
-                .reportTo(report -> {
-                    monitor.watch(report.conflicts());
-                    monitor.watchRoutesTo(host.routing
-                            .carriers()
-                            .neighbourCandidates(report.status().view()));
-                    passMetrics.count(report);
-                    host.traffic.update(report);
-                    convergence.record(report);
-                    recorder.record(report, System.nanoTime());
-                    subsystems.all().forEach(subsystem -> subsystem.afterPass(report));
-                    nodeIpWatch.accept(report);
-                    watchdog.passed(LoopWatchdog.ROUTES);
-                });
+                .reportTo(observers(startup, host, sockets, monitor, convergence));
         startup.autoSubnet().ifPresent(auto -> context.subnetAdvice("run 'onlink renumber' to choose another one"));
         Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
-        Advertisement self = host.node.self();
-        subsystems.add(new HostNames(
-                given,
-                new Peer(self.name(), nodeIp, subnets, 0, self.features()),
-                HostsFile.SYSTEM,
-                () -> api.status().paths()));
-        metrics.node(given.nodeName(), nodeIp, self.subnets());
-        metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts()));
-        driver.counts().onRoundTrip(metrics::roundTrip);
-        NetlinkCounts netlink = startup.linux().counts();
-        metrics.add(to -> {
-            to.set(Metric.NETLINK_REQUESTS, netlink.requests());
-            to.set(Metric.NETLINK_ERRORS, netlink.errors());
-            to.set(Metric.NETLINK_DUMP_RETRIES, (double) netlink.interruptedDumps());
-            to.set(Metric.NETLINK_OVERRUNS, (double) monitor.overruns());
-            to.set(Metric.LOOP_LAG, driver.counts().lag().worst(System.nanoTime()) / 1e9, "gossip");
-            to.set(Metric.LOOP_LAG, mesh.agent.lag().worst(System.nanoTime()) / 1e9, "reconcile");
-            to.set(Metric.LOG_EVENTS, Logging.events());
-            to.set(Metric.INPUT_FAULTS, InputFaults.counts());
-        });
+        addMetrics(startup, self, sockets, driver, monitor, mesh.agent);
 
         start(startup, sockets, driver);
         startup.memory().started(nodeIp, startup.nodeKey().key());
@@ -397,6 +355,74 @@ public final class Daemon implements ControlApi.Agent {
                 given.seeds().size());
         joined = true;
         return mesh;
+    }
+
+    /** The subsystems that need this node's advertisement. */
+    private void addMemberSubsystems(Startup startup, Advertisement self, GossipDriver driver, ControlApi api) {
+        StateDirectory disk = startup.memory().directory();
+        subsystems.add(new StaleSeeds(given.seeds(), self, driver::namedSeeds));
+        subsystems.add(new DiskReport(disk));
+        subsystems.add(new SizeReport(driver::isFull, history));
+        Roster roster = subsystems.add(new Roster(self, ListFile.dead(disk), InstantSource.system()));
+        MeshKeys meshKeys = subsystems.add(meshKeys(startup, self, roster));
+        subsystems.add(new MeshApi(
+                api::status,
+                roster,
+                () -> MeshWide.of(
+                        given, startup.keys().keyring(), startup.grants().authority()),
+                meshKeys::gone,
+                driver::send));
+        subsystems.add(new HostNames(
+                given,
+                new Peer(self.name(), nodeIp, subnets, 0, self.features()),
+                HostsFile.SYSTEM,
+                () -> api.status().paths()));
+    }
+
+    /** All that learn of each pass. */
+    private Consumer<PassReport> observers(
+            Startup startup,
+            Prepared host,
+            GossipSockets sockets,
+            KernelMonitor monitor,
+            ConvergenceTimer convergence) {
+        HistoryRecorder recorder = new HistoryRecorder(history, attribution);
+        Consumer<PassReport> nodeIpWatch = watchNodeIp(startup, sockets);
+        return report -> {
+            monitor.watch(report.conflicts());
+            monitor.watchRoutesTo(
+                    host.routing.carriers().neighbourCandidates(report.status().view()));
+            passMetrics.count(report);
+            host.traffic.update(report);
+            convergence.record(report);
+            recorder.record(report, System.nanoTime());
+            subsystems.all().forEach(subsystem -> subsystem.afterPass(report));
+            nodeIpWatch.accept(report);
+            watchdog.passed(LoopWatchdog.ROUTES);
+        };
+    }
+
+    private void addMetrics(
+            Startup startup,
+            Advertisement self,
+            GossipSockets sockets,
+            GossipDriver driver,
+            KernelMonitor monitor,
+            Agent agent) {
+        metrics.node(given.nodeName(), nodeIp, self.subnets());
+        metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts()));
+        driver.counts().onRoundTrip(metrics::roundTrip);
+        NetlinkCounts netlink = startup.linux().counts();
+        metrics.add(to -> {
+            to.set(Metric.NETLINK_REQUESTS, netlink.requests());
+            to.set(Metric.NETLINK_ERRORS, netlink.errors());
+            to.set(Metric.NETLINK_DUMP_RETRIES, (double) netlink.interruptedDumps());
+            to.set(Metric.NETLINK_OVERRUNS, (double) monitor.overruns());
+            to.set(Metric.LOOP_LAG, driver.counts().lag().worst(System.nanoTime()) / 1e9, "gossip");
+            to.set(Metric.LOOP_LAG, agent.lag().worst(System.nanoTime()) / 1e9, "reconcile");
+            to.set(Metric.LOG_EVENTS, Logging.events());
+            to.set(Metric.INPUT_FAULTS, InputFaults.counts());
+        });
     }
 
     private MeshKeys meshKeys(Startup startup, Advertisement run, Roster roster) {
@@ -429,11 +455,10 @@ public final class Daemon implements ControlApi.Agent {
     }
 
     /** Stops the agent when a detected node IP has changed. */
-    private Consumer<PassReport> watchNodeIp(Startup startup) {
-        Worker timer = resources.add(new Worker("onlink-timer"));
+    private Consumer<PassReport> watchNodeIp(Startup startup, GossipIo timer) {
         NodeIpWatch watch = new NodeIpWatch(
                 (dump, heard) -> startup.host().otherNodeIp(dump, startup.links(), heard),
-                () -> timer.after(NodeIpWatch.SETTLED, events::kernelChanged));
+                () -> timer.schedule(events::kernelChanged, NodeIpWatch.SETTLED.toNanos()));
         return report -> Optional.ofNullable(report.result())
                 .flatMap(result -> watch.check(result.dump(), report.status().viewComplete(), System.nanoTime()))
                 .ifPresent(now -> {
