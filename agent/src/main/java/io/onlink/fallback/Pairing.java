@@ -4,13 +4,10 @@ import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.NodeName;
 import io.onlink.message.Attempt;
-import io.onlink.message.Retry;
 import io.onlink.route.Fallback;
 import io.onlink.route.Fallback.Need;
 import io.onlink.route.UdpEndpoint;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +16,6 @@ import org.jspecify.annotations.Nullable;
  * the peer has said that it no longer sends by it.
  */
 final class Pairing {
-    /** How long a need outlasts its reason, and a pairing its needs. A path has no result just after it has changed its carrier. */
-    static final long LINGER = TimeUnit.SECONDS.toNanos(8);
-
-    private static final Retry RETRY = new Retry(Duration.ofMillis(450), 20, Duration.ofSeconds(5));
 
     final RelaySearch search = new RelaySearch();
 
@@ -73,7 +66,7 @@ final class Pairing {
 
     /** Takes what this node needs now, and returns what it offers. */
     Need need(Need wanted, long now) {
-        if (wanted.includes(need) || now - neededAt >= LINGER) {
+        if (wanted.includes(need) || now - neededAt >= FallbackTiming.LINGER) {
             need = wanted;
             neededAt = now;
         }
@@ -130,7 +123,7 @@ final class Pairing {
             return Optional.empty();
         }
         owesReply = false;
-        retryAt = now + RETRY.nanosAfter(retries++);
+        retryAt = now + FallbackTiming.OFFERS.nanosAfter(retries++);
         Message.Tell tell = new Message.Tell(sequence, theirSequence, !acknowledged, ours);
         firstSentAt = tell.equals(sent) ? firstSentAt : now;
         sent = tell;
@@ -155,6 +148,6 @@ final class Pairing {
 
     /** Whether neither node needs anything, and the peer knows. One that has never answered repeats its own offer if it has one. */
     boolean isOver(long now) {
-        return now - activeAt >= LINGER && (acknowledged || theirs == null);
+        return now - activeAt >= FallbackTiming.LINGER && (acknowledged || theirs == null);
     }
 }

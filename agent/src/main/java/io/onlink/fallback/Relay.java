@@ -16,16 +16,14 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Forwards for pairs of other nodes. A pair stays while both have routes here, until it has not been asked for during a {@link #LEASE} in
+ * Forwards for pairs of other nodes. A pair stays while both have routes here, until it has not been asked for during a lease in
  * which both their agents ran. So it outlasts a stop of any agent. Any thread.
  */
 public final class Relay implements Protection {
-    static final long LEASE = TimeUnit.SECONDS.toNanos(30);
 
     /** Below the node ports of Kubernetes and the ephemeral ports. Only packets from {@link Device#RELAY_PORT} are forwarded. */
     private static final int FIRST_PORT = 20_000;
@@ -183,7 +181,7 @@ public final class Relay implements Protection {
         pairs.replaceAll((pair, askedAt) -> running.test(pair.one()) && running.test(pair.other())
                 ? OptionalLong.of(askedAt.orElse(now))
                 : OptionalLong.empty());
-        if (pairs.values().removeIf(askedAt -> now - askedAt.orElse(now) >= LEASE)) {
+        if (pairs.values().removeIf(askedAt -> now - askedAt.orElse(now) >= FallbackTiming.LEASE)) {
             write();
         }
         return !pairs.isEmpty();

@@ -5,14 +5,12 @@ import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
 import io.onlink.message.Attempt;
-import io.onlink.message.Retry;
 import io.onlink.route.PathFacts;
 import io.onlink.route.PeerEntry;
 import io.onlink.route.PeerIndex;
 import io.onlink.route.Trial;
 import io.onlink.route.UdpEndpoint;
 import io.onlink.route.carrier.Relayed;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,8 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Chooses the relay of one pair, and keeps it. It asks a few peers that answer probes, and takes the first that agrees. If trials through
@@ -31,15 +29,17 @@ import java.util.random.RandomGenerator;
  */
 final class RelaySearch {
     private static final int ASKED_AT_ONCE = 3;
-    private static final Retry RETRY = new Retry(Duration.ofMillis(900), 14, Duration.ofSeconds(5));
-
-    /** How long a new relay has for its first trial: WireGuard repeats a lost handshake after 5 s. */
-    private static final long PATIENCE = TimeUnit.SECONDS.toNanos(9);
-
-    /** How long a relay is not chosen again, for each time that its trials have failed. It may agree, and drop the packets. */
-    private static final long AVOID = TimeUnit.SECONDS.toNanos(15);
 
     private static final int MAX_FAILURES = 20;
+
+    private enum State {
+        /** The relay works, or cannot be judged now. Its lease is renewed. */
+        KEEPING,
+        /** The pair has no relay, or the relay's host is gone. The first peer that agrees is taken. */
+        SEEKING,
+        /** Trials fail through a living relay. Another one is taken only if the agent at the other end is known to run. */
+        DOUBTING
+    }
 
     private record Failure(int count, long at) {}
 
@@ -53,8 +53,7 @@ final class RelaySearch {
     /** The boot id of the peer's run; 0 while its agent is silent. */
     private long run;
 
-    private boolean searching;
-    private boolean relayIsAlive;
+    private State state = State.KEEPING;
     private int rounds;
 
     Optional<UdpEndpoint> relay() {
@@ -63,14 +62,14 @@ final class RelaySearch {
 
     /** Whether trials fail through a relay whose host is alive. The cause can also be that the peer's agent has just stopped. */
     boolean isInDoubt() {
-        return searching && relayIsAlive;
+        return state == State.DOUBTING;
     }
 
     /** Forgets everything, because the pair needs no relay. */
     void end() {
         relay = Optional.empty();
         askedAt = OptionalLong.empty();
-        searching = false;
+        state = State.KEEPING;
         rounds = 0;
         asked.clear();
         failures.clear();
@@ -93,53 +92,67 @@ final class RelaySearch {
             relay = installed;
         }
         Optional<PeerEntry> present = node(relay, peers);
-        long boot = peer.agent().map(Advertisement::boot).orElse(0L);
-        // Trials have failed while the peer's agent restarted.
-        provingSince = trial.passes() ? OptionalLong.empty() : boot == run ? provingSince : OptionalLong.of(now);
-        run = boot;
-        // If many relays have failed, the fault is probably at an end.
-        long patience = PATIENCE * (1 + Math.min(MAX_FAILURES, failures.size() / ASKED_AT_ONCE));
-        boolean fails = trial == Trial.FAILS && now - provingSince.orElse(now - patience) >= patience;
-        // Trials need the peer's agent, so their failure means nothing without it.
-        boolean search = peer.agent().isPresent() && (present.isEmpty() || fails);
-        relayIsAlive = present.isPresent();
-        if (search != searching) {
-            searching = search;
-            askedInSearch.clear();
-            rounds = 0;
-            present.filter(any -> search)
-                    .ifPresent(one -> failures.merge(
-                            one.name(),
-                            new Failure(1, now),
-                            (before, next) -> new Failure(Math.min(MAX_FAILURES, before.count + 1), now)));
-        }
-        long pause = searching ? RETRY.nanosAfter(rounds - 1) : Relay.LEASE / 3;
+        enter(judge(peer, present.isPresent(), trial, now), present, now);
+        long pause = state == State.KEEPING ? FallbackTiming.RENEWAL : FallbackTiming.REQUESTS.nanosAfter(rounds - 1);
         if (now - askedAt.orElse(now - pause) < pause) {
             return List.of();
         }
         askedAt = OptionalLong.of(now);
         rounds++;
         List<PeerEntry> ask = new ArrayList<>(present.stream().toList());
-        if (searching) {
-            List<PeerEntry> all = new ArrayList<>(peers.all());
-            all.removeIf(one -> !one.has(Feature.RELAYS)
-                    || one.agent().isEmpty()
-                    || one.name().equals(peer.name())
-                    || ask.contains(one)
-                    || isAvoided(one.name(), now)
-                    || !one.direct(facts).passes());
-            asked.keySet().removeIf(name -> peers.named(name).isEmpty());
-            failures.keySet().removeIf(name -> peers.named(name).isEmpty());
-            ask.addAll(next(all, random));
-            askedInSearch.keySet().removeIf(name -> peers.named(name).isEmpty());
+        if (state != State.KEEPING) {
+            Stream.of(asked, askedInSearch, failures)
+                    .forEach(known ->
+                            known.keySet().removeIf(name -> peers.named(name).isEmpty()));
+            List<PeerEntry> others = new ArrayList<>(peers.all());
+            others.removeIf(
+                    one -> one.name().equals(peer.name()) || ask.contains(one) || !isCandidate(one, facts, now));
+            ask.addAll(next(others, random));
             ask.forEach(one -> askedInSearch.merge(one.name(), 1, Integer::sum));
         }
         return ask;
     }
 
+    /** Trials need the peer's agent. So their failure means nothing while that agent is silent, or just after its start. */
+    private State judge(PeerEntry peer, boolean hasRelay, Trial trial, long now) {
+        long boot = peer.agent().map(Advertisement::boot).orElse(0L);
+        provingSince = trial.passes() ? OptionalLong.empty() : boot == run ? provingSince : OptionalLong.of(now);
+        run = boot;
+        if (peer.agent().isEmpty()) {
+            return State.KEEPING;
+        } else if (!hasRelay) {
+            return State.SEEKING;
+        }
+        // If many relays have failed, the fault is probably on one of the two hosts.
+        long patience = FallbackTiming.PATIENCE * (1 + Math.min(MAX_FAILURES, failures.size() / ASKED_AT_ONCE));
+        return trial == Trial.FAILS && now - provingSince.orElse(now - patience) >= patience
+                ? State.DOUBTING
+                : State.KEEPING;
+    }
+
+    /** A search that begins counts as a failure of the present relay. */
+    private void enter(State next, Optional<PeerEntry> present, long now) {
+        if (state == State.KEEPING && next != State.KEEPING) {
+            askedInSearch.clear();
+            rounds = 0;
+            present.ifPresent(one -> failures.merge(
+                    one.name(),
+                    new Failure(1, now),
+                    (before, first) -> new Failure(Math.min(MAX_FAILURES, before.count + 1), now)));
+        }
+        state = next;
+    }
+
+    private boolean isCandidate(PeerEntry one, PathFacts facts, long now) {
+        return one.has(Feature.RELAYS)
+                && one.agent().isPresent()
+                && !isAvoided(one.name(), now)
+                && one.direct(facts).passes();
+    }
+
     /** Whether a peer that {@link #due} has returned is asked again. The renewal of a working relay is no repeat. */
     Attempt attempt(NodeName peer) {
-        return searching && askedInSearch.getOrDefault(peer, 0) > 1 ? Attempt.REPEAT : Attempt.FIRST;
+        return state != State.KEEPING && askedInSearch.getOrDefault(peer, 0) > 1 ? Attempt.REPEAT : Attempt.FIRST;
     }
 
     private static Optional<PeerEntry> node(Optional<UdpEndpoint> port, PeerIndex peers) {
@@ -157,7 +170,7 @@ final class RelaySearch {
 
     private boolean isAvoided(NodeName name, long now) {
         Failure failure = failures.get(name);
-        return failure != null && now - failure.at < failure.count * AVOID;
+        return failure != null && now - failure.at < failure.count * FallbackTiming.AVOID;
     }
 
     /**
@@ -166,13 +179,13 @@ final class RelaySearch {
      * @param heardOtherEnd whether the agent of the other end has answered since the relay is {@link #isInDoubt in doubt}
      */
     void answered(NodeName by, UdpEndpoint port, boolean heardOtherEnd, long now) {
-        boolean mayChange = searching && (heardOtherEnd || !relayIsAlive);
+        boolean mayChange = state == State.SEEKING || (state == State.DOUBTING && heardOtherEnd);
         boolean present =
                 relay.filter(known -> known.address().equals(port.address())).isPresent();
         if (present ? !relay.get().equals(port) : mayChange && asked.containsKey(by) && !isAvoided(by, now)) {
             relay = Optional.of(port);
             provingSince = OptionalLong.of(now);
-            searching = false;
+            state = State.KEEPING;
         }
     }
 }

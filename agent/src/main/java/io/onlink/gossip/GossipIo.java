@@ -17,8 +17,6 @@ import java.util.function.Predicate;
  * <p>Every task, message and result is delivered on one thread, the driver's.
  */
 public interface GossipIo {
-    /** How long a connection attempt waits for its answer at most. */
-    int MAX_CONNECT_MILLIS = 5000;
 
     /** Receives what arrives. */
     interface Receiver {
@@ -80,7 +78,7 @@ public interface GossipIo {
      */
     CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer took);
 
-    /** Tries to connect from another address of this host, for {@value #MAX_CONNECT_MILLIS} ms. Cancelling the result ends the attempt. */
+    /** Tries to connect from another address of this host, for 5 s at most. Cancelling the result ends the attempt. */
     CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer);
 
     /** The bytes that say what this node is. */

@@ -5,6 +5,7 @@ import io.onlink.crypto.RejectReason;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
+import io.onlink.mesh.LivenessTiming;
 import io.onlink.mesh.Site;
 import io.onlink.thread.EventLoops;
 import java.net.InetAddress;
@@ -185,7 +186,7 @@ public final class GossipSockets implements GossipIo {
                 transport.loop(),
                 () -> transport.outgoing().localAddress(Sockets.address(source, 0)),
                 Sockets.address(peer),
-                () -> MAX_CONNECT_MILLIS,
+                () -> LivenessTiming.MOST_MILLIS,
                 millis -> {});
     }
 

@@ -9,6 +9,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.concurrent.Future;
 import io.onlink.gossip.GossipIo.Answer;
+import io.onlink.mesh.LivenessTiming;
 import io.onlink.thread.EventLoops;
 import io.onlink.thread.FatalErrors;
 import java.io.IOException;
@@ -120,7 +121,7 @@ final class HostReachability {
         long asked = System.nanoTime();
         try {
             Bootstrap socket = sockets.get()
-                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, GossipIo.MAX_CONNECT_MILLIS)
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, LivenessTiming.MOST_MILLIS)
                     .option(QUICKACK, false)
                     .option(ChannelOption.SO_LINGER, 0)
                     .handler(new ChannelInboundHandlerAdapter());

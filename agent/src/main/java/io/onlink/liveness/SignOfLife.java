@@ -1,5 +1,10 @@
 package io.onlink.liveness;
 
+import static io.onlink.mesh.LivenessTiming.BEFORE_TCP_NANOS;
+import static io.onlink.mesh.LivenessTiming.HEARD_MILLIS;
+import static io.onlink.mesh.LivenessTiming.LEAST_MILLIS;
+import static io.onlink.mesh.LivenessTiming.MOST_MILLIS;
+
 import io.onlink.gossip.GossipIo;
 import io.onlink.gossip.Hearing;
 import io.onlink.gossip.Suspects;
@@ -20,21 +25,10 @@ import java.util.function.Consumer;
  * <p>A question begins as soon as gossip suspects a peer, so the result is there when gossip declares it dead. Each result
  * is used once: after a network fault ends, earlier silence means nothing.
  *
- * <p>A host has {@value #LEAST_MILLIS} ms to answer. It has more if gossip messages take long at present, or if the host
+ * <p>A host has 1.5 s to answer. It has more if gossip messages take long at present, or if the host
  * itself was slow in the last minute.
  */
 public final class SignOfLife implements Suspects {
-    /** How long a host may take to answer at least. */
-    static final int LEAST_MILLIS = 1500;
-
-    /** How long a host may take to answer at most. */
-    static final int MOST_MILLIS = GossipIo.MAX_CONNECT_MILLIS;
-
-    /**
-     * Another node must be heard this soon after the question began to prove that this host is not isolated. Attempts go on
-     * after that, so a network fault that ends in between does not look like a dead host.
-     */
-    static final int HEARD_MILLIS = 1000;
 
     /** Hosts that answer later than this are remembered for {@link #SLOW_NANOS}. */
     private static final int SLOW_MILLIS = LEAST_MILLIS / 2;
@@ -49,9 +43,6 @@ public final class SignOfLife implements Suspects {
 
     /** Most hosts asked because of a suspicion. */
     static final int MAX_EARLY = 64;
-
-    /** How long a host has for its ICMP error before it is asked by TCP through the tunnel too. */
-    private static final long BEFORE_TCP_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
     private record Slow(long at, long millis) {}
 

@@ -1,7 +1,6 @@
 package io.onlink.mesh;
 
 import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
 import io.onlink.mesh.Reservations.Held;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,7 +8,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,33 +24,17 @@ import org.jspecify.annotations.Nullable;
  * The peers whose routes stay, each in one {@link PeerState}.
  *
  * <p>A peer that gossip loses is not removed at once, because the end of an agent is not the end of its host. Its host is
- * asked, on the underlay and through the tunnel, every {@link #PERIOD}. {@link PeerState} has the rule.
+ * asked, on the underlay and through the tunnel, every {@link LivenessTiming#PERIOD}. {@link PeerState} has the rule.
  *
  * <p>Owned by the agent's thread. Times are arguments, in nanoseconds of a monotonic clock.
  */
 public final class MemberTable {
-    /** How often the host of a lost peer is asked. */
-    static final Duration PERIOD = Duration.ofSeconds(2);
-
-    /** A question without a result after this time is asked again. Questions end by themselves within 5 s. */
-    static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     /** How long cached peers have to be heard by gossip before their hosts are asked. Each thousand of them adds a second. */
     static final Duration GRACE = Duration.ofSeconds(5);
 
     /** With fewer peers than this, silence is enough to remove one: no other peer may be left to hear. */
     static final int FEW = 3;
-
-    /** Most departed nodes whose subnets are remembered. */
-    private static final int MAX_FORMER = 1000;
-
-    /** Most hosts asked in a {@link #ROUND}. Each question opens up to eleven sockets, and larger bursts would delay gossip. */
-    static final int MAX_ASKED = 100;
-
-    /** The same for hosts that are asked again while this host may be isolated. One answer is enough to end that. */
-    static final int MAX_ASKED_ALONE = 3;
-
-    static final Duration ROUND = Duration.ofMillis(625);
 
     /**
      * The settings that the rule depends on.
@@ -109,10 +91,9 @@ public final class MemberTable {
     /** Those that are not {@link PeerState#ALIVE}. */
     private final Set<Entry> lost = new LinkedHashSet<>();
 
+    private final QuestionPace pace = new QuestionPace();
+    private final HeldSubnets subnets = new HeldSubnets();
     private final List<Advertisement> refused = new ArrayList<>();
-
-    /** Subnets of nodes that are gone or have restarted without any. */
-    private final Map<NodeName, List<Prefix>> former = new LinkedHashMap<>();
 
     /** Live hosts that use the name of another one. */
     private List<Advertisement> namesakes = List.of();
@@ -134,12 +115,6 @@ public final class MemberTable {
 
     /** Whether nothing was heard since the last question that left a peer isolated. */
     private boolean alone;
-
-    /** Each question moves this time by its share of a {@link #ROUND}. It may be one round ahead. */
-    private OptionalLong usedUntil = OptionalLong.empty();
-
-    /** Whether due hosts wait for {@link #usedUntil}. */
-    private boolean waiting;
 
     /** When this host was last unable to hear proofs of keys. {@link KeyProofs#GRACE} begins again then. */
     private OptionalLong interruptedAt = OptionalLong.empty();
@@ -250,7 +225,7 @@ public final class MemberTable {
             entry.endedSearches = List.of(before);
         }
         if (heard.subnets().isEmpty()) {
-            remember(before);
+            subnets.remember(before);
         }
         boolean unrankedRestart = heard.seniority() == 0 && before.seniority() != 0 && heard.isRunOf(before);
         entry.advertisement = unrankedRestart ? heard.ranked(heard.generation(), before.seniority()) : heard;
@@ -280,7 +255,7 @@ public final class MemberTable {
                 : 0;
         NodeName name = entry.advertisement.name();
         if (cause != Departure.Cause.LEFT && cause != Departure.Cause.REMOVED) {
-            remember(entry.advertisement);
+            subnets.remember(entry.advertisement);
         }
         entries.remove(name);
         lost.remove(entry);
@@ -293,53 +268,14 @@ public final class MemberTable {
         return entry != null && entry.state != PeerState.ALIVE;
     }
 
-    private void remember(Advertisement node) {
-        if (!node.subnets().isEmpty()) {
-            former.remove(node.name()); // the latest is last
-            former.put(node.name(), node.subnets());
-            former.keySet().stream()
-                    .limit(Math.max(0, former.size() - MAX_FORMER))
-                    .toList()
-                    .forEach(former::remove);
-        }
-    }
-
-    /**
-     * What nodes that choose their subnet must know: subnets of silent peers, whose routes stay, and their own former
-     * subnets.
-     *
-     * @param routed the peers that have routes here
-     * @param told what this node has told them already
-     */
+    /** See {@link HeldSubnets#toTell}. {@code routed} are the peers that have routes here. */
     public List<Held> held(List<Peer> routed, List<Held> told) {
-        List<Held> held = new ArrayList<>();
-        for (Entry choosing : entries.values()) {
-            Advertisement node = choosing.advertisement;
-            Prefix wanted = node.reservations().wanted().orElse(null);
-            if (wanted == null || choosing.state != PeerState.ALIVE) {
-                continue;
-            }
-            former.getOrDefault(node.name(), List.of()).stream()
-                    .filter(subnet -> !subnet.equals(wanted))
-                    .forEach(subnet -> held.add(new Held(node.name(), subnet)));
-            routed.stream()
-                    .filter(peer -> isLost(peer.name()))
-                    .forEach(peer -> peer.subnets().stream()
-                            .filter(wanted::overlaps)
-                            .forEach(subnet -> held.add(new Held(peer.name(), subnet))));
-        }
-        // One node that says it is enough.
-        return held.stream()
-                .filter(one -> told.contains(one)
-                        || entries.values().stream()
-                                .filter(entry -> entry.state == PeerState.ALIVE)
-                                .noneMatch(entry -> entry.advertisement
-                                        .reservations()
-                                        .held()
-                                        .contains(one)))
-                .distinct()
-                .limit(Reservations.MAX_HELD)
-                .toList();
+        return subnets.toTell(
+                () -> entries.values().stream()
+                        .filter(entry -> entry.state == PeerState.ALIVE)
+                        .map(entry -> entry.advertisement),
+                () -> routed.stream().filter(peer -> isLost(peer.name())),
+                told);
     }
 
     /** The peers whose hosts are to be asked now. Each result comes back by {@link #answered}. */
@@ -351,26 +287,19 @@ public final class MemberTable {
         if (due.isEmpty()) {
             return List.of();
         }
-        long used = Math.max(0, usedUntil.orElse(now) - now);
-        long full = ROUND.toNanos() - ROUND.toNanos() / MAX_ASKED;
-        List<Entry> asked = new ArrayList<>();
-        for (Iterator<Entry> next = due.iterator(); next.hasNext() && used <= full; ) {
-            Entry entry = next.next();
-            int most = alone && entry.state == PeerState.ISOLATED ? MAX_ASKED_ALONE : MAX_ASKED;
-            used += ROUND.toNanos() / most;
+        List<Entry> asked = pace.allowed(due, entry -> alone && entry.state == PeerState.ISOLATED, now);
+        for (Entry entry : asked) {
             entry.askedAt = OptionalLong.of(now);
-            entry.askAt = now + PERIOD.toNanos();
+            entry.askAt = now + LivenessTiming.PERIOD.toNanos();
             entry.turn = ++turns;
-            asked.add(entry);
         }
-        usedUntil = OptionalLong.of(now + used);
-        waiting = asked.size() < due.size();
         return asked.stream().map(entry -> entry.advertisement).toList();
     }
 
     private long nextAsk(Entry entry) {
-        long own = entry.askedAt.isPresent() ? entry.askedAt.getAsLong() + TIMEOUT.toNanos() : entry.askAt;
-        return waiting && usedUntil.orElse(own) - own > 0 ? usedUntil.getAsLong() : own;
+        long own =
+                entry.askedAt.isPresent() ? entry.askedAt.getAsLong() + LivenessTiming.TIMEOUT.toNanos() : entry.askAt;
+        return pace.notBefore(own);
     }
 
     /**
@@ -391,38 +320,32 @@ public final class MemberTable {
         // A busy host fails to ask too. It still hears gossip.
         alone = entry.state == PeerState.ISOLATED && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         entry.askedAt = OptionalLong.empty();
-        if (entry.state != PeerState.GONE && !checkKey(entry, now)) {
+        if (entry.state == PeerState.GONE) {
+            remove(entry, Departure.Cause.SILENT, entry.answeredAt);
+        } else if (!checkKey(entry, now)) {
             remove(entry, Departure.Cause.EXPELLED, now);
-            return true;
-        }
-        switch (entry.state) {
-            case REACHABLE, UNDERLAY -> {
-                lastAnswerAt = OptionalLong.of(now);
-                lastAnswerOf = name;
-                entry.answeredAt = now;
-                entry.cached = false;
-                boolean limited = entry.state == PeerState.UNDERLAY || policy.holdLimitsTunnel();
-                entry.heldSince = !limited
-                        ? OptionalLong.empty()
-                        : entry.heldSince.isPresent() ? entry.heldSince : OptionalLong.of(now);
-                if (limited
-                        && now - entry.heldSince.getAsLong() >= policy.hold().toNanos()) {
-                    remove(entry, Departure.Cause.EXPIRED, entry.lostAt);
-                    return true;
-                }
-            }
-            case ISOLATED -> entry.heldSince = OptionalLong.empty();
-            case GONE -> {
-                remove(entry, Departure.Cause.SILENT, entry.answeredAt);
-                return true;
-            }
-            default -> {}
-        }
-        if (entry.state == before) {
+        } else if (!hold(entry, now)) {
+            remove(entry, Departure.Cause.EXPIRED, entry.lostAt);
+        } else if (entry.state != before) {
+            changes.add(new Change(name, entry.state));
+        } else {
             return false;
         }
-        changes.add(new Change(name, entry.state));
         return true;
+    }
+
+    /** Records whether a lost peer's host has answered. Returns false if the peer has used up its {@code hold}. */
+    private boolean hold(Entry entry, long now) {
+        if (entry.state != PeerState.ISOLATED) {
+            lastAnswerAt = OptionalLong.of(now);
+            lastAnswerOf = entry.advertisement.name();
+            entry.answeredAt = now;
+            entry.cached = false;
+        }
+        boolean limited =
+                entry.state == PeerState.UNDERLAY || (entry.state == PeerState.REACHABLE && policy.holdLimitsTunnel());
+        entry.heldSince = limited ? OptionalLong.of(entry.heldSince.orElse(now)) : OptionalLong.empty();
+        return !limited || now - entry.heldSince.getAsLong() < policy.hold().toNanos();
     }
 
     /** Removes the peer if gossip still does not hear this run of it. Returns whether it did. */

@@ -187,9 +187,9 @@ public final class NodeKeyCheck {
             undecided |= known == null && !newNames.add(claim.name());
             if (rules.namesKey(claim) && !isSigned(claim)) {
                 doubt(claim, known, "its grant names a node key, which has not signed it");
-            } else if (hasAddress(claim, known)
-                    && hasName(claim, known)
-                    && (!isLeftOut(claim) || isConfirmed(claim, claim, ""))) {
+            } else if (mayUseAddress(claim, known)
+                    && mayUseName(claim, known)
+                    && (!isLeftOut(claim) || confirmOrAsk(claim, claim, ""))) {
                 alive.add(claim);
             }
         }
@@ -227,31 +227,42 @@ public final class NodeKeyCheck {
             return claim.key().equals(known.key()) && claim.run().follows(known.run()) && isSigned(claim);
         }
 
-        /** Whether the known node at the claim's node IP, if there is one, allows it. */
-        private boolean hasAddress(Advertisement claim, @Nullable Advertisement named) {
+        /** A node IP belongs to the node key that is known there. Its later and earlier runs may use the address; any other claim must take it over. */
+        private boolean mayUseAddress(Advertisement claim, @Nullable Advertisement named) {
             Advertisement known = named != null && named.nodeIp().equals(claim.nodeIp()) ? named : at(claim.nodeIp());
             if (known == null || known.key().isEmpty() || isSuccessor(claim, known)) {
                 return true;
             }
-            boolean sameName = claim.name().equals(known.name());
-            boolean formerRun = sameName
-                    && claim.key().equals(known.key())
-                    && claim.boot() != known.boot()
-                    && !claim.supersedes(known);
-            if (formerRun && (isHeard(known) || heard.provesLeave(known)) && isSigned(claim)) {
+            if (isEarlierRun(claim, known)) {
                 // The table prefers the later run, and has to know this one if that leaves.
                 if (isHeard(known)) {
                     preferred.add(known);
                 }
                 return true;
-            } else if (sameName && rules.namesKey(known) && !rules.namesKey(claim)) {
+            }
+            return takeOver(claim, known);
+        }
+
+        private boolean isEarlierRun(Advertisement claim, Advertisement known) {
+            return claim.name().equals(known.name())
+                    && claim.key().equals(known.key())
+                    && claim.boot() != known.boot()
+                    && !claim.supersedes(known)
+                    && (isHeard(known) || heard.provesLeave(known))
+                    && isSigned(claim);
+        }
+
+        /** Replaces the known node, once the agent at its address has confirmed the claim. Returns whether it did. */
+        private boolean takeOver(Advertisement claim, Advertisement known) {
+            boolean sameName = claim.name().equals(known.name());
+            if (sameName && rules.namesKey(known) && !rules.namesKey(claim)) {
                 doubt(
                         claim,
                         known,
                         "the grant of " + known.name() + " names another node key; sign a grant for the new one");
                 return false;
             }
-            boolean replaces = isConfirmed(
+            boolean replaces = confirmOrAsk(
                     claim,
                     known,
                     "the agent at " + known.nodeIp() + " is known by the node key "
@@ -264,7 +275,7 @@ public final class NodeKeyCheck {
         }
 
         /** Whether the known node with the claim's name, if that is at another address, allows it. */
-        private boolean hasName(Advertisement claim, @Nullable Advertisement known) {
+        private boolean mayUseName(Advertisement claim, @Nullable Advertisement known) {
             if (known == null
                     || known.nodeIp().equals(claim.nodeIp())
                     || known.key().isEmpty()
@@ -281,15 +292,15 @@ public final class NodeKeyCheck {
                 alive.add(claim.withoutRights());
                 preferred.add(known);
             } else if (claim.key().equals(known.key()) && isSigned(claim)) {
-                return isConfirmed(claim, known, reason);
+                return confirmOrAsk(claim, known, reason);
             } else {
                 doubt(claim, known, reason);
             }
             return false;
         }
 
-        /** If not, it asks for that. */
-        private boolean isConfirmed(Advertisement claim, Advertisement known, String reason) {
+        /** Whether the agent at the claim's address has confirmed the claim. If not, the claim is doubted, and that agent is asked. */
+        private boolean confirmOrAsk(Advertisement claim, Advertisement known, String reason) {
             if (confirmed.contains(claim)) {
                 winners.add(claim);
                 kept.ifPresent(names -> names.add(claim.name()));

@@ -1,6 +1,7 @@
 package io.onlink.probe;
 
 import io.onlink.inet.Ip;
+import io.onlink.mesh.LivenessTiming;
 import io.onlink.thread.FatalErrors;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,13 +15,9 @@ import java.util.concurrent.TimeUnit;
  * runs: it says that nothing listens at the port. A frozen agent still occupies its port, so two of the probes go to
  * {@link #UNUSED_PORT}.
  *
- * <p>Each host gets {@value #ATTEMPTS} probes, {@value #APART_MILLIS} ms apart. Not thread-safe; times are in nanoseconds of a monotonic clock.
+ * <p> Not thread-safe; times are in nanoseconds of a monotonic clock.
  */
 final class HostQuestions {
-    /** The last probe comes more than a second after the first: a kernel may send only one ICMP error a second. */
-    static final int ATTEMPTS = 6;
-
-    static final int APART_MILLIS = 250;
 
     /** The port "discard" (RFC 863), where normally nothing listens. */
     static final int UNUSED_PORT = 9;
@@ -58,11 +55,11 @@ final class HostQuestions {
         List<Packet> due = new ArrayList<>();
         questions.values().removeIf(question -> question.answer.isDone());
         questions.forEach((address, question) -> {
-            if (question.sent < ATTEMPTS && question.nextAt - now <= 0) {
+            if (question.sent < LivenessTiming.PROBES && question.nextAt - now <= 0) {
                 question.sent++;
-                question.nextAt = now + TimeUnit.MILLISECONDS.toNanos(APART_MILLIS);
+                question.nextAt = now + TimeUnit.MILLISECONDS.toNanos(LivenessTiming.APART_MILLIS);
                 // A firewall may pass only the agent's port, so the last probe goes there.
-                boolean toAgent = question.sent % 2 == 1 || question.sent == ATTEMPTS;
+                boolean toAgent = question.sent % 2 == 1 || question.sent == LivenessTiming.PROBES;
                 due.add(new Packet(address, toAgent ? agentPort : UNUSED_PORT));
             }
         });
@@ -72,14 +69,14 @@ final class HostQuestions {
     /** Whether more probes will go to this address. */
     boolean isAsking(Ip address) {
         Question question = questions.get(address);
-        return question != null && question.sent < ATTEMPTS && !question.answer.isDone();
+        return question != null && question.sent < LivenessTiming.PROBES && !question.answer.isDone();
     }
 
     /** Nanoseconds until {@link #due} gives something; {@link Long#MAX_VALUE} if nothing is open. */
     long idle(long now) {
         long idle = Long.MAX_VALUE;
         for (Question question : questions.values()) {
-            if (question.sent < ATTEMPTS) {
+            if (question.sent < LivenessTiming.PROBES) {
                 idle = Math.min(idle, Math.max(0, question.nextAt - now));
             }
         }

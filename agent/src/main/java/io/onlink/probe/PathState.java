@@ -5,6 +5,7 @@ import io.onlink.inet.Ip;
 import io.onlink.route.Trial;
 import io.onlink.status.PathStatus;
 import io.onlink.status.PathVerdict;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,35 @@ final class PathState {
 
     /** No probe until the last one is answered or lost. */
     private static final long WAIT_FOR_RESULT = TimeUnit.DAYS.toNanos(1);
+
+    /** What the next probe has to find out. */
+    private enum Phase {
+        /** Nothing is wrong. */
+        WORKING,
+        /** The last probe was lost, or no agent answers. Small probes ask whether anything passes. */
+        UNANSWERED,
+        /** Small probes pass, and a full-size probe was lost. More full-size probes show whether that was chance. */
+        LARGE_LOST,
+        /** Probes of several sizes look for the path MTU. */
+        SEARCHING,
+        /** The search has a result. A small probe shows that its losses were no outage. */
+        CONFIRMING
+    }
+
+    /** Where the path MTU comes from. Only a measured one can mean a black hole. */
+    private enum MtuSource {
+        ASSUMED,
+        MEASURED,
+        ICMP_ERROR,
+        PREVIOUS_RUN
+    }
+
+    /** Who has answered last. The peer's kernel answers if the probe port is closed. */
+    private enum Responder {
+        NOBODY,
+        AGENT,
+        KERNEL
+    }
 
     private final PendingProbes pending = new PendingProbes();
     private final MtuRaiseTimer raiseTimer = new MtuRaiseTimer();
@@ -46,16 +76,10 @@ final class PathState {
 
     private int tunnelMtu;
 
-    /** Path MTU; it is an assumption until {@link #mtuKnown}. */
+    /** The path MTU in bytes. */
     private int mtu;
 
-    private boolean mtuKnown;
-
-    /** Whether an ICMP error reported the path MTU. Then it is not a black hole. */
-    private boolean mtuReported;
-
-    /** Whether the path MTU is from the agent's previous run, which did not record if it was a black hole. */
-    private boolean mtuInherited;
+    private MtuSource mtuSource = MtuSource.ASSUMED;
 
     private long dueAt;
 
@@ -64,11 +88,7 @@ final class PathState {
 
     private int largeLosses;
 
-    /** Whether the peer has ever answered a probe. */
-    private boolean answered;
-
-    /** Whether the peer's host reported that the probe port is closed. */
-    private boolean portClosed;
+    private Responder responder = Responder.NOBODY;
 
     private @Nullable MtuSearch search;
 
@@ -84,13 +104,15 @@ final class PathState {
         this.tunnelMtu = tunnelMtu;
         this.mtu = tunnelMtu;
         this.dueAt = firstAt;
-        this.mtuInherited = target.hop().peer().mtu() >= MtuSearch.FLOOR
-                && target.hop().peer().mtu() < tunnelMtu;
-        if (mtuInherited) {
+        if (target.hop().peer().mtu() >= MtuSearch.FLOOR && target.hop().peer().mtu() < tunnelMtu) {
             mtu = target.hop().peer().mtu();
-            mtuKnown = true;
+            mtuSource = MtuSource.PREVIOUS_RUN;
             raiseTimer.expireAt(firstAt);
         }
+    }
+
+    private boolean isMtuKnown() {
+        return mtuSource != MtuSource.ASSUMED;
     }
 
     boolean isMarked() {
@@ -132,9 +154,7 @@ final class PathState {
         }
         if (mtu == tunnelMtu || mtu > bytes) {
             mtu = bytes;
-            mtuKnown = false;
-            mtuReported = false;
-            mtuInherited = false;
+            mtuSource = MtuSource.ASSUMED;
             search = null;
             largeLosses = 0;
         }
@@ -144,12 +164,9 @@ final class PathState {
     /** Whether the peer needs probes out of turn, or a probe to it waits for a reply. */
     boolean isBusy() {
         return target.routed()
-                && (isUnresponsive()
-                        || outage.isSuspected()
-                        || largeLosses > 0
-                        || search != null
+                && (phase() != Phase.WORKING
                         || requested
-                        || (eager && !answered && pending.isEmpty())
+                        || (eager && responder == Responder.NOBODY && pending.isEmpty())
                         || pending.isWaiting());
     }
 
@@ -170,12 +187,12 @@ final class PathState {
 
     /** Whether the peer is known not to answer: it is silent, or no agent there answers probes. It is probed rarely. */
     boolean isUnresponsive() {
-        return isSilent() || (portClosed && !outage.isSuspected());
+        return isSilent() || (responder == Responder.KERNEL && !outage.isSuspected());
     }
 
     /** Whether its probe goes first when the probe rate is at its limit. Such probes are few. */
     boolean isUrgent() {
-        return isUnresponsive() ? !early : !answered || outage.isSuspected();
+        return isUnresponsive() ? !early : responder == Responder.NOBODY || outage.isSuspected();
     }
 
     /** When the next probe is due. */
@@ -196,21 +213,39 @@ final class PathState {
      */
     ProbeRequest probe(long number, boolean idle, long now, long interval) {
         outage.probeInterval(interval);
-        boolean healthy = !outage.isSuspected() && largeLosses == 0 && search == null && !portClosed;
-        if (healthy && answered && mtuKnown && mtu < tunnelMtu && raiseTimer.isDue(now)) {
+        if (phase() == Phase.WORKING && mayHaveGrown(now)) {
             search = new MtuSearch(mtu, tunnelMtu);
         }
-        boolean searching = search != null && !search.isDone() && !outage.isSuspected();
-        int size = searching && search != null
-                ? search.size()
-                : outage.isSuspected() || portClosed || search != null ? Packet.SMALL : mtu;
+        Phase phase = phase();
+        boolean searching = phase == Phase.SEARCHING;
+        int size = switch (phase) {
+            case WORKING, LARGE_LOST -> mtu;
+            case SEARCHING -> Objects.requireNonNull(search).size();
+            case UNANSWERED, CONFIRMING -> Packet.SMALL;
+        };
         dueAt = now + pause(size, searching, interval);
-        size = idle && healthy && !searching && (mtuKnown || !eager) ? Packet.SMALL : size;
+        if (idle && phase == Phase.WORKING && (isMtuKnown() || !eager)) {
+            size = Packet.SMALL;
+        }
         fullSizeAt = size == Packet.SMALL ? fullSizeAt : now;
         pending.add(new PendingProbes.Probe(number, size, now, searching));
         requested = false;
         early = false;
         return new ProbeRequest(address(), size, number, heardField(now));
+    }
+
+    private Phase phase() {
+        if (outage.isSuspected() || responder == Responder.KERNEL) {
+            return Phase.UNANSWERED;
+        } else if (search != null) {
+            return search.isDone() ? Phase.CONFIRMING : Phase.SEARCHING;
+        }
+        return largeLosses > 0 ? Phase.LARGE_LOST : Phase.WORKING;
+    }
+
+    /** Whether it is time to try larger packets on a path with a reduced MTU (RFC 8899 section 5.2). */
+    private boolean mayHaveGrown(long now) {
+        return responder == Responder.AGENT && isMtuKnown() && mtu < tunnelMtu && raiseTimer.isDue(now);
     }
 
     /** When this host last heard the peer, as {@link Packet#heard} tells it. */
@@ -286,7 +321,7 @@ final class PathState {
         if (probe.size != Packet.SMALL) {
             largeLosses++;
         }
-        if (!answered && !lastHeard.ever()) {
+        if (responder == Responder.NOBODY && !lastHeard.ever()) {
             addressIndex = (addressIndex + 1) % target.addresses().size();
         }
         if (outage.losses() == 1) {
@@ -307,15 +342,14 @@ final class PathState {
         roundTrip.measured(now - probe.sentAt);
         boolean wasUnresponsive = isUnresponsive();
         // Probes before the first reply were lost because the peer had no route to this host yet.
-        if (isSilent() || !answered) {
+        if (isSilent() || responder == Responder.NOBODY) {
             losses.clear();
         }
         if (!probe.searching) {
             losses.answered(probe);
         }
         lastHeard.heard(now);
-        answered = true;
-        portClosed = false;
+        responder = Responder.AGENT;
         outage.end();
         passed(probe.size, now);
         if (isBusy() || wasUnresponsive) {
@@ -334,7 +368,7 @@ final class PathState {
         }
         if (size >= mtu) {
             largeLosses = 0;
-            mtuKnown = true;
+            mtuSource = isMtuKnown() ? mtuSource : MtuSource.MEASURED;
         } else if (largeLosses >= losses.maxProbes()) {
             search = new MtuSearch(Packet.SMALL, mtu);
         }
@@ -344,21 +378,20 @@ final class PathState {
         int found = ended.largestPassed();
         search = null;
         largeLosses = 0;
-        mtuKnown = true;
-        mtuInherited = false;
+
         if (found >= tunnelMtu) {
             mtu = tunnelMtu;
-            mtuReported = false;
+            mtuSource = MtuSource.MEASURED;
             raiseTimer.reset();
             return;
         }
-        mtuReported = ended.foundReportedMtu() || (mtuReported && found == mtu);
-        lowerMtu(found, now);
+        boolean reported = ended.foundReportedMtu() || (mtuSource == MtuSource.ICMP_ERROR && found == mtu);
+        lowerMtu(found, reported ? MtuSource.ICMP_ERROR : MtuSource.MEASURED, now);
     }
 
-    private void lowerMtu(int bytes, long now) {
+    private void lowerMtu(int bytes, MtuSource source, long now) {
         mtu = bytes;
-        mtuKnown = true;
+        mtuSource = source;
         raiseTimer.start(now);
     }
 
@@ -376,10 +409,8 @@ final class PathState {
                 endSearch(search, now);
             }
         } else if (bytes < mtu) {
-            mtuReported = true;
-            mtuInherited = false;
             largeLosses = 0;
-            lowerMtu(bytes, now);
+            lowerMtu(bytes, MtuSource.ICMP_ERROR, now);
         }
         if (isBusy()) {
             dueAt = now;
@@ -393,9 +424,10 @@ final class PathState {
         }
         pending.clear();
         lastHeard.heard(now);
-        dueAt = portClosed ? dueAt : now; // without this, WAIT_FOR_RESULT would delay the next probe by a day
-        portClosed = true;
-        answered = true;
+        dueAt = responder == Responder.KERNEL
+                ? dueAt
+                : now; // without this, WAIT_FOR_RESULT would delay the next probe by a day
+        responder = Responder.KERNEL;
         outage.end();
         largeLosses = 0;
         search = null;
@@ -417,7 +449,7 @@ final class PathState {
 
     /** The MTU for the peer's routes in bytes: 0 for the tunnel's own, negative before the first measurement. */
     int routeMtu() {
-        if (!mtuKnown) {
+        if (!isMtuKnown()) {
             return -1;
         }
         return mtu < tunnelMtu ? Math.max(MtuSearch.FLOOR, mtu) : 0;
@@ -435,7 +467,9 @@ final class PathState {
 
     /** Whether small packets are answered. */
     Trial result() {
-        return !target.routed() || isSilent() ? Trial.FAILS : answered ? Trial.PASSES : Trial.UNKNOWN;
+        return !target.routed() || isSilent()
+                ? Trial.FAILS
+                : responder != Responder.NOBODY ? Trial.PASSES : Trial.UNKNOWN;
     }
 
     PathStatus path(long now) {
@@ -448,7 +482,7 @@ final class PathState {
                 result().passes(),
                 roundTrip.nanos(),
                 losses.share(),
-                mtuKnown ? mtu : 0,
+                isMtuKnown() ? mtu : 0,
                 target.hop().carrier());
     }
 
@@ -461,10 +495,10 @@ final class PathState {
                     ? PathVerdict.NO_KEYS
                     : outage.verdict(target.alive(), lastHeard, now);
         }
-        if (!answered || portClosed) {
+        if (responder != Responder.AGENT) {
             return PathVerdict.NOT_PROBED;
         }
-        if (mtuKnown && mtu < tunnelMtu && !mtuReported && !mtuInherited && !(marked && mtu >= Family.IPV6.minMtu())) {
+        if (mtuSource == MtuSource.MEASURED && mtu < tunnelMtu && !(marked && mtu >= Family.IPV6.minMtu())) {
             return PathVerdict.BLACK_HOLE;
         }
         return losses.isLossy() ? PathVerdict.LOSSY : PathVerdict.OK;
@@ -483,7 +517,9 @@ final class PathState {
             case AGENT_SILENT -> "agent silent: it answers neither gossip nor probes";
             case ROUTE_MISSING -> "route missing";
             case NOT_PROBED ->
-                portClosed ? "not measured: packets pass, but no agent there answers probes" : "not measured yet";
+                responder == Responder.KERNEL
+                        ? "not measured: packets pass, but no agent there answers probes"
+                        : "not measured yet";
         };
     }
 }

@@ -4,6 +4,7 @@ import io.onlink.crypto.TokenBucket;
 import io.onlink.host.Forwarding;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
+import io.onlink.mesh.LivenessTiming;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
 import io.onlink.route.Hop;
@@ -43,9 +44,6 @@ final class Trials {
     private static final int DECISIVE = 3;
 
     private static final int STABLE = 10;
-
-    /** How long a refusal stops the trials. A silent host is asked every 2 s. */
-    private static final long AFTER_REFUSAL = 4 * SECOND;
 
     /**
      * A packet to send.
@@ -175,7 +173,7 @@ final class Trials {
     /** The trials to send now. A trial is lost if it has no reply when the next one is due. */
     List<Send> due(long now) {
         List<Send> due = new ArrayList<>();
-        refusedAt.values().removeIf(at -> now - at >= AFTER_REFUSAL);
+        refusedAt.values().removeIf(at -> now - at >= LivenessTiming.TRIALS_PAUSE.toNanos());
         states.forEach((key, state) -> {
             if (state.dueAt - now > 0) {
                 return;

@@ -365,7 +365,7 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         assertThat(b.inbox).as("offers of a").hasSize(first && !there ? 1 : 0);
 
         b.offers(new Offer(there ? Need.WIREGUARD : Need.NONE, there, b.key(), Optional.empty(), Optional.empty()));
-        now += 2 * Pairing.LINGER;
+        now += 2 * FallbackTiming.LINGER;
         pass();
 
         assertThat(agreedWith(b))
@@ -384,7 +384,7 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         long number = ((Message.Tell) b.inbox.remove(0)).sequence();
         b.sends(new Message.Tell(
                 2, number, false, new Offer(Need.NONE, false, b.key(), Optional.empty(), Optional.empty())));
-        now += 2 * Pairing.LINGER;
+        now += 2 * FallbackTiming.LINGER;
         pass();
         assertThat(b.inbox).isEmpty();
         assertThat(keyFor(b)).contains(b.key());

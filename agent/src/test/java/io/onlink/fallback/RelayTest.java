@@ -76,10 +76,10 @@ class RelayTest implements RelayKernel {
     void leaseRunsOnlyWhileBothAgentsDo() {
         Relay relay = start(5);
         relay.grant(A, C, true, 0);
-        relay.expire(A::equals, 10 * Relay.LEASE);
-        relay.expire(any -> true, 11 * Relay.LEASE);
+        relay.expire(A::equals, 10 * FallbackTiming.LEASE);
+        relay.expire(any -> true, 11 * FallbackTiming.LEASE);
         assertThat(read()).hasSize(1);
-        relay.expire(any -> true, 12 * Relay.LEASE);
+        relay.expire(any -> true, 12 * FallbackTiming.LEASE);
         assertThat(table).isEmpty();
     }
 
@@ -131,8 +131,8 @@ class RelayTest implements RelayKernel {
         relay.grant(A, C, true, 0);
         relay.grant(A, D, true, 0);
         assertThat(relay.state()).isEqualTo(new Relay.State(0, 1, 0, "no nf_tables"));
-        assertThat(relay.expire(any -> true, Relay.LEASE - 1)).isTrue();
-        assertThat(relay.expire(any -> true, Relay.LEASE)).isFalse();
+        assertThat(relay.expire(any -> true, FallbackTiming.LEASE - 1)).isTrue();
+        assertThat(relay.expire(any -> true, FallbackTiming.LEASE)).isFalse();
     }
 
     @Test

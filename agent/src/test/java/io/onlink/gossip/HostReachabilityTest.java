@@ -12,6 +12,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.onlink.gossip.GossipIo.Answer;
 import io.onlink.inet.Ipv4;
 import io.onlink.linux.Namespace;
+import io.onlink.mesh.LivenessTiming;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -180,7 +181,7 @@ class HostReachabilityTest {
         try (Full full = new Full()) {
             BlockingQueue<Long> took = new LinkedBlockingQueue<>();
             CompletableFuture<Answer> verdict = HostReachability.ask(
-                    group.next(), () -> from("127.0.0.1"), full.where(), () -> GossipIo.MAX_CONNECT_MILLIS, took::add);
+                    group.next(), () -> from("127.0.0.1"), full.where(), () -> LivenessTiming.MOST_MILLIS, took::add);
             assertThatThrownBy(() -> verdict.get(MILLIS + 100, TimeUnit.MILLISECONDS))
                     .isInstanceOf(TimeoutException.class);
             full.shut();

@@ -320,7 +320,7 @@ class MemberTableTest {
 
     private List<Advertisement> askInRounds(int first, int last, Reachability answer) {
         return IntStream.rangeClosed(first, last)
-                .mapToObj(round -> ask(10 + round * MemberTable.ROUND.toMillis() / 1e3, answer))
+                .mapToObj(round -> ask(10 + round * QuestionPace.ROUND.toMillis() / 1e3, answer))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -330,9 +330,9 @@ class MemberTableTest {
         gossip(0, many());
         gossip(10);
 
-        assertThat(ask(10, TUNNEL)).hasSize(MemberTable.MAX_ASKED);
+        assertThat(ask(10, TUNNEL)).hasSize(QuestionPace.MAX_ASKED);
         assertThat(peers.due(at(10.1))).isEmpty();
-        assertThat(peers.untilDue(at(10))).hasValue(MemberTable.ROUND.toNanos());
+        assertThat(peers.untilDue(at(10))).hasValue(QuestionPace.ROUND.toNanos());
         assertThat(askInRounds(1, 6, TUNNEL)).containsExactlyInAnyOrder(many());
     }
 
@@ -342,9 +342,9 @@ class MemberTableTest {
         gossip(10);
         askInRounds(0, 5, Reachability.SILENT_ALONE);
 
-        assertThat(askInRounds(6, 15, Reachability.SILENT_ALONE)).hasSize(10 * MemberTable.MAX_ASKED_ALONE);
+        assertThat(askInRounds(6, 15, Reachability.SILENT_ALONE)).hasSize(10 * QuestionPace.MAX_ASKED_ALONE);
         assertThat(peers.isolated()).isEqualTo(600);
-        assertThat(askInRounds(16, 17, TUNNEL)).hasSize(MemberTable.MAX_ASKED_ALONE + MemberTable.MAX_ASKED);
+        assertThat(askInRounds(16, 17, TUNNEL)).hasSize(QuestionPace.MAX_ASKED_ALONE + QuestionPace.MAX_ASKED);
     }
 
     @Test

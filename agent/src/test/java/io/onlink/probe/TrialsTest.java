@@ -6,6 +6,7 @@ import io.onlink.host.Forwarding;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
+import io.onlink.mesh.LivenessTiming;
 import io.onlink.mesh.NodeName;
 import io.onlink.route.Trial;
 import java.util.ArrayList;
@@ -72,10 +73,10 @@ class TrialsTest {
     void trialsWaitForTheLastProbeOfAQuestion() {
         after(5, "eth0", "tunl0");
         var unused = questions.ask(B.addresses().get(0), now);
-        for (int probe = 0; probe < HostQuestions.ATTEMPTS; probe++) {
+        for (int probe = 0; probe < LivenessTiming.PROBES; probe++) {
             assertThat(atA.due(now)).isEmpty();
             assertThat(questions.due(now)).hasSize(1);
-            now += TimeUnit.MILLISECONDS.toNanos(HostQuestions.APART_MILLIS);
+            now += TimeUnit.MILLISECONDS.toNanos(LivenessTiming.APART_MILLIS);
         }
         assertThat(atA.due(now)).hasSize(2);
         assertThat(atA.result(B.name(), 1)).isEqualTo(Trial.PASSES);
