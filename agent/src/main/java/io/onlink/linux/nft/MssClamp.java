@@ -14,12 +14,12 @@ import java.util.List;
  * </ul>
  */
 final class MssClamp {
-    private static final NftLayout.Chain FORWARD = new NftLayout.Chain("clamp_forward", NftUapi.NF_INET_FORWARD, -150);
+    private static final NftChain FORWARD = new NftChain("clamp_forward", NftUapi.NF_INET_FORWARD, -150);
 
     /** After {@code srcnat} (100), which gives the reply its local source address back. */
-    private static final NftLayout.Chain INPUT = new NftLayout.Chain("clamp_input", NftUapi.NF_INET_LOCAL_IN, 150);
+    private static final NftChain INPUT = new NftChain("clamp_input", NftUapi.NF_INET_LOCAL_IN, 150);
 
-    static final List<NftLayout.Chain> CHAINS = List.of(FORWARD, INPUT);
+    static final List<NftChain> CHAINS = List.of(FORWARD, INPUT);
 
     /** The input hook does not know the route's MTU. This fits the smallest one of IPv6. */
     private static final short OWN_MSS = 1220;

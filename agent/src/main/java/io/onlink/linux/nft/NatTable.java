@@ -9,7 +9,6 @@ import static io.onlink.linux.nft.NftExpression.masquerade;
 import static io.onlink.linux.nft.NftExpression.sourceNat;
 import static io.onlink.linux.nft.NftMatch.ANY;
 
-import io.onlink.guard.GuardCounts;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.NetlinkConnection;
@@ -51,8 +50,7 @@ public final class NatTable implements AutoCloseable {
     private static final String INTO_MESH = "into_mesh";
     private static final String AS_TUNNEL = "as_tunnel";
     /** Before connection tracking, which gives replies to a published port their loopback address back. */
-    private static final NftLayout.Chain FROM_BRIDGE =
-            new NftLayout.Chain("from_bridge", NftUapi.NF_INET_PRE_ROUTING, -300);
+    private static final NftChain FROM_BRIDGE = new NftChain("from_bridge", NftUapi.NF_INET_PRE_ROUTING, -300);
 
     private static final Prefix LOOPBACK = Prefix.parse("127.0.0.0/8");
     /** {@code include/uapi/linux/rtnetlink.h}. */
@@ -82,14 +80,13 @@ public final class NatTable implements AutoCloseable {
         content = new NftTable(
                 Stream.concat(
                                 Stream.of(
-                                        new NftLayout.Chain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY),
-                                        FROM_BRIDGE),
+                                        new NftChain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY), FROM_BRIDGE),
                                 MssClamp.CHAINS.stream())
                         .toList(),
                 List.of(FROM_SUBNET, TO_OVERLAY, TO_LAN, TO_REMOTE_LAN, INTO_MESH, FROM_LAN, AS_TUNNEL),
                 Map.of(),
                 rules(scope),
-                List.of());
+                Map.of());
     }
 
     private static List<NftRule> rules(NatScope scope) {
@@ -102,11 +99,11 @@ public final class NatTable implements AutoCloseable {
         if (!scope.bridge().isEmpty()) {
             // With route_localnet on the bridge, workloads could otherwise reach the services on this host's loopback.
             NftMatch fromBridge = ANY.named(NftUapi.NFT_META_IIFNAME, scope.bridge());
-            add.accept(FROM_BRIDGE.name(), to(fromBridge, LOOPBACK).then(NftLayout.DROP));
+            add.accept(FROM_BRIDGE.name(), to(fromBridge, LOOPBACK).then(NftExpression.DROP));
             add.accept(
                     FROM_BRIDGE.name(),
                     within(fromBridge, NftMatch.source(Family.IPV4, 0), LOOPBACK)
-                            .then(NftLayout.DROP));
+                            .then(NftExpression.DROP));
         }
         return rules;
     }
@@ -149,7 +146,7 @@ public final class NatTable implements AutoCloseable {
         // Peers admit the addresses of a LAN from its gateway. Only the first packet of a connection passes this chain.
         scope.lans().forEach(lan -> add.accept(INTO_MESH, from(lan).then(goTo(FROM_LAN))));
         if (!scope.lans().isEmpty()) {
-            scope.mesh().forEach(prefix -> add.accept(FROM_LAN, to(ANY, prefix).then(NftLayout.DROP)));
+            scope.mesh().forEach(prefix -> add.accept(FROM_LAN, to(ANY, prefix).then(NftExpression.DROP)));
         }
         // An address leaves the routes of a LAN when its host joins the mesh. The kernel then ends a masqueraded flow,
         // but not one with a fixed source, and gossip with that host would keep the tunnel's address.
@@ -214,7 +211,7 @@ public final class NatTable implements AutoCloseable {
     public void probe() throws KernelException {
         try {
             OwnedTable.transact(connection, NAME + "-trial", "write", NftBatch.estimateBytes(content), batch -> {
-                batch.rewrite(content, GuardCounts.NONE);
+                batch.rewrite(content);
                 batch.delete();
             });
         } catch (KernelException e) {

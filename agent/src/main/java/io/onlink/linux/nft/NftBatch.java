@@ -1,11 +1,5 @@
 package io.onlink.linux.nft;
 
-import io.onlink.guard.AllowedSource;
-import io.onlink.guard.DropReason;
-import io.onlink.guard.GuardChange;
-import io.onlink.guard.GuardCounts;
-import io.onlink.guard.GuardTable;
-import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
@@ -17,13 +11,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -32,11 +21,8 @@ final class NftBatch {
     /** Elements per message. An attribute, such as the list of elements, can have at most 64 KiB. */
     private static final int ELEMENTS_PER_MESSAGE = 500;
 
-    /** Bytes for everything except peers and prefixes. */
+    /** Bytes for the parts of a table that do not grow with the mesh. */
     static final int FIXED_BYTES = 16 * 1024;
-
-    /** Bytes for a peer's chain, rule and set elements, without its prefixes. */
-    private static final int PEER_BYTES = 900;
 
     /** Bytes for a chain, a set element, or a rule without its expressions. */
     private static final int OBJECT_BYTES = 80;
@@ -84,24 +70,6 @@ final class NftBatch {
         }
     }
 
-    /** Upper limit for the length of {@link #rewrite}, in bytes. */
-    static long estimateBytes(GuardTable content) {
-        return estimateBytes(content.pairs().size(), nodeIps(content.pairs()).size(), content.own());
-    }
-
-    /** Upper limit for the length of {@link #update}, in bytes. The rule of a changed peer is written again. */
-    static long estimateBytes(GuardTable target, GuardChange.Update change) {
-        Set<Ipv4> changed = changedPeers(change);
-        long pairs = pairsOf(changed, target).size();
-        return estimateBytes(pairs, changed.size(), change.addOwn()) + estimateBytes(0, 0, change.removeOwn());
-    }
-
-    private static NavigableSet<AllowedSource> pairsOf(Set<Ipv4> peers, GuardTable table) {
-        NavigableSet<AllowedSource> pairs = new TreeSet<>();
-        table.pairs().stream().filter(pair -> peers.contains(pair.outer())).forEach(pairs::add);
-        return pairs;
-    }
-
     /** Upper limit for the length of a table's content, in bytes. */
     static long estimateBytes(NftTable content) {
         long elements = content.sets().values().stream().mapToLong(List::size).sum();
@@ -122,16 +90,6 @@ final class NftBatch {
             bytes += 2L * (OBJECT_BYTES + NftUapi.MAX_NAME_BYTES) + (long) set.size() * OBJECT_BYTES;
         }
         return bytes;
-    }
-
-    private static long estimateBytes(long pairs, long peers, Collection<Prefix> own) {
-        return FIXED_BYTES + peers * PEER_BYTES + (pairs + own.size()) * NftElement.PREFIX_BYTES;
-    }
-
-    private static Set<Ipv4> changedPeers(GuardChange.Update change) {
-        Set<Ipv4> changed = new TreeSet<>(nodeIps(change.addPairs()));
-        changed.addAll(nodeIps(change.removePairs()));
-        return changed;
     }
 
     /**
@@ -162,54 +120,22 @@ final class NftBatch {
     }
 
     /** Writes the complete table. Replaces an existing one. */
-    void rewrite(NftLayout layout, GuardTable content) {
-        recreate(NftLayout.SETS, List.of(DropReason.values()), Map.of());
-        layout.chains().forEach(chain -> chain.write(start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE)));
-        layout.rules().forEach(this::rule);
-        SortedSet<Ipv4> peers = nodeIps(content.pairs());
-        Map<Ipv4, List<Prefix>> prefixes = prefixes(content.pairs());
-        prefixes.forEach(this::addChain);
-        elements(NftUapi.NFT_MSG_NEWSETELEM, NftLayout.SENDERS, peers, NftElement::writeJump);
-        for (NftSet set : NftLayout.PEER_SETS) {
-            elements(NftUapi.NFT_MSG_NEWSETELEM, set, peers, NftElement::writeAddress);
-        }
-        elements(NftUapi.NFT_MSG_NEWSETELEM, NftLayout.OWN, content.own(), NftElement::writePrefix);
-    }
-
-    /** Writes the complete table, with these initial values of its counters. Replaces an existing one. */
-    void rewrite(NftTable content, GuardCounts counts) {
-        recreate(content.sets().keySet(), content.counters(), counts.dropped());
+    void rewrite(NftTable content) {
+        recreate(content.sets().keySet(), content.counters());
         addChains(content, Set.of());
         content.rules().forEach(this::rule);
-        content.sets()
-                .forEach((set, all) -> elements(
-                        NftUapi.NFT_MSG_NEWSETELEM,
-                        set,
-                        all,
-                        (list, one) -> NftElement.write(list, counted(set, one, counts))));
-    }
-
-    private static NftElement counted(NftSet set, NftElement element, GuardCounts counts) {
-        if (set.kind() != NftSet.Kind.COUNTERS) {
-            return element;
-        }
-        GuardCounts.Traffic traffic = counts.peers().getOrDefault(element.address(), GuardCounts.Traffic.NONE);
-        return set.equals(NftLayout.SENT)
-                ? element.withCounter(traffic.transmitPackets(), traffic.transmitBytes())
-                : element.withCounter(traffic.receivePackets(), traffic.receiveBytes());
+        content.sets().forEach((set, all) -> elements(NftUapi.NFT_MSG_NEWSETELEM, set, all, NftElement::write));
     }
 
     /** Replaces the table with one that has only counters and empty sets. */
-    private void recreate(Collection<NftSet> sets, List<DropReason> counters, Map<DropReason, Long> dropped) {
+    void recreate(Collection<NftSet> sets, Map<String, Long> counters) {
         delete();
         start(NftUapi.NFT_MSG_NEWTABLE, Uapi.NLM_F_CREATE);
-        for (DropReason reason : counters) {
+        for (Map.Entry<String, Long> counter : counters.entrySet()) {
             start(NftUapi.NFT_MSG_NEWOBJ, Uapi.NLM_F_CREATE)
-                    .text(NftUapi.NFTA_OBJ_NAME, reason.label())
+                    .text(NftUapi.NFTA_OBJ_NAME, counter.getKey())
                     .be32(NftUapi.NFTA_OBJ_TYPE, NftUapi.NFT_OBJECT_COUNTER)
-                    .nest(
-                            NftUapi.NFTA_OBJ_DATA,
-                            data -> NftElement.writeCounter(data, dropped.getOrDefault(reason, 0L), 0));
+                    .nest(NftUapi.NFTA_OBJ_DATA, data -> NftElement.writeCounter(data, counter.getValue(), 0));
         }
         sets.forEach(this::addSet);
     }
@@ -220,7 +146,7 @@ final class NftBatch {
     }
 
     private void addChains(NftTable content, Set<String> existing) {
-        for (NftLayout.Chain chain : content.baseChains()) {
+        for (NftChain chain : content.baseChains()) {
             if (!existing.contains(chain.name())) {
                 chain.write(start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE));
             }
@@ -273,63 +199,12 @@ final class NftBatch {
         return all.stream().filter(one -> !excluded.contains(one)).toList();
     }
 
-    /** Changes the peers' chains and the sets. Deletions come first, because a new element may overlap an old one. */
-    void update(GuardTable current, GuardTable target, GuardChange.Update change) {
-        Set<Ipv4> changed = changedPeers(change);
-        SortedSet<AllowedSource> pairs = pairsOf(changed, target);
-        SortedSet<Ipv4> before = nodeIps(pairsOf(changed, current));
-        SortedSet<Ipv4> after = nodeIps(pairs);
-        SortedSet<Ipv4> removed = minus(before, after);
-        SortedSet<Ipv4> added = minus(after, before);
-        elements(NftUapi.NFT_MSG_DELSETELEM, NftLayout.SENDERS, removed, NftElement::writeJump);
-        for (Ipv4 peer : removed) {
-            flush(peer);
-            start(NftUapi.NFT_MSG_DELCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, NftLayout.chainOf(peer));
-        }
-        Map<Ipv4, List<Prefix>> prefixes = prefixes(pairs);
-        for (Ipv4 peer : minus(new TreeSet<>(changed), removed)) {
-            List<Prefix> inner = Objects.requireNonNull(prefixes.get(peer));
-            if (added.contains(peer)) {
-                addChain(peer, inner);
-            } else {
-                flush(peer);
-                addPeerRule(peer, inner);
-            }
-        }
-        elements(NftUapi.NFT_MSG_NEWSETELEM, NftLayout.SENDERS, added, NftElement::writeJump);
-        elements(NftUapi.NFT_MSG_DELSETELEM, NftLayout.OWN, change.removeOwn(), NftElement::writePrefix);
-        elements(NftUapi.NFT_MSG_NEWSETELEM, NftLayout.OWN, change.addOwn(), NftElement::writePrefix);
-        for (NftSet set : NftLayout.PEER_SETS) {
-            elements(NftUapi.NFT_MSG_DELSETELEM, set, removed, NftElement::writeAddress);
-            elements(NftUapi.NFT_MSG_NEWSETELEM, set, added, NftElement::writeAddress);
-        }
-    }
-
-    /** The inner sources by node IP, sorted. */
-    static Map<Ipv4, List<Prefix>> prefixes(Collection<AllowedSource> pairs) {
-        Map<Ipv4, List<Prefix>> prefixes = new TreeMap<>();
-        pairs.forEach(pair -> prefixes.computeIfAbsent(pair.outer(), peer -> new ArrayList<>())
-                .add(pair.inner()));
-        return prefixes;
-    }
-
-    /** Deletes all rules in a peer's chain. */
-    private void flush(Ipv4 peer) {
-        start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, NftLayout.chainOf(peer));
-    }
-
-    private void addChain(Ipv4 peer, List<Prefix> prefixes) {
-        start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE).text(NftUapi.NFTA_CHAIN_NAME, NftLayout.chainOf(peer));
-        addPeerRule(peer, prefixes);
-    }
-
-    private void addPeerRule(Ipv4 peer, List<Prefix> prefixes) {
-        if (prefixes.size() > 1) {
-            setId++;
-            NftSet.writeAnonymous(start(NftUapi.NFT_MSG_NEWSET, Uapi.NLM_F_CREATE), setId);
-            elements(NftUapi.NFT_MSG_NEWSETELEM, NftSet.ANONYMOUS, setId, prefixes, NftElement::writePrefix);
-        }
-        rule(NftLayout.peerRule(peer, prefixes, setId));
+    /** Writes a set that belongs to one rule, and returns its ID. */
+    int addAnonymousSet(List<Prefix> prefixes) {
+        setId++;
+        NftSet.writeAnonymous(start(NftUapi.NFT_MSG_NEWSET, Uapi.NLM_F_CREATE), setId);
+        elements(NftUapi.NFT_MSG_NEWSETELEM, NftSet.ANONYMOUS, setId, prefixes, NftElement::writePrefix);
+        return setId;
     }
 
     void rule(NftRule rule) {
@@ -337,20 +212,7 @@ final class NftBatch {
                 .text(NftUapi.NFTA_RULE_CHAIN, rule.chain()));
     }
 
-    /** The node IPs of the peers. */
-    static SortedSet<Ipv4> nodeIps(Collection<AllowedSource> pairs) {
-        SortedSet<Ipv4> nodeIps = new TreeSet<>();
-        pairs.forEach(pair -> nodeIps.add(pair.outer()));
-        return nodeIps;
-    }
-
-    private static SortedSet<Ipv4> minus(SortedSet<Ipv4> of, SortedSet<Ipv4> less) {
-        SortedSet<Ipv4> rest = new TreeSet<>(of);
-        rest.removeAll(less);
-        return rest;
-    }
-
-    private <T> void elements(int type, NftSet set, Collection<T> all, BiConsumer<MessageWriter, T> write) {
+    <T> void elements(int type, NftSet set, Collection<T> all, BiConsumer<MessageWriter, T> write) {
         elements(type, set.name(), 0, all, write);
     }
 

@@ -25,7 +25,6 @@ import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
-import io.onlink.linux.nft.NftLayout.Chain;
 import io.onlink.linux.nft.NftSet.Kind;
 import io.onlink.route.Device;
 import io.onlink.route.GuardRule;
@@ -57,16 +56,18 @@ import java.util.stream.Stream;
  */
 final class NftCarrierLayout {
     /** Before the reassembly for connection tracking (-400), so that each fragment is checked on its own link. */
-    private static final Chain INNER = new Chain("inner", NftUapi.NF_INET_PRE_ROUTING, -450);
+    private static final NftChain INNER = new NftChain("inner", NftUapi.NF_INET_PRE_ROUTING, -450);
 
-    private static final Chain OUTER = new Chain("outer", NftUapi.NF_INET_LOCAL_IN, NftLayout.PRIORITY_BEFORE_FILTER);
-    private static final Chain RECEIVED = new Chain("received", NftUapi.NF_INET_LOCAL_IN, NftLayout.PRIORITY_LAST);
-    private static final Chain SENT = new Chain("sent", NftUapi.NF_INET_LOCAL_OUT, NftLayout.PRIORITY_LAST);
+    private static final NftChain OUTER =
+            new NftChain("outer", NftUapi.NF_INET_LOCAL_IN, NftLayout.PRIORITY_BEFORE_FILTER);
+    private static final NftChain RECEIVED =
+            new NftChain("received", NftUapi.NF_INET_LOCAL_IN, NftLayout.PRIORITY_LAST);
+    private static final NftChain SENT = new NftChain("sent", NftUapi.NF_INET_LOCAL_OUT, NftLayout.PRIORITY_LAST);
 
-    private static final Chain DIRECT_RECEIVED =
-            new Chain("direct-received", NftUapi.NF_INET_PRE_ROUTING, NftLayout.PRIORITY_LAST);
-    private static final Chain DIRECT_SENT =
-            new Chain("direct-sent", NftUapi.NF_INET_POST_ROUTING, NftLayout.PRIORITY_LAST);
+    private static final NftChain DIRECT_RECEIVED =
+            new NftChain("direct-received", NftUapi.NF_INET_PRE_ROUTING, NftLayout.PRIORITY_LAST);
+    private static final NftChain DIRECT_SENT =
+            new NftChain("direct-sent", NftUapi.NF_INET_POST_ROUTING, NftLayout.PRIORITY_LAST);
     private static final String CHECK_SOURCE = "check-source";
     private static final String CHECK_FRAGMENT = "check-fragment";
     private static final String CHECK_TAG = "check-tag";
@@ -101,14 +102,14 @@ final class NftCarrierLayout {
 
     private final String tunnel;
     private final Map<Ipv4, List<Prefix>> subnets;
-    private final List<Chain> baseChains = new ArrayList<>(List.of(INNER));
+    private final List<NftChain> baseChains = new ArrayList<>(List.of(INNER));
     private final List<String> chains = new ArrayList<>();
     private final Map<NftSet, List<NftElement>> sets = new LinkedHashMap<>();
     private final List<NftRule> rules = new ArrayList<>();
 
     private NftCarrierLayout(String tunnel, CarrierTable content) {
         this.tunnel = tunnel;
-        this.subnets = NftBatch.prefixes(content.addresses().pairs());
+        this.subnets = GuardBatch.prefixes(content.addresses().pairs());
     }
 
     /** Equal arguments give equal tables, also in another run of the agent. */
@@ -142,7 +143,8 @@ final class NftCarrierLayout {
             shared.forEach(layout::checkOuter);
         }
         layout.requireTunnel(content.tunnelOnly());
-        return new NftTable(layout.baseChains, layout.chains, layout.sets, layout.rules, List.of(DropReason.values()));
+        return new NftTable(
+                layout.baseChains, layout.chains, layout.sets, layout.rules, NftLayout.counters(GuardCounts.NONE));
     }
 
     /**
@@ -181,20 +183,20 @@ final class NftCarrierLayout {
             add(
                     CHECK_FRAGMENT,
                     outer(outer)
-                            .in(NftLayout.SOURCE, MEASURING)
-                            .then(load(LENGTH_AT, Short.BYTES), aboveSmallestMtu(GRE_IN_ESP), NftLayout.DROP));
+                            .in(NftExpression.SOURCE, MEASURING)
+                            .then(load(LENGTH_AT, Short.BYTES), aboveSmallestMtu(GRE_IN_ESP), NftExpression.DROP));
         }
     }
 
     private void dropLargeWireGuard(int port, boolean mixed) {
         NftMatch all = outer(new Outer(Outer.WIREGUARD.protocol(), port));
-        NftMatch packets = mixed ? all.in(NftLayout.SOURCE, MEASURING) : all;
+        NftMatch packets = mixed ? all.in(NftExpression.SOURCE, MEASURING) : all;
         add(
                 CHECK_FRAGMENT,
                 packets.then(
                         NftExpression.loadTransport(UDP_LENGTH_AT, Short.BYTES),
                         aboveSmallestMtu(UDP_AND_WIREGUARD),
-                        NftLayout.DROP));
+                        NftExpression.DROP));
     }
 
     private static NftExpression aboveSmallestMtu(int headers) {
@@ -210,8 +212,8 @@ final class NftCarrierLayout {
         add(
                 chain,
                 family(Family.IPV4)
-                        .then(NftLayout.SOURCE, jumpByMap(addSenders(rule).name())));
-        add(chain, reject(rule, family(Family.IPV4).in(NftLayout.SOURCE, NftLayout.PEERS), DropReason.SPOOFED));
+                        .then(NftExpression.SOURCE, jumpByMap(addSenders(rule).name())));
+        add(chain, reject(rule, family(Family.IPV4).in(NftExpression.SOURCE, NftLayout.PEERS), DropReason.SPOOFED));
         add(chain, reject(rule, ANY, DropReason.STRANGER));
     }
 
@@ -254,7 +256,7 @@ final class NftCarrierLayout {
 
     private static NftMatch reject(Shared rule, NftMatch match, DropReason reason) {
         return rule.link().isEmpty()
-                ? match.drop(reason)
+                ? match.drop(reason.label())
                 : setTag(match, tag(reason)).accept();
     }
 
@@ -280,10 +282,10 @@ final class NftCarrierLayout {
                     CHECK_SOURCE,
                     family(prefix.family())
                             .in(destination(prefix.family()), prefix)
-                            .then(NftLayout.DROP));
+                            .then(NftExpression.DROP));
         }
         add(CHECK_SOURCE, ANY.then(LINK_NAME, jumpByMap(LINK_CHAINS.name())));
-        add(CHECK_SOURCE, ANY.drop(DropReason.SPOOFED));
+        add(CHECK_SOURCE, ANY.drop(DropReason.SPOOFED.label()));
     }
 
     /** Adds a chain for the sources of each link. Returns the chains by link. */
@@ -318,19 +320,19 @@ final class NftCarrierLayout {
         addChain(CHECK_TAG);
         add(CHECK_TAG, hasTag(TAG_ALLOWED).then(jump(CHECK_DESTINATION)));
         for (DropReason reason : List.of(DropReason.NESTED, DropReason.STRANGER, DropReason.SPOOFED)) {
-            add(CHECK_TAG, hasTag(tag(reason)).drop(reason));
+            add(CHECK_TAG, hasTag(tag(reason)).drop(reason.label()));
         }
-        add(CHECK_TAG, ANY.drop(DropReason.MALFORMED));
+        add(CHECK_TAG, ANY.drop(DropReason.MALFORMED.label()));
     }
 
     private void checkDestination(Collection<Prefix> own) {
         addChain(CHECK_DESTINATION);
-        add(CHECK_DESTINATION, outer(Outer.IPIP).drop(DropReason.NESTED));
+        add(CHECK_DESTINATION, outer(Outer.IPIP).drop(DropReason.NESTED.label()));
         for (Family family : Family.values()) {
             NftMatch ours = family(family).in(destination(family), addPrefixes("own", family, own));
             add(CHECK_DESTINATION, setTag(ours, 0).accept());
         }
-        add(CHECK_DESTINATION, ANY.drop(DropReason.NOT_OURS));
+        add(CHECK_DESTINATION, ANY.drop(DropReason.NOT_OURS.label()));
     }
 
     private void requireTunnel(Collection<Prefix> sources) {
@@ -342,7 +344,7 @@ final class NftCarrierLayout {
         add(INNER.name(), link(LinkProperty.KIND, "ipip").accept());
         for (Family family : Family.values()) {
             NftSet set = addPrefixes("tunnel_only", family, sources);
-            add(INNER.name(), family(family).in(source(family, 0), set).drop(DropReason.SPOOFED));
+            add(INNER.name(), family(family).in(source(family, 0), set).drop(DropReason.SPOOFED.label()));
         }
     }
 
@@ -355,7 +357,9 @@ final class NftCarrierLayout {
             if (!outer.equals(Outer.IPIP)) {
                 add(
                         RECEIVED.name(),
-                        outer(outer).in(NftLayout.SOURCE, NftLayout.RECEIVED).accept());
+                        outer(outer)
+                                .in(NftExpression.SOURCE, NftLayout.RECEIVED)
+                                .accept());
                 add(
                         SENT.name(),
                         outer(outer)
@@ -368,11 +372,11 @@ final class NftCarrierLayout {
     /** Direct routes have no link of their own that counts for them. */
     private void countDirect(Collection<Prefix> direct) {
         NftSet set = addPrefixes("direct", Family.IPV4, direct);
-        countDirect(DIRECT_RECEIVED, NftUapi.NFT_META_IIFNAME, NftLayout.SOURCE, set, NftLayout.RECEIVED);
+        countDirect(DIRECT_RECEIVED, NftUapi.NFT_META_IIFNAME, NftExpression.SOURCE, set, NftLayout.RECEIVED);
         countDirect(DIRECT_SENT, NftUapi.NFT_META_OIFNAME, destination(Family.IPV4), set, NftLayout.SENT);
     }
 
-    private void countDirect(Chain chain, int linkName, NftExpression address, NftSet direct, NftSet counters) {
+    private void countDirect(NftChain chain, int linkName, NftExpression address, NftSet direct, NftSet counters) {
         baseChains.add(chain);
         sets.merge(
                 counters,
@@ -441,5 +445,23 @@ final class NftCarrierLayout {
 
     private void add(String chain, NftMatch rule) {
         rules.add(new NftRule(chain, rule.steps()));
+    }
+
+    /** The same table with counters that begin at these counts. */
+    static NftTable counting(NftTable table, GuardCounts counts) {
+        Map<NftSet, List<NftElement>> sets = new LinkedHashMap<>(table.sets());
+        sets.replaceAll((set, elements) ->
+                elements.stream().map(one -> counted(set, one, counts)).toList());
+        return new NftTable(table.baseChains(), table.chains(), sets, table.rules(), NftLayout.counters(counts));
+    }
+
+    private static NftElement counted(NftSet set, NftElement element, GuardCounts counts) {
+        if (set.kind() != NftSet.Kind.COUNTERS) {
+            return element;
+        }
+        GuardCounts.Traffic traffic = counts.peers().getOrDefault(element.address(), GuardCounts.Traffic.NONE);
+        return set.equals(NftLayout.SENT)
+                ? element.withCounter(traffic.transmitPackets(), traffic.transmitBytes())
+                : element.withCounter(traffic.receivePackets(), traffic.receiveBytes());
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An element of a set in the guard's table.
+ * An element of a set .
  *
  * @param key in hexadecimal: an address, the name of a link, or an outer and an inner source
  * @param jump the chain that a map has for the key, otherwise empty
@@ -84,11 +84,6 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
 
     static void writeAddress(MessageWriter list, Ipv4 address) {
         write(list, of(address.bytes(), ""));
-    }
-
-    /** Writes a map's element: a jump to the chain of that peer. */
-    static void writeJump(MessageWriter list, Ipv4 peer) {
-        write(list, of(peer.bytes(), NftLayout.chainOf(peer)));
     }
 
     static void writePrefix(MessageWriter list, Prefix prefix) {

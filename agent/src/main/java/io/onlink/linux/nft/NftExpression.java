@@ -17,6 +17,12 @@ import java.util.function.Consumer;
  * @param attributes writes the content of NFTA_EXPR_DATA
  */
 record NftExpression(String name, Consumer<MessageWriter> attributes) {
+    // Two fields of the IPv4 header, and the two final verdicts.
+    static final NftExpression PROTOCOL = load(9, 1);
+    static final NftExpression SOURCE = load(12, 4);
+    static final NftExpression ACCEPT = verdict(NftUapi.NF_ACCEPT, "");
+    static final NftExpression DROP = verdict(NftUapi.NF_DROP, "");
+
     private static final int IPV4_CHECKSUM_AT = 10;
     private static final int UDP_CHECKSUM_AT = 6;
 

@@ -119,7 +119,7 @@ public final class NftGuard implements Guard {
     @Override
     public void probe() throws KernelException {
         transact("test the packet guard", NftBatch.FIXED_BYTES, NftUapi.NFPROTO_IPV4, PROBE_TABLE, batch -> {
-            batch.rewrite(layout, GuardTable.EMPTY);
+            new GuardBatch(batch).rewrite(layout, GuardTable.EMPTY);
             batch.delete();
         });
     }
@@ -138,7 +138,7 @@ public final class NftGuard implements Guard {
         cached = null;
         InstalledGuard last = null;
         for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
-            InstalledGuard reading = reader.read(layout);
+            InstalledGuard reading = new GuardReader(reader).read(layout);
             int after = reader.generation();
             // Other programs may change their tables all the time. Two equal readings show that the guard's table is
             // stable.
@@ -161,19 +161,19 @@ public final class NftGuard implements Guard {
             GuardTable table = rewrite.table();
             transact(
                     "write the packet guard",
-                    NftBatch.estimateBytes(table),
+                    GuardBatch.estimateBytes(table),
                     NftUapi.NFPROTO_IPV4,
                     TABLE,
-                    batch -> batch.rewrite(layout, table));
+                    batch -> new GuardBatch(batch).rewrite(layout, table));
         } else if (change instanceof GuardChange.Update update && !update.isNothing()) {
             GuardTable current = (before == null ? read() : before.reading()).table();
             GuardTable target = GuardDiff.after(current, update);
             transact(
                     "update the packet guard",
-                    NftBatch.estimateBytes(target, update),
+                    GuardBatch.estimateBytes(target, update),
                     NftUapi.NFPROTO_IPV4,
                     TABLE,
-                    batch -> batch.update(current, target, update));
+                    batch -> new GuardBatch(batch).update(current, target, update));
         } else {
             return;
         }
@@ -223,8 +223,9 @@ public final class NftGuard implements Guard {
             removedCounts = counts;
         } else {
             boolean intact = cachedCarriers != null && cachedCarriers.generation() == before;
+            NftTable content = NftCarrierLayout.of(tunnel, table);
             new OwnedTable(carrierReader, this::changeCarriers)
-                    .write(NftCarrierLayout.of(tunnel, table), intact, () -> carrierCounts(true));
+                    .write(content, intact, () -> NftCarrierLayout.counting(content, carrierCounts(true)));
             removedCounts = GuardCounts.NONE;
         }
         int generation = reader.generation();
@@ -286,7 +287,7 @@ public final class NftGuard implements Guard {
 
     @Override
     public synchronized GuardCounts counts(boolean peers) throws KernelException {
-        return new NftReader(countsConnection, NftUapi.NFPROTO_IPV4, TABLE, true)
+        return new GuardReader(new NftReader(countsConnection, NftUapi.NFPROTO_IPV4, TABLE, true))
                 .counts(peers)
                 .plus(carrierCounts(peers));
     }
@@ -295,7 +296,7 @@ public final class NftGuard implements Guard {
         // Changes of other tables must not make a replacement fail.
         NftReader carriers = new NftReader(countsConnection, NftUapi.NFPROTO_INET, TABLE, false);
         return carriers.exists()
-                ? carriers.counts(peers)
+                ? new GuardReader(carriers).counts(peers)
                 : new GuardCounts(removedCounts.dropped(), peers ? removedCounts.peers() : Map.of());
     }
 
@@ -303,7 +304,8 @@ public final class NftGuard implements Guard {
     public synchronized Set<DroppedSource> droppedSources() throws KernelException {
         Set<DroppedSource> sources = new HashSet<>();
         NftReader reader = new NftReader(countsConnection, NftUapi.NFPROTO_IPV4, TABLE, true);
-        boolean reversed = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN && reader.hasMarksInHostOrder();
+        boolean reversed =
+                ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN && new GuardReader(reader).hasMarksInHostOrder();
         for (NftElement e : reader.elements(NftLayout.STRAYS.name())) {
             Ipv4 inner = reversed ? new Ipv4(Integer.reverseBytes(e.inner().bits())) : e.inner();
             sources.add(new DroppedSource(e.outer(), inner));

@@ -1,5 +1,9 @@
 package io.onlink.linux.nft;
 
+import static io.onlink.linux.nft.NftExpression.ACCEPT;
+import static io.onlink.linux.nft.NftExpression.DROP;
+import static io.onlink.linux.nft.NftExpression.PROTOCOL;
+import static io.onlink.linux.nft.NftExpression.SOURCE;
 import static io.onlink.linux.nft.NftExpression.addToSet;
 import static io.onlink.linux.nft.NftExpression.compareAddress;
 import static io.onlink.linux.nft.NftExpression.compareLink;
@@ -14,21 +18,20 @@ import static io.onlink.linux.nft.NftExpression.lookup;
 import static io.onlink.linux.nft.NftExpression.lookupAnonymous;
 import static io.onlink.linux.nft.NftExpression.mask;
 import static io.onlink.linux.nft.NftExpression.setMeta;
-import static io.onlink.linux.nft.NftExpression.verdict;
 
 import io.onlink.guard.DropReason;
+import io.onlink.guard.GuardCounts;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
-import io.onlink.linux.netlink.AttributeReader;
-import io.onlink.linux.netlink.MessageWriter;
-import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
 import io.onlink.linux.nft.NftSet.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The guard's table without its elements, as {@code nft list table ip onlink} shows it.
@@ -43,7 +46,7 @@ import java.util.List;
  * @param chains the base chains
  * @param rules the rules of all chains, in order
  */
-record NftLayout(List<Chain> chains, List<NftRule> rules) {
+record NftLayout(List<NftChain> chains, List<NftRule> rules) {
     /** For each peer's node IP the chain with the prefixes behind that peer. */
     static final NftSet SENDERS = new NftSet("senders", Kind.CHAINS);
 
@@ -99,13 +102,10 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
     static final NftExpression LENGTH = mask("0f");
     static final NftExpression VERSION = mask("f0");
     static final NftExpression FIRST = load(0, 1);
-    static final NftExpression PROTOCOL = load(9, 1);
-    static final NftExpression SOURCE = load(12, 4);
+
     private static final NftExpression DESTINATION = load(16, 4);
     private static final NftExpression INNER_FIRST = load(20, 1);
     private static final NftExpression INNER_SOURCE = load(32, 4);
-    static final NftExpression ACCEPT = verdict(NftUapi.NF_ACCEPT, "");
-    static final NftExpression DROP = verdict(NftUapi.NF_DROP, "");
 
     /** Start and end of each peer's rule. */
     static final List<NftExpression> LOAD_INNER_SOURCE = List.of(INNER_SOURCE);
@@ -117,53 +117,11 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
         rules = List.copyOf(rules);
     }
 
-    /**
-     * A base chain with the policy accept.
-     *
-     * @param type filter or nat
-     * @param hook {@code NF_INET_*}
-     * @param priority order among the chains of the hook, lowest first
-     */
-    record Chain(String name, String type, int hook, int priority) {
-        Chain(String name, int hook, int priority) {
-            this(name, "filter", hook, priority);
-        }
-
-        void write(MessageWriter message) {
-            message.text(NftUapi.NFTA_CHAIN_NAME, name)
-                    .nest(
-                            NftUapi.NFTA_CHAIN_HOOK,
-                            at -> at.be32(NftUapi.NFTA_HOOK_HOOKNUM, hook).be32(NftUapi.NFTA_HOOK_PRIORITY, priority))
-                    .be32(NftUapi.NFTA_CHAIN_POLICY, NftUapi.NF_ACCEPT)
-                    .text(NftUapi.NFTA_CHAIN_TYPE, type);
-        }
-
-        /** Whether the kernel's chain has the same hook, priority, policy and type. */
-        boolean matches(AttributeReader attributes) throws NetlinkException {
-            return attributes.find(NftUapi.NFTA_CHAIN_HOOK)
-                    && hasHook(attributes.nest())
-                    && attributes.findBe32(NftUapi.NFTA_CHAIN_POLICY, NftUapi.NF_ACCEPT) == NftUapi.NF_ACCEPT
-                    && NftUapi.findName(attributes, NftUapi.NFTA_CHAIN_TYPE).equals(type);
-        }
-
-        private boolean hasHook(AttributeReader attributes) throws NetlinkException {
-            boolean same = true;
-            while (attributes.next()) {
-                switch (attributes.type()) {
-                    case NftUapi.NFTA_HOOK_HOOKNUM -> same &= attributes.be32() == hook;
-                    case NftUapi.NFTA_HOOK_PRIORITY -> same &= attributes.be32() == priority;
-                    default -> same = false;
-                }
-            }
-            return same;
-        }
-    }
-
     /** The layout for a tunnel. Its rules also cover all other ipip links. */
     static NftLayout of(String tunnel) {
-        Chain outer = new Chain(OUTER, NftUapi.NF_INET_LOCAL_IN, PRIORITY_BEFORE_FILTER);
-        Chain inner = new Chain("inner", NftUapi.NF_INET_PRE_ROUTING, PRIORITY_RAW);
-        Chain sent = new Chain("sent", NftUapi.NF_INET_LOCAL_OUT, PRIORITY_LAST);
+        NftChain outer = new NftChain(OUTER, NftUapi.NF_INET_LOCAL_IN, PRIORITY_BEFORE_FILTER);
+        NftChain inner = new NftChain("inner", NftUapi.NF_INET_PRE_ROUTING, PRIORITY_RAW);
+        NftChain sent = new NftChain("sent", NftUapi.NF_INET_LOCAL_OUT, PRIORITY_LAST);
         List<NftRule> rules = new ArrayList<>();
         rules.add(rule(outer, PROTOCOL, compareU8(Comparison.NEQ, IPIP), ACCEPT));
         rules.add(drop(outer, DropReason.MALFORMED, FIRST, LENGTH, compareU8(Comparison.NEQ, NO_OPTIONS)));
@@ -199,6 +157,15 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
         return new NftLayout(List.of(outer, inner, sent), rules);
     }
 
+    /** A named counter for each {@link DropReason}, which begins at these counts. */
+    static Map<String, Long> counters(GuardCounts counts) {
+        Map<String, Long> counters = new LinkedHashMap<>();
+        for (DropReason reason : DropReason.values()) {
+            counters.put(reason.label(), counts.dropped().getOrDefault(reason, 0L));
+        }
+        return counters;
+    }
+
     /** Name of the chain with the inner sources of a peer. */
     static String chainOf(Ipv4 peer) {
         return "from-" + peer;
@@ -227,11 +194,11 @@ record NftLayout(List<Chain> chains, List<NftRule> rules) {
         return new NftRule(chainOf(peer), steps);
     }
 
-    private static NftRule rule(Chain chain, NftExpression... steps) {
+    private static NftRule rule(NftChain chain, NftExpression... steps) {
         return new NftRule(chain.name(), Arrays.asList(steps));
     }
 
-    private static NftRule drop(Chain chain, DropReason reason, NftExpression... conditions) {
+    private static NftRule drop(NftChain chain, DropReason reason, NftExpression... conditions) {
         List<NftExpression> steps = new ArrayList<>(Arrays.asList(conditions));
         steps.add(count(reason.label()));
         steps.add(DROP);

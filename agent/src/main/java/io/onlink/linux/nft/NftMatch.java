@@ -11,7 +11,6 @@ import static io.onlink.linux.nft.NftExpression.loadMeta;
 import static io.onlink.linux.nft.NftExpression.loadPort;
 import static io.onlink.linux.nft.NftExpression.lookup;
 
-import io.onlink.guard.DropReason;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.nft.NftExpression.Comparison;
@@ -36,7 +35,8 @@ record NftMatch(List<NftExpression> steps) {
     }
 
     static NftMatch outer(Outer outer) {
-        NftMatch protocol = family(Family.IPV4).then(NftLayout.PROTOCOL, compareU8(Comparison.EQ, outer.protocol()));
+        NftMatch protocol =
+                family(Family.IPV4).then(NftExpression.PROTOCOL, compareU8(Comparison.EQ, outer.protocol()));
         String port = HexFormat.of().toHexDigits((short) outer.port());
         return outer.port() == 0 ? protocol : protocol.then(loadPort(), compare(Comparison.EQ, port));
     }
@@ -107,11 +107,12 @@ record NftMatch(List<NftExpression> steps) {
     }
 
     NftMatch accept() {
-        return then(NftLayout.ACCEPT);
+        return then(NftExpression.ACCEPT);
     }
 
-    NftMatch drop(DropReason reason) {
-        return then(count(reason.label()), NftLayout.DROP);
+    /** Drops the packet, and counts it in the named counter. */
+    NftMatch drop(String counter) {
+        return then(count(counter), NftExpression.DROP);
     }
 
     NftMatch then(NftExpression... more) {

@@ -1,12 +1,5 @@
 package io.onlink.linux.nft;
 
-import io.onlink.guard.AllowedSource;
-import io.onlink.guard.DropReason;
-import io.onlink.guard.GuardCounts;
-import io.onlink.guard.GuardTable;
-import io.onlink.guard.InstalledGuard;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageWriter;
@@ -14,54 +7,22 @@ import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one of Onlink's tables: its layout, elements and counters. */
 final class NftReader {
 
-    /**
-     * A peer's rule in the form of {@link NftRule#canonical}. nft writes a range as two comparisons or as one expression,
-     * depending on its version.
-     */
-    private static final Pattern PEER_RULE =
-            Pattern.compile(Pattern.quote(new NftRule("", NftLayout.LOAD_INNER_SOURCE).canonical())
-                    + "(?:(?<single>cmp\\{1=00000001, 3=\\{(?:1=(?<one>[0-9a-f]{8}))?\\}\\})"
-                    + "|cmp\\{1=00000001, 2=00000005, 3=\\{(?:1=(?<from>[0-9a-f]{8}))?\\}\\}"
-                    + "cmp\\{1=00000001, 2=00000003, 3=\\{(?:1=(?<to>[0-9a-f]{8}))?\\}\\}"
-                    + "|(?<range>range\\{1=00000001, 3=\\{(?:1=(?<low>[0-9a-f]{8}))?\\}, 4=\\{(?:1=(?<high>[0-9a-f]{8}))?\\}\\})"
-                    + "|lookup\\{1=(?<set>[0-9a-f]+), 2=00000001\\})"
-                    + Pattern.quote(new NftRule("", NftLayout.ACCEPT_PEER).canonical()));
-
-    /** The conversion that nft 1.1 adds before {@link NftExpression#setMeta} when it loads the table. */
-    private static final Pattern BYTE_ORDER = Pattern.compile("byteorder\\{[^{}]*\\}");
-
     private final NetlinkConnection connection;
     private final int family;
     private final String table;
     private final boolean retryInterrupted;
-
-    /** The rule of a peer that was decoded, with zeros in place of its addresses. The other peers' rules are equal. */
-    private byte[] sample = {};
-
-    /** Offsets of the first and last address in {@link #sample}. */
-    private int firstAt;
-
-    private int lastAt;
 
     /**
      * Creates a reader for one table.
@@ -112,46 +73,6 @@ final class NftReader {
                 .orElse(0);
     }
 
-    /** Reads the complete table and compares it with the layout. */
-    InstalledGuard read(NftLayout layout) throws KernelException {
-        Integer objects = objects();
-        if (objects == null) {
-            return InstalledGuard.ABSENT;
-        }
-        Map<String, List<byte[]>> rules = rules("");
-        if (!hasLayout(layout, rules)) {
-            return InstalledGuard.ALTERED;
-        }
-        SortedSet<AllowedSource> pairs = new TreeSet<>();
-        int expected = NftLayout.OBJECT_COUNT;
-        for (NftElement sender : elements(NftLayout.SENDERS.name())) {
-            Ipv4 peer = sender.address();
-            List<byte[]> chain = rules.getOrDefault(sender.jump(), List.of());
-            if (!sender.jump().equals(NftLayout.chainOf(peer)) || chain.size() != 1) {
-                return InstalledGuard.ALTERED;
-            }
-            SortedSet<Prefix> prefixes = prefixes(chain.get(0));
-            if (prefixes == null) {
-                return InstalledGuard.ALTERED;
-            }
-            prefixes.forEach(prefix -> pairs.add(new AllowedSource(peer, prefix)));
-            expected++;
-        }
-        SortedSet<Prefix> own = intervals(elements(NftLayout.OWN.name()));
-        if (own == null || objects != expected) {
-            return InstalledGuard.ALTERED;
-        }
-        SortedSet<Ipv4> peers = NftBatch.nodeIps(pairs);
-        boolean alike = true;
-        for (NftSet set : NftLayout.PEER_SETS) {
-            alike &= peers.equals(addresses(set));
-        }
-        GuardTable content = new GuardTable(pairs, own);
-        // The agent never writes overlapping elements.
-        boolean minimal = content.pairs().equals(pairs) && content.own().equals(own);
-        return alike && minimal ? InstalledGuard.intact(content) : InstalledGuard.ALTERED;
-    }
-
     boolean exists() throws KernelException {
         return objects() != null;
     }
@@ -165,10 +86,11 @@ final class NftReader {
                 + content.counters().size();
         if (objects == null
                 || objects != expected
-                || !hasSetsAndCounters(content.sets().keySet(), content.counters())) {
+                || !hasSetsAndCounters(
+                        content.sets().keySet(), content.counters().keySet())) {
             return false;
         }
-        for (NftLayout.Chain chain : content.baseChains()) {
+        for (NftChain chain : content.baseChains()) {
             if (!hasChain(chain)) {
                 return false;
             }
@@ -220,68 +142,9 @@ final class NftReader {
         return unmatched.values().stream().allMatch(List::isEmpty);
     }
 
-    /** The inner sources in the rule of a peer. Null if it is another rule, or if they are no prefixes. */
-    private @Nullable SortedSet<Prefix> prefixes(byte[] rule) throws KernelException {
-        if (rule.length == sample.length && Arrays.equals(withoutAddresses(rule), sample)) {
-            ByteBuffer bytes = ByteBuffer.wrap(rule);
-            return prefixes(new Ipv4(bytes.getInt(firstAt)), new Ipv4(bytes.getInt(lastAt)));
-        }
-        Matcher matcher = PEER_RULE.matcher(canonical(rule));
-        if (!matcher.matches()) {
-            return null;
-        }
-        String set = matcher.group("set");
-        if (set != null) {
-            byte[] name = HexFormat.of().parseHex(set);
-            return intervals(elements(new String(name, 0, name.length - 1, StandardCharsets.UTF_8)));
-        }
-        boolean single = matcher.group("single") != null;
-        boolean range = matcher.group("range") != null;
-        Ipv4 first = address(matcher.group(single ? "one" : range ? "low" : "from"));
-        Ipv4 last = address(matcher.group(single ? "one" : range ? "high" : "to"));
-        int firstFound = onlyOffset(rule, first);
-        int lastFound = onlyOffset(rule, last);
-        if (firstFound >= 0 && lastFound >= 0) {
-            firstAt = firstFound;
-            lastAt = lastFound;
-            sample = withoutAddresses(rule);
-        }
-        return prefixes(first, last);
-    }
-
-    private static @Nullable SortedSet<Prefix> prefixes(Ipv4 first, Ipv4 last) {
-        Prefix prefix = NftElement.prefix(first, last);
-        return prefix == null ? null : new TreeSet<>(Set.of(prefix));
-    }
-
-    private byte[] withoutAddresses(byte[] rule) {
-        byte[] bytes = rule.clone();
-        ByteBuffer.wrap(bytes).putInt(firstAt, 0).putInt(lastAt, 0);
-        return bytes;
-    }
-
-    /** Where a rule contains an address. -1 if these bytes occur more than once. */
-    private static int onlyOffset(byte[] rule, Ipv4 address) {
-        ByteBuffer bytes = ByteBuffer.wrap(rule);
-        int found = -1;
-        for (int at = 0; at <= rule.length - Integer.BYTES; at++) {
-            if (bytes.getInt(at) == address.bits()) {
-                if (found >= 0) {
-                    return -1;
-                }
-                found = at;
-            }
-        }
-        return found;
-    }
-
-    /** An address in a rule in the form of {@link NftRule#canonical}, which omits zeros. */
-    private static Ipv4 address(@Nullable String hex) {
-        return hex == null ? Ipv4.ANY : new Ipv4(HexFormat.fromHexDigits(hex));
-    }
-
     /** Number of chains, sets and counters. -1 if the table is inactive, null if there is none. */
-    private @Nullable Integer objects() throws KernelException {
+    @Nullable
+    Integer objects() throws KernelException {
         request(NftUapi.NFT_MSG_GETTABLE, 0);
         return get(message -> {
                     AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
@@ -291,26 +154,7 @@ final class NftReader {
                 .orElse(null);
     }
 
-    private boolean hasLayout(NftLayout layout, Map<String, List<byte[]>> rules) throws KernelException {
-        for (NftLayout.Chain chain : layout.chains()) {
-            if (!hasChain(chain)) {
-                return false;
-            }
-            List<String> wanted = layout.rules().stream()
-                    .filter(rule -> rule.chain().equals(chain.name()))
-                    .map(NftRule::canonical)
-                    .toList();
-            List<String> found = rules.getOrDefault(chain.name(), List.of()).stream()
-                    .map(rule -> BYTE_ORDER.matcher(canonical(rule)).replaceAll(""))
-                    .toList();
-            if (!wanted.equals(found)) {
-                return false;
-            }
-        }
-        return hasSetsAndCounters(NftLayout.SETS, List.of(DropReason.values()));
-    }
-
-    private boolean hasSetsAndCounters(Iterable<NftSet> sets, List<DropReason> counters) throws KernelException {
+    boolean hasSetsAndCounters(Iterable<NftSet> sets, Set<String> counters) throws KernelException {
         for (NftSet set : sets) {
             request(NftUapi.NFT_MSG_GETSET, 0).text(NftUapi.NFTA_SET_NAME, set.name());
             if (!get(message -> set.matches(message.attributes(NftUapi.NFGENMSG_BYTES)))
@@ -321,17 +165,10 @@ final class NftReader {
         return counters().keySet().containsAll(counters);
     }
 
-    private boolean hasChain(NftLayout.Chain chain) throws KernelException {
+    boolean hasChain(NftChain chain) throws KernelException {
         request(NftUapi.NFT_MSG_GETCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, chain.name());
         return get(message -> chain.matches(message.attributes(NftUapi.NFGENMSG_BYTES)))
                 .orElse(false);
-    }
-
-    /** Whether marks in the set of dropped sources are in host byte order, because nft has loaded the table. */
-    boolean hasMarksInHostOrder() throws KernelException {
-        return rules(NftLayout.OUTER).values().stream()
-                .flatMap(List::stream)
-                .anyMatch(rule -> BYTE_ORDER.matcher(canonical(rule)).find());
     }
 
     /**
@@ -423,40 +260,12 @@ final class NftReader {
     }
 
     /** The rule in the form of {@link NftRule#canonical}. */
-    private static String canonical(byte[] rule) {
+    static String canonical(byte[] rule) {
         try {
             return NftRule.canonical(new AttributeReader(rule));
         } catch (NetlinkException e) {
             return "undecodable: " + e.getMessage();
         }
-    }
-
-    private static @Nullable SortedSet<Prefix> intervals(List<NftElement> elements) {
-        SortedSet<Ipv4> starts = new TreeSet<>();
-        SortedSet<Ipv4> ends = new TreeSet<>();
-        elements.forEach(element -> (element.end() ? ends : starts).add(element.address()));
-        return intervals(starts, ends);
-    }
-
-    /** Converts interval boundaries to prefixes. Returns null if an interval is no prefix. */
-    static @Nullable SortedSet<Prefix> intervals(SortedSet<Ipv4> starts, SortedSet<Ipv4> ends) {
-        SortedSet<Prefix> prefixes = new TreeSet<>();
-        for (Ipv4 start : starts) {
-            SortedSet<Ipv4> after = ends.tailSet(new Ipv4(start.bits() + 1));
-            int last = after.isEmpty() ? -1 : after.first().bits() - 1;
-            Prefix prefix = NftElement.prefix(start, new Ipv4(last));
-            if (prefix == null) {
-                return null;
-            }
-            prefixes.add(prefix);
-        }
-        return prefixes;
-    }
-
-    private SortedSet<Ipv4> addresses(NftSet set) throws KernelException {
-        SortedSet<Ipv4> addresses = new TreeSet<>();
-        elements(set.name()).forEach(element -> addresses.add(element.address()));
-        return addresses;
     }
 
     /** The elements of a set. Empty if the set does not exist. */
@@ -474,23 +283,8 @@ final class NftReader {
         return parts.stream().flatMap(List::stream).toList();
     }
 
-    /** The table's counters, with the traffic of each peer if {@code peers} is true. */
-    GuardCounts counts(boolean peers) throws KernelException {
-        Map<Ipv4, GuardCounts.Traffic> traffic = new HashMap<>();
-        if (peers) {
-            for (NftElement e : elements(NftLayout.RECEIVED.name())) {
-                traffic.put(e.address(), new GuardCounts.Traffic(e.packets(), e.bytes(), 0, 0));
-            }
-            for (NftElement e : elements(NftLayout.SENT.name())) {
-                traffic.merge(
-                        e.address(), new GuardCounts.Traffic(0, 0, e.packets(), e.bytes()), GuardCounts.Traffic::plus);
-            }
-        }
-        return new GuardCounts(counters(), traffic);
-    }
-
-    /** Dropped packets by reason. Reasons whose counter does not exist are omitted. */
-    Map<DropReason, Long> counters() throws KernelException {
+    /** The packets of the named counters. */
+    Map<String, Long> counters() throws KernelException {
         Map<String, Long> found = new HashMap<>();
         request(NftUapi.NFT_MSG_GETOBJ, Uapi.NLM_F_DUMP).be32(NftUapi.NFTA_OBJ_TYPE, NftUapi.NFT_OBJECT_COUNTER);
         dump(NftUapi.NFT_MSG_NEWOBJ, message -> {
@@ -503,13 +297,6 @@ final class NftReader {
             }
             return null;
         });
-        Map<DropReason, Long> counters = new HashMap<>();
-        for (DropReason reason : DropReason.values()) {
-            Long packets = found.get(reason.label());
-            if (packets != null) {
-                counters.put(reason, packets);
-            }
-        }
-        return counters;
+        return found;
     }
 }

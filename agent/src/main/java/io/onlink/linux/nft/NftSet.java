@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 
 /**
- * A set of the guard's table.
+ * A set of a table.
  *
  * @param name name of the set
  * @param kind what its elements are

@@ -1,6 +1,5 @@
 package io.onlink.linux.nft;
 
-import io.onlink.guard.DropReason;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,16 +9,16 @@ import java.util.Set;
  *
  * @param baseChains the chains with a hook
  * @param chains names of the other chains
- * @param sets the sets and maps with their elements, whose counters are 0
+ * @param sets the sets and maps with their elements
  * @param rules the rules of all chains, in order
- * @param counters the drop reasons that have a named counter
+ * @param counters the named counters, with the packets at which they begin
  */
 record NftTable(
-        List<NftLayout.Chain> baseChains,
+        List<NftChain> baseChains,
         List<String> chains,
         Map<NftSet, List<NftElement>> sets,
         List<NftRule> rules,
-        List<DropReason> counters) {
+        Map<String, Long> counters) {
     /**
      * What a table in the kernel has besides rules and counters.
      *

@@ -1,6 +1,5 @@
 package io.onlink.linux.nft;
 
-import io.onlink.guard.GuardCounts;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.KernelException;
@@ -17,9 +16,9 @@ final class OwnedTable {
         void send(long bytes, Consumer<NftBatch> change) throws KernelException;
     }
 
-    /** Reads the counters with which a new table begins. */
-    interface Counters {
-        GuardCounts read() throws KernelException;
+    /** Gives the content of a table that replaces the present one. It can continue the counters. */
+    interface Replacement {
+        NftTable get() throws KernelException;
     }
 
     OwnedTable(NftReader reader, Transactions transactions) {
@@ -64,7 +63,7 @@ final class OwnedTable {
         if (exists() && reader.has(content)) {
             return false;
         }
-        write(content, false, () -> GuardCounts.NONE);
+        write(content, false, () -> content);
         return true;
     }
 
@@ -73,10 +72,10 @@ final class OwnedTable {
      *
      * @param intact whether the table is known to be as an agent wrote it. It is then not read again
      */
-    void write(NftTable content, boolean intact, Counters counters) throws KernelException {
+    void write(NftTable content, boolean intact, Replacement replacement) throws KernelException {
         if (!(exists() && changeInPlace(content) && (intact || reader.has(content)))) {
-            GuardCounts counts = counters.read();
-            transactions.send(NftBatch.estimateBytes(content), batch -> batch.rewrite(content, counts));
+            NftTable whole = replacement.get();
+            transactions.send(NftBatch.estimateBytes(content), batch -> batch.rewrite(whole));
         }
     }
 

@@ -8,7 +8,6 @@ import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.nft.NftExpression.Comparison;
-import io.onlink.linux.nft.NftLayout.Chain;
 import io.onlink.route.Device;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
@@ -37,8 +36,8 @@ public final class RelayTable implements RelayKernel {
     /** After the packet guard (-300), which accepts only packets for this node, and before connection tracking (-200). */
     private static final int PRIORITY = -250;
 
-    private static final Chain ARRIVING = new Chain("arriving", NftUapi.NF_INET_PRE_ROUTING, PRIORITY);
-    private static final Chain LEAVING = new Chain("leaving", NftUapi.NF_INET_POST_ROUTING, PRIORITY);
+    private static final NftChain ARRIVING = new NftChain("arriving", NftUapi.NF_INET_PRE_ROUTING, PRIORITY);
+    private static final NftChain LEAVING = new NftChain("leaving", NftUapi.NF_INET_POST_ROUTING, PRIORITY);
     private static final NftSet PORTS = new NftSet("ports", NftSet.Kind.CHAINS, NftSet.Key.PORT);
     private static final NftSet ENDS = new NftSet("ends", NftSet.Kind.PLAIN);
     private static final Pattern PAIR =
@@ -131,7 +130,7 @@ public final class RelayTable implements RelayKernel {
                     chain, forward(pair.other(), pair.one(), pair.port()).steps()));
         }
         return new NftTable(
-                List.of(ARRIVING, LEAVING), chains, Map.of(PORTS, ports, ENDS, List.copyOf(ends)), rules, List.of());
+                List.of(ARRIVING, LEAVING), chains, Map.of(PORTS, ports, ENDS, List.copyOf(ends)), rules, Map.of());
     }
 
     private List<NftRule> arriving() {
@@ -151,14 +150,14 @@ public final class RelayTable implements RelayKernel {
     private List<NftRule> leaving() {
         List<NftMatch> rules = new ArrayList<>();
         rules.add(relayPort(PORT_AT)
-                .in(NftLayout.SOURCE, ENDS)
+                .in(NftExpression.SOURCE, ENDS)
                 .in(DESTINATION, ENDS)
                 .then(NftExpression.constant(own.bytes()), NftExpression.storeAddress(SOURCE_AT)));
         // Two peers that are each other's relay would otherwise make a loop, in which each round adds a new TTL.
         for (int at : List.of(SOURCE_PORT_AT, PORT_AT)) {
-            rules.add(is(relayPort(at), NftLayout.SOURCE, own)
+            rules.add(is(relayPort(at), NftExpression.SOURCE, own)
                     .named(NftUapi.NFT_META_OIFNAME, Device.RELAY_LINK)
-                    .then(NftLayout.DROP));
+                    .then(NftExpression.DROP));
         }
         return rules.stream()
                 .map(rule -> new NftRule(LEAVING.name(), rule.steps()))
@@ -166,7 +165,7 @@ public final class RelayTable implements RelayKernel {
     }
 
     private static NftMatch forward(Ipv4 from, Ipv4 to, int port) {
-        return is(udp(), NftLayout.SOURCE, from)
+        return is(udp(), NftExpression.SOURCE, from)
                 .then(NftExpression.noTrack())
                 .then(NftExpression.constant(to.bytes()), NftExpression.storeAddress(DESTINATION_AT))
                 .then(NftExpression.constant(bytes(port)), NftExpression.storePort(SOURCE_PORT_AT))

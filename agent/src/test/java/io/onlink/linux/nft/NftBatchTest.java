@@ -37,8 +37,8 @@ class NftBatchTest {
     @Test
     void largeMeshFitsOneTransaction() {
         for (GuardTable many : List.of(Tables.ofPeers(2800, Advertisement.MAX_SUBNETS), Tables.ofPeers(13_000))) {
-            assertThat(NftBatch.estimateBytes(many)).isLessThanOrEqualTo(NftGuard.MAX_TRANSACTION_BYTES);
-            assertThat(NftBatch.estimateBytes(many, update(NONE, many)))
+            assertThat(GuardBatch.estimateBytes(many)).isLessThanOrEqualTo(NftGuard.MAX_TRANSACTION_BYTES);
+            assertThat(GuardBatch.estimateBytes(many, update(NONE, many)))
                     .isLessThanOrEqualTo(NftGuard.MAX_TRANSACTION_BYTES);
         }
     }
@@ -53,10 +53,14 @@ class NftBatchTest {
                         .pairs()
                         .tailSet(many.pairs().last()),
                 List.of());
-        assertThat(written(NftBatch.estimateBytes(many), batch -> batch.rewrite(NftLayout.of("tunl0"), many)))
+        assertThat(written(
+                        GuardBatch.estimateBytes(many),
+                        batch -> new GuardBatch(batch).rewrite(NftLayout.of("tunl0"), many)))
                 .isPositive();
         GuardChange.Update change = update(many, others);
-        assertThat(written(NftBatch.estimateBytes(others, change), batch -> batch.update(many, others, change)))
+        assertThat(written(
+                        GuardBatch.estimateBytes(others, change),
+                        batch -> new GuardBatch(batch).update(many, others, change)))
                 .isPositive();
     }
 }
