@@ -61,11 +61,11 @@ final class AgentCommands {
     }
 
     static int status(Invocation call) throws ConfigException, StartupException {
-        boolean check = call.has(CommandTable.CHECK);
+        boolean check = call.has(Options.CHECK);
         boolean json = call.wantsJson();
         AgentCommands agent = of(call);
-        String name = call.value(CommandTable.HOST, "");
-        if (!call.values(CommandTable.HOST).isEmpty()) {
+        String name = call.value(Options.HOST, "");
+        if (!call.values(Options.HOST).isEmpty()) {
             try {
                 return agent.statusOf(new NodeName(name), json, check);
             } catch (IllegalArgumentException e) {
@@ -94,7 +94,7 @@ final class AgentCommands {
     }
 
     static int explain(Invocation call) throws ConfigException, StartupException {
-        String word = call.value(CommandTable.ADDRESS, "");
+        String word = call.value(Options.ADDRESS, "");
         boolean isAddress = word.matches("[0-9.]*|.*[:/].*");
         try {
             return show(call, "/" + (isAddress ? Ip.parse(word) : new NodeName(word)));
@@ -111,8 +111,8 @@ final class AgentCommands {
     }
 
     static int paths(Invocation call) throws ConfigException, StartupException {
-        String peer = call.value(CommandTable.PEER, "");
-        if (call.has(CommandTable.EVERY)) {
+        String peer = call.value(Options.PEER, "");
+        if (call.has(Options.EVERY)) {
             if (!peer.isEmpty()) {
                 throw StartupException.config("paths: give a name or --all, not both");
             }
@@ -133,12 +133,12 @@ final class AgentCommands {
     }
 
     static int network(Invocation call) throws ConfigException, StartupException {
-        String runtime = call.value(CommandTable.RUNTIME, "");
+        String runtime = call.value(Options.RUNTIME, "");
         if (ContainerRuntime.of(runtime).isEmpty()) {
             String problem = runtime.isEmpty() ? "the runtime is missing" : "there is no runtime '" + runtime + "'";
             throw StartupException.config("network: " + problem + "; give one of " + ContainerRuntime.labels());
         }
-        if (!call.has(CommandTable.APPLY)) {
+        if (!call.has(Options.APPLY)) {
             return show(call, "/" + runtime);
         }
         call.out().println(of(call).connect(ContainerRuntime.of(runtime).orElseThrow()));

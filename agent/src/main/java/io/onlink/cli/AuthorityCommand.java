@@ -40,16 +40,16 @@ final class AuthorityCommand {
     private AuthorityCommand() {}
 
     static int init(Invocation call) throws StartupException {
-        return run(call, CommandTable.DIR, directory -> createKeys(directory, call.out()));
+        return run(call, Options.DIR, directory -> createKeys(directory, call.out()));
     }
 
     static int sign(Invocation call) throws StartupException {
-        return run(call, CommandTable.DIR, directory -> printGrant(directory, call));
+        return run(call, Options.DIR, directory -> printGrant(directory, call));
     }
 
     static int show(Invocation call) throws StartupException {
-        Path authority = Path.of(call.value(CommandTable.VERIFIER, ""));
-        return run(call, CommandTable.GRANT, file -> verify(file, authority, call.out()));
+        Path authority = Path.of(call.value(Options.VERIFIER, ""));
+        return run(call, Options.GRANT, file -> verify(file, authority, call.out()));
     }
 
     private interface Work {
@@ -88,8 +88,7 @@ final class AuthorityCommand {
             if ((values.isEmpty() && option.required()) || values.contains("")) {
                 throw misuse(call, (option.name() + " " + option.label()).strip() + " is missing");
             }
-            if (values.size() > 1
-                    && !List.of(CommandTable.IPS, CommandTable.SUBNETS).contains(option)) {
+            if (values.size() > 1 && !List.of(Options.IPS, Options.SUBNETS).contains(option)) {
                 throw misuse(call, option.name() + " is given " + values.size() + " times");
             }
         }
@@ -131,10 +130,10 @@ final class AuthorityCommand {
 
     private static void printGrant(Path directory, Invocation call) throws IOException {
         Grant grant = new Grant(
-                call.value(CommandTable.NAME, ""),
-                values(call.values(CommandTable.IPS)).map(Ipv4::parse).toList(),
-                values(call.values(CommandTable.SUBNETS)).map(Prefix::parse).toList(),
-                call.values(CommandTable.NODE_KEY).stream()
+                call.value(Options.NAME, ""),
+                values(call.values(Options.IPS)).map(Ipv4::parse).toList(),
+                values(call.values(Options.SUBNETS)).map(Prefix::parse).toList(),
+                call.values(Options.NODE_KEY).stream()
                         .map(key -> key.toLowerCase(Locale.ROOT))
                         .findFirst());
         GrantToken token = sign(directory, grant);

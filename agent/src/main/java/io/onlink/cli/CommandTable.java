@@ -1,11 +1,7 @@
 package io.onlink.cli;
 
-import static io.onlink.cli.Option.optional;
-import static io.onlink.cli.Option.required;
-
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
-import io.onlink.config.Listen;
 import io.onlink.config.Setting;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -18,60 +14,17 @@ final class CommandTable {
     private static final String CHANGE = "Change and remove";
     private static final String BY_HAND = "Set up by hand";
 
-    static final Option FORMAT = optional("-o", "FORMAT", "The output format: text or json.\nDefault: text.");
-    static final Option JSON = optional("--json", "", "The same as -o json.");
-    static final Option CHECK = optional("--check", "", "End with exit status 1 if there is a problem.");
-    static final Option FIX = optional("--fix", "", "Make the safe repairs. Some of them write files in /etc.");
-    static final Option OPEN_FIREWALL =
-            optional("--open-firewall", "", "Let ufw or firewalld accept what the settings need, without a question.");
-    static final Option METRICS = optional(
-            "--metrics",
-            "",
-            "Serve metrics at the node IP, for one Prometheus: --http " + Listen.METRICS + ". Invitations carry it.");
-    static final Option EVERY = optional("--all", "", "Ask all hosts, and show who reaches whom.");
-    static final Option HOST = optional("", "NAME", "The name or node IP of another host, whose agent is asked.");
-    static final Option PEER = optional("", "NAME", "The name or node IP of a peer. Only its paths are shown.");
-    static final Option OUTPUT = required("", "DIR", "The directory to write; it is created if necessary.");
-    static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
-    static final Option YES = optional("--yes", "", "Do not ask.");
-    static final Option ADDRESS = required("", "ADDRESS", "An IPv4 or IPv6 address, or the name of a host.");
-    static final Option RUNTIME =
-            required("", "RUNTIME", "docker, podman or cni. docker-27 is another name of docker.");
-
-    static final Option NEW_NAME = optional("--node-name", "NAME", "The node-name of the new host.");
-    static final Option NEW_IP = optional("--node-ip", "ADDRESS", "The node-ip of the new host.");
-    static final Option NEW_PUBLIC_IP =
-            optional("--public-ip", "ADDRESS", "The public-ip of the new host. Only a grant needs it.");
-    static final Option NEW_SUBNET = optional("--subnet", "PREFIX", "The subnet of the new host." + Option.REPEATABLE);
-    static final Option NEW_LAN = optional("--lan", "PREFIX", "A LAN that the new host offers." + Option.REPEATABLE);
-    static final Option SIGNER = optional("--authority", "DIR", "Add a grant, signed with the key in this directory.");
-
-    static final Option DIR = required("", "DIR", "The directory of authority.key and authority.pub.");
-    static final Option NAME = required("--name", "NAME", "The node's name.");
-    static final Option IPS = required("--node-ip", "ADDRESS", "A node IP that it may use." + Option.REPEATABLE);
-    static final Option SUBNETS = required("--subnet", "PREFIX", "A prefix for its subnets." + Option.REPEATABLE);
-    static final Option NODE_KEY =
-            optional("--node-key", "FINGERPRINT", "The only node key that may use it, as 'onlink key list' shows it.");
-    static final Option APPROVER =
-            optional("--authority", "DIR", "Sign with the key in this directory. A mesh with an authority needs it.");
-    static final Option FORCE = optional("--force", "", "Leave hosts behind that cannot get the new key.");
-    static final Option KEEP_KEY = optional("--keep-key", "", "Do not change the mesh key: the host is merely gone.");
-    static final Option ASSIGNMENTS =
-            optional("", "KEY=VALUE...", "The settings. Commas separate the values of a list.");
-    static final Option KEYS = required("", "KEY...", "The settings.");
-    static final Option DRY_RUN = optional("--dry-run", "", "Check and describe the change, but do not make it.");
-    static final Option ANYWAY =
-            optional("--force", "", "Make the change even if it may cut off peers or lose packets.");
-    static final Option BRIEF = optional("--brief", "", "Say nothing about other hosts and invitations.");
-    static final Option MEMBER = required("", "NAME", "The name of the host.");
-    static final Option GRANT = required("", "FILE", "The grant file.");
-    static final Option VERIFIER = required("--authority", "FILE", "The authority.pub to verify it with.");
-
     private static final List<Option> ALL = settings(Setting.values());
     private static final List<Option> PLACE = settings(Setting.RUN_DIR, Setting.CONFIG);
-    private static final List<Option> PAGE = with(PLACE, JSON, FORMAT);
-    private static final List<Option> INVITE =
-            with(PLACE, NEW_NAME, NEW_IP, NEW_PUBLIC_IP, NEW_SUBNET, NEW_LAN, SIGNER);
+    private static final List<Option> PAGE = with(PLACE, Options.JSON, Options.FORMAT);
+    private static final List<Option> INVITE = with(
+            PLACE,
+            Options.NEW_NAME,
+            Options.NEW_IP,
+            Options.NEW_PUBLIC_IP,
+            Options.NEW_SUBNET,
+            Options.NEW_LAN,
+            Options.SIGNER);
     private static final List<Option> CLEANUP =
             settings(Setting.STATE_DIR, Setting.TUNNEL, Setting.RUN_DIR, Setting.CONFIG);
 
@@ -84,8 +37,8 @@ final class CommandTable {
                     Setting.ACCEPT_LANS,
                     Setting.NAMES,
                     Setting.CONFIG),
-            OPEN_FIREWALL,
-            METRICS,
+            Options.OPEN_FIREWALL,
+            Options.METRICS,
             Option.of(Setting.MASQUERADE, "Default: true."),
             Option.of(Setting.OVERLAY_CIDR, "Default: a private /16 that this host does not use."),
             Option.of(Setting.NODE_IP, "Default: the address from which this host reaches other networks."),
@@ -94,21 +47,26 @@ final class CommandTable {
             Option.of(Setting.BRIDGE, "Default: " + Setting.BRIDGE.recommended().orElseThrow() + "."));
     private static final List<Option> JOIN = with(
             settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.EPHEMERAL, Setting.LAN, Setting.CONFIG),
-            OPEN_FIREWALL,
-            METRICS,
+            Options.OPEN_FIREWALL,
+            Options.METRICS,
             Option.of(Setting.PUBLIC_IP, "Default: auto."),
             Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),
             Option.of(Setting.SUBNET, "Default: auto."),
             Option.of(Setting.BRIDGE, "Default: the same as on the host that invites."));
 
     private static final List<Command> AUTHORITY = List.of(
-            new Command("init", "Commands", List.of(DIR), AuthorityCommand::init, """
+            new Command("init", "Commands", List.of(Options.DIR), AuthorityCommand::init, """
                     Create a key pair: authority.key, which is secret, and authority.pub for every node.
                     $ onlink authority init /srv/mesh"""),
-            new Command("sign", "Commands", List.of(DIR, NAME, IPS, SUBNETS, NODE_KEY), AuthorityCommand::sign, """
+            new Command(
+                    "sign",
+                    "Commands",
+                    List.of(Options.DIR, Options.NAME, Options.IPS, Options.SUBNETS, Options.NODE_KEY),
+                    AuthorityCommand::sign,
+                    """
                     Print a grant for one node, signed with the key in DIR.
                     $ onlink authority sign /srv/mesh --name b --node-ip 172.16.0.7 --subnet 10.42.2.0/24 > b.grant"""),
-            new Command("show", "Commands", List.of(GRANT, VERIFIER), AuthorityCommand::show, """
+            new Command("show", "Commands", List.of(Options.GRANT, Options.VERIFIER), AuthorityCommand::show, """
                     Verify a grant and print its contents.
                     $ onlink authority show b.grant --authority /srv/mesh/authority.pub"""));
 
@@ -117,7 +75,7 @@ final class CommandTable {
                     Show the node key and the mesh keys of each host.
                     The age of a node key counts from when this host first saw it. Keys of the last 7 days are marked.
                     $ onlink key list"""),
-            new Command("rotate", "Commands", with(PLACE, FORCE, APPROVER), KeyCommands::rotate, """
+            new Command("rotate", "Commands", with(PLACE, Options.FORCE, Options.APPROVER), KeyCommands::rotate, """
                     Give all hosts a new mesh key, without loss of a packet.
                     All hosts need accept-keys: true. After an interruption, run it again. Stored invitations end.
                     $ onlink key rotate"""),
@@ -159,7 +117,7 @@ final class CommandTable {
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink join                # then paste the invitation
                         $ ssh root@FIRST-HOST onlink invite | onlink join --subnet 10.42.7.0/24"""),
-                new Command("status", SEE, with(PAGE, HOST, CHECK), AgentCommands::status, """
+                new Command("status", SEE, with(PAGE, Options.HOST, Options.CHECK), AgentCommands::status, """
                         Show whether the mesh works: problems, peers and routes.
                         The output has colour on a terminal, unless NO_COLOR is set.
                         $ onlink status
@@ -169,19 +127,24 @@ final class CommandTable {
                 Show all hosts of the mesh, each with its worst problem.
                 Also names settings and keys that differ, and says whether encrypt: require is safe.
                 $ onlink members"""),
-                new Command("doctor", SEE, with(ALL, FIX, OPEN_FIREWALL, JSON, FORMAT), HostCommands::doctor, """
+                new Command(
+                        "doctor",
+                        SEE,
+                        with(ALL, Options.FIX, Options.OPEN_FIREWALL, Options.JSON, Options.FORMAT),
+                        HostCommands::doctor,
+                        """
                         Find what on this host blocks the mesh. Needs no running agent.
                         --fix enables forwarding and loads the tunnel's module if that is needed. It also writes \
                         files in /etc/systemd/network and /etc/NetworkManager/conf.d, so that systemd-networkd and \
                         NetworkManager leave the mesh's links alone. With the setting cni, it lets the service write that directory.
                         $ onlink doctor
                         $ onlink doctor --fix"""),
-                new Command("paths", SEE, with(PAGE, PEER, EVERY), AgentCommands::paths, """
+                new Command("paths", SEE, with(PAGE, Options.PEER, Options.EVERY), AgentCommands::paths, """
                         Show round trip, loss and MTU of the path to each peer.
                         $ onlink paths
                         $ onlink paths b
                         $ onlink paths --all"""),
-                new Command("explain", SEE, with(PAGE, ADDRESS), AgentCommands::explain, """
+                new Command("explain", SEE, with(PAGE, Options.ADDRESS), AgentCommands::explain, """
                         Show how packets get to an address, or why there is no route.
                         $ onlink explain b
                         $ onlink explain 10.42.2.7"""),
@@ -191,11 +154,16 @@ final class CommandTable {
                 new Command("report", SEE, PLACE, ReportCommand::run, """
                         Print what a bug report needs. Needs no running agent, and contains no key.
                         $ onlink report > report.txt"""),
-                new Command("monitoring", SEE, with(PLACE, OUTPUT, YES), MonitoringCommand::run, """
+                new Command("monitoring", SEE, with(PLACE, Options.OUTPUT, Options.YES), MonitoringCommand::run, """
                 Write the files for Prometheus and Grafana, ready to start.
                 Prometheus gets the list of hosts from this host's agent. If hosts serve no metrics yet, it prints the command that changes that.
                 $ onlink monitoring /srv/monitoring"""),
-                new Command("network", "Connect containers", with(PLACE, RUNTIME, APPLY), AgentCommands::network, """
+                new Command(
+                        "network",
+                        "Connect containers",
+                        with(PLACE, Options.RUNTIME, Options.APPLY),
+                        AgentCommands::network,
+                        """
                         Connect Docker, Podman or CNI to the mesh.
                         Without --apply, prints the commands or the file that do it.
                         $ onlink network docker --apply
@@ -203,7 +171,7 @@ final class CommandTable {
                 new Command(
                         "set",
                         CHANGE,
-                        with(PLACE, ASSIGNMENTS, DRY_RUN, ANYWAY, BRIEF),
+                        with(PLACE, Options.ASSIGNMENTS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
                         call -> new SetCommand(call, preflight).set(),
                         """
                         Change settings of this host safely.
@@ -214,7 +182,7 @@ final class CommandTable {
                 new Command(
                         "unset",
                         CHANGE,
-                        with(PLACE, KEYS, DRY_RUN, ANYWAY, BRIEF),
+                        with(PLACE, Options.KEYS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
                         call -> new SetCommand(call, preflight).unset(),
                         """
                         Return settings of this host to their defaults.
@@ -230,7 +198,7 @@ final class CommandTable {
                 new Command(
                         "remove",
                         CHANGE,
-                        with(PLACE, MEMBER, KEEP_KEY, FORCE, YES, APPROVER),
+                        with(PLACE, Options.MEMBER, Options.KEEP_KEY, Options.FORCE, Options.YES, Options.APPROVER),
                         KeyCommands::remove,
                         """
                         Take another host out of the mesh, and change the mesh key.
@@ -238,7 +206,7 @@ final class CommandTable {
                         If the host has an SSH key that can run 'onlink invite', revoke that key first.
                         $ onlink remove c
                         $ onlink remove c --keep-key"""),
-                new Command("forget", CHANGE, with(PLACE, YES, APPROVER), KeyCommands::forget, """
+                new Command("forget", CHANGE, with(PLACE, Options.YES, Options.APPROVER), KeyCommands::forget, """
                         Forget all hosts that are gone.
                         Lists the hosts that have lost their routes without leaving. When you confirm, they raise no alert \
                         and do not stop 'onlink key rotate'. They keep the mesh key and can return; for a stolen host, use 'onlink remove'.
@@ -253,7 +221,7 @@ final class CommandTable {
                 new Command("cleanup", CHANGE, CLEANUP, HostCommands::cleanup, """
                         Remove what a stopped agent left on this host.
                         $ onlink leave; onlink cleanup"""),
-                new Command("reset", CHANGE, with(CLEANUP, YES), ResetCommand::run, """
+                new Command("reset", CHANGE, with(CLEANUP, Options.YES), ResetCommand::run, """
                         Leave the mesh for good, and delete this host's settings, key and state.
                         Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes.
                         $ onlink reset"""),

@@ -100,7 +100,7 @@ final class HostCommands {
     static int doctor(Invocation call) throws ConfigException, StartupException {
         Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
         boolean json = call.wantsJson();
-        boolean flag = call.has(CommandTable.OPEN_FIREWALL);
+        boolean flag = call.has(Options.OPEN_FIREWALL);
         Questions questions = json ? question -> "" : Questions.atTerminal(call.streams(), false);
         Doctor.FirewallOffer firewall =
                 inTheWay -> (flag || (inTheWay && call.streams().terminal()))
@@ -110,7 +110,7 @@ final class HostCommands {
                                 flag,
                                 questions,
                                 json ? call.streams().err() : call.out());
-        return call.written(Doctor.run(config, call.has(CommandTable.FIX), firewall, json, call.out()));
+        return call.written(Doctor.run(config, call.has(Options.FIX), firewall, json, call.out()));
     }
 
     static int cleanup(Invocation call) throws ConfigException, StartupException {

@@ -40,7 +40,7 @@ final class HostSettings {
                 flags.add(flag);
             }
         }
-        if (call.has(CommandTable.METRICS)) {
+        if (call.has(Options.METRICS)) {
             if (has(Setting.HTTP)) {
                 throw StartupException.config(
                         "--metrics is the same as --http " + Listen.METRICS + "; give only one of them");

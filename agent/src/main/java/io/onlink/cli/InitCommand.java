@@ -44,7 +44,7 @@ final class InitCommand {
                         .orElse("THIS-HOST"))
                 + "invite | "
                 + call.overSsh("NEW-HOST") + "join"
-                + (call.has(CommandTable.OPEN_FIREWALL) ? " --open-firewall" : ""));
+                + (call.has(Options.OPEN_FIREWALL) ? " --open-firewall" : ""));
         return call.written(0);
     }
 

@@ -30,17 +30,17 @@ final class InviteCommand {
     private InviteCommand() {}
 
     static int run(Invocation call) throws ConfigException, StartupException {
-        String authority = call.value(CommandTable.SIGNER, "");
+        String authority = call.value(Options.SIGNER, "");
         Map<Setting, String> host = new EnumMap<>(Setting.class);
-        host.put(Setting.NODE_NAME, call.value(CommandTable.NEW_NAME, ""));
-        host.put(Setting.NODE_IP, call.value(CommandTable.NEW_IP, ""));
-        host.put(Setting.PUBLIC_IP, call.value(CommandTable.NEW_PUBLIC_IP, ""));
+        host.put(Setting.NODE_NAME, call.value(Options.NEW_NAME, ""));
+        host.put(Setting.NODE_IP, call.value(Options.NEW_IP, ""));
+        host.put(Setting.PUBLIC_IP, call.value(Options.NEW_PUBLIC_IP, ""));
         host.put(
                 Setting.SUBNET,
-                String.join(" ", call.values(CommandTable.NEW_SUBNET)).strip().replaceAll("[\\s,]+", ","));
+                String.join(" ", call.values(Options.NEW_SUBNET)).strip().replaceAll("[\\s,]+", ","));
         host.put(
                 Setting.LAN,
-                String.join(" ", call.values(CommandTable.NEW_LAN)).strip().replaceAll("[\\s,]+", ","));
+                String.join(" ", call.values(Options.NEW_LAN)).strip().replaceAll("[\\s,]+", ","));
         host.values().removeIf(String::isEmpty);
 
         List<String> settings = new ArrayList<>();

@@ -69,11 +69,11 @@ record Invocation(
     }
 
     boolean wantsJson() throws StartupException {
-        String format = value(CommandTable.FORMAT, "text").toLowerCase(Locale.ROOT);
+        String format = value(Options.FORMAT, "text").toLowerCase(Locale.ROOT);
         if (!format.matches("text|json")) {
             throw StartupException.config("-o: '" + format + "' is not text or json");
         }
-        return has(CommandTable.JSON) || format.equals("json");
+        return has(Options.JSON) || format.equals("json");
     }
 
     /** The settings among the command's options. */

@@ -39,9 +39,9 @@ final class KeyCommands {
     private KeyCommands(Invocation call) throws ConfigException, StartupException {
         this.call = call;
         this.agent = new AgentCommands(call, call.location());
-        this.authority = call.values(CommandTable.APPROVER).isEmpty()
+        this.authority = call.values(Options.APPROVER).isEmpty()
                 ? Optional.empty()
-                : Optional.of(authority(Path.of(call.value(CommandTable.APPROVER, ""))));
+                : Optional.of(authority(Path.of(call.value(Options.APPROVER, ""))));
     }
 
     private static AuthorityKey authority(Path directory) throws StartupException {
@@ -62,20 +62,19 @@ final class KeyCommands {
 
     static int rotate(Invocation call) throws ConfigException, StartupException {
         KeyCommands commands = new KeyCommands(call);
-        commands.carryOut(
-                commands.plan("plan/" + (call.has(CommandTable.FORCE) ? "force/" : "rotate/") + commands.signs()));
+        commands.carryOut(commands.plan("plan/" + (call.has(Options.FORCE) ? "force/" : "rotate/") + commands.signs()));
         return call.written(0);
     }
 
     static int remove(Invocation call) throws ConfigException, StartupException {
         NodeName name;
         try {
-            name = new NodeName(call.value(CommandTable.MEMBER, ""));
+            name = new NodeName(call.value(Options.MEMBER, ""));
         } catch (IllegalArgumentException e) {
             throw StartupException.config("remove: give the name of a host; " + e.getMessage());
         }
-        String then = call.has(CommandTable.KEEP_KEY) ? "keep" : call.has(CommandTable.FORCE) ? "force" : "rotate";
-        boolean yes = call.has(CommandTable.YES);
+        String then = call.has(Options.KEEP_KEY) ? "keep" : call.has(Options.FORCE) ? "force" : "rotate";
+        boolean yes = call.has(Options.YES);
         KeyCommands commands = new KeyCommands(call);
         String approval = commands.approve(commands.run("describe/" + name + "/" + commands.signs()));
         Job removal = commands.plan("remove/" + name + "/" + then + "/" + approval);
@@ -92,7 +91,7 @@ final class KeyCommands {
     }
 
     static int forget(Invocation call) throws ConfigException, StartupException {
-        boolean yes = call.has(CommandTable.YES);
+        boolean yes = call.has(Options.YES);
         KeyCommands commands = new KeyCommands(call);
         Job listed = commands.run("gone/" + commands.signs());
         if (listed.statement.isPresent()) {
@@ -113,7 +112,7 @@ final class KeyCommands {
         Job job = attempt(request);
         if (job.statement.equals(Optional.of(Transcript.HOSTS_ARE_GONE))
                 && call.streams().terminal()
-                && !call.has(CommandTable.YES)) {
+                && !call.has(Options.YES)) {
             Job listed = run("gone/" + signs());
             if (listed.statement.isPresent() && confirm("Forget these hosts, and go on without them?")) {
                 forget(listed);

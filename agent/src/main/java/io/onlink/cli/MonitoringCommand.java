@@ -34,13 +34,13 @@ final class MonitoringCommand {
     private MonitoringCommand() {}
 
     static int run(Invocation call) throws ConfigException, StartupException {
-        String given = call.value(CommandTable.OUTPUT, "");
+        String given = call.value(Options.OUTPUT, "");
         if (given.isEmpty()) {
             throw StartupException.config("monitoring: the directory is missing; give one, such as /srv/monitoring");
         }
         Path directory = Path.of(given);
         boolean isNew = !Files.exists(directory.resolve("compose.yaml"));
-        boolean yes = call.has(CommandTable.YES);
+        boolean yes = call.has(Options.YES);
         List<String> lines =
                 AgentCommands.of(call).get("/v1/monitoring").lines().toList();
         Map<String, String> files = files(lines.get(0));

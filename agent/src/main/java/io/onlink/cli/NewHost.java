@@ -76,7 +76,7 @@ final class NewHost {
 
     /** Without the flag, it asks only if the firewall is in the way. */
     boolean offerFirewall(Config config, boolean inTheWay) throws StartupException {
-        boolean flag = call.has(CommandTable.OPEN_FIREWALL);
+        boolean flag = call.has(Options.OPEN_FIREWALL);
         return (flag || inTheWay) && HostFirewall.offer(config, DoctorChecks.underlay(config), flag, questions, out);
     }
 

@@ -43,7 +43,7 @@ final class ResetCommand {
                 .distinct()
                 .filter(Files::exists)
                 .toList();
-        if (!call.has(CommandTable.YES)
+        if (!call.has(Options.YES)
                 && !Questions.atTerminal(call.streams(), false)
                         .confirm("Leave the mesh, and delete this host's settings and its copy of the mesh key?")) {
             throw new StartupException(

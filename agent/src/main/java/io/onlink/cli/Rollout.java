@@ -72,9 +72,9 @@ record Rollout(Invocation call, Config config) {
 
     /** Two shells read each word: this host's and the other host's. */
     private String command(List<Setting> settings) throws StartupException {
-        return call.command().name() + " " + CommandTable.BRIEF.name()
-                + (call.has(CommandTable.DRY_RUN) ? " --dry-run" : "")
-                + (call.has(CommandTable.ANYWAY) ? " --force " : " ")
+        return call.command().name() + " " + Options.BRIEF.name()
+                + (call.has(Options.DRY_RUN) ? " --dry-run" : "")
+                + (call.has(Options.ANYWAY) ? " --force " : " ")
                 + settings.stream()
                         .map(setting -> Problem.word(Problem.word(
                                 setting.key() + (config.isSet(setting) ? "=" + config.text(setting) : ""))))

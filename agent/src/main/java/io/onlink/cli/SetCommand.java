@@ -43,12 +43,12 @@ final class SetCommand {
         this.call = call;
         this.out = call.out();
         this.preflight = preflight;
-        this.dryRun = call.has(CommandTable.DRY_RUN);
-        this.force = call.has(CommandTable.ANYWAY);
+        this.dryRun = call.has(Options.DRY_RUN);
+        this.force = call.has(Options.ANYWAY);
     }
 
     int set() throws ConfigException, StartupException {
-        for (String word : call.values(CommandTable.ASSIGNMENTS)) {
+        for (String word : call.values(Options.ASSIGNMENTS)) {
             String[] parts = word.split("=", 2);
             if (parts.length < 2) {
                 throw StartupException.config(
@@ -65,7 +65,7 @@ final class SetCommand {
     }
 
     int unset() throws ConfigException, StartupException {
-        call.values(CommandTable.KEYS).forEach(key -> changes.put(key, List.of()));
+        call.values(Options.KEYS).forEach(key -> changes.put(key, List.of()));
         if (changes.isEmpty()) {
             throw StartupException.config("unset: give the key of a setting, such as mtu");
         }
@@ -146,7 +146,7 @@ final class SetCommand {
                             ? " was not changed"
                             : dryRun ? " would get them too" : " now has them too"));
         }
-        if (!call.has(CommandTable.BRIEF)) {
+        if (!call.has(Options.BRIEF)) {
             adviseOnOthers(before, after);
         }
     }

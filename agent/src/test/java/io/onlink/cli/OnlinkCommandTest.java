@@ -546,7 +546,7 @@ class OnlinkCommandTest {
             case "doctor" ->
                 call -> {
                     Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
-                    call.out().println(config.subnets() + " " + call.has(CommandTable.FIX) + " " + call.wantsJson());
+                    call.out().println(config.subnets() + " " + call.has(Options.FIX) + " " + call.wantsJson());
                     return 1;
                 };
             default -> command.action();
