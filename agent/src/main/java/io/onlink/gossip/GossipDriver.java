@@ -445,7 +445,7 @@ public final class GossipDriver implements Membership {
     @Override
     public void ping(Advertisement peer) {
         unansweredPings.merge(peer.boot(), 1, Integer::sum);
-        io.execute(() -> io.send(Messenger.signedAddress(peer), new Message.Ping(0, List.of())));
+        io.execute(() -> io.send(signedAddress(peer), new Message.Ping(0, List.of())));
     }
 
     /** See {@link Messenger#send}. */
@@ -456,6 +456,11 @@ public final class GossipDriver implements Membership {
                 detours.sent(to, type, () -> payload, attempt);
             }
         }));
+    }
+
+    /** The gossip address in a member's advertisement, which no other member can change. */
+    static Contact signedAddress(Advertisement peer) {
+        return new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot());
     }
 
     /** The public gossip address in a member's record. Records have no signature, so another member can change this address. */

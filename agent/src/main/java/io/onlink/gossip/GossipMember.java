@@ -6,7 +6,6 @@ import io.atomix.utils.net.Address;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.mesh.Advertisement;
 import io.onlink.thread.InputFaults;
-import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
@@ -77,11 +76,6 @@ final class GossipMember extends Member {
             reason = "it could not be read; see the log";
         }
         return new GossipMember(held, read, reason, neverAlive);
-    }
-
-    /** The address of its gossip socket. */
-    InetSocketAddress where() {
-        return Sockets.address(held.contact());
     }
 
     /** The form for Atomix, with the boot id in the host name: {@code 172.16.165.33~00c0ffee00c0ffee}. */

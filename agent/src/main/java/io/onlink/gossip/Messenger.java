@@ -1,6 +1,5 @@
 package io.onlink.gossip;
 
-import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.Advertisement;
 import io.onlink.message.Attempt;
@@ -54,11 +53,7 @@ public final class Messenger {
      * can be lost.
      */
     public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
-        sockets.execute(() -> sockets.send(signedAddress(peer), type, payload));
-    }
-
-    static Contact signedAddress(Advertisement peer) {
-        return new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot());
+        sockets.execute(() -> sockets.send(GossipDriver.signedAddress(peer), type, payload));
     }
 
     /** Sets a receiver that runs on the thread of gossip. It must not wait. */

@@ -3,7 +3,6 @@ package io.onlink.route;
 import io.onlink.inet.Family;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Peer;
-import io.onlink.mesh.key.WireGuardKeyPair;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,9 +18,6 @@ public interface Carrier {
      * @param outer its packets between the two node IPs; empty if it has none, so that ESP cannot protect it
      */
     record Format(int id, String name, int overhead, Set<Family> families, Optional<Outer> outer) {}
-
-    /** The keys and the UDP port of a WireGuard link. */
-    record WireGuard(WireGuardKeyPair keys, int port) {}
 
     Format format();
 
@@ -54,7 +50,7 @@ public interface Carrier {
     }
 
     /** The settings of its link, if that is WireGuard's. Such a carrier encrypts without ESP. */
-    default Optional<WireGuard> wireGuard() {
+    default Optional<WireGuardState.Settings> wireGuard() {
         return Optional.empty();
     }
 

@@ -85,7 +85,7 @@ public sealed interface Change {
         @Override
         public String toString() {
             return "ip route " + (present ? "add" : "del") + " unreachable " + dst + " metric "
-                    + UnreachableRoutes.METRIC;
+                    + Route.UNREACHABLE_METRIC;
         }
     }
 
@@ -235,7 +235,7 @@ public sealed interface Change {
     }
 
     /** Sets the private key and the port of a WireGuard link. */
-    record SetWireGuard(String link, Carrier.WireGuard settings) implements Change {
+    record SetWireGuard(String link, WireGuardState.Settings settings) implements Change {
         @Override
         public String toString() {
             return "wg set " + link + " listen-port " + settings.port() + " private-key (hidden)";

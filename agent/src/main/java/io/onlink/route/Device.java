@@ -2,9 +2,6 @@ package io.onlink.route;
 
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.OuterHeader;
-import io.onlink.mesh.NodeName;
-import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32;
 
 /**
  * A tunnel link that a carrier needs, besides the tunnel. The agent recognizes such links by {@link #PREFIX} and the
@@ -35,9 +32,6 @@ public record Device(
     /** The kind of both. */
     public static final String WIREGUARD = "wireguard";
 
-    /** 36^5: a hash has five letters and digits. */
-    private static final long HASHES = 60_466_176;
-
     /**
      * One port for all flows, so that connection tracking needs one entry for each peer and direction. It is an ephemeral port, as those
      * that the kernel would choose, so a stateful firewall gives the same verdict.
@@ -47,22 +41,6 @@ public record Device(
     /** A link as the agent wants it. */
     public Device(String name, String kind, Ipv4 local, Ipv4 remote, long key, int udpPort, OuterHeader header) {
         this(name, kind, local, remote, key, udpPort, udpPort == 0 ? 0 : SOURCE_PORT, header);
-    }
-
-    /**
-     * The name of a peer's link, such as {@code ol-g-web1}. A node name of more than ten characters, or with a dot,
-     * becomes the last four characters of its first label and a hash: {@code ol-g-er17-0k3xq}.
-     */
-    public static String name(char carrier, NodeName peer) {
-        String name = peer.text();
-        if (name.length() > 10 || name.contains(".")) {
-            CRC32 hash = new CRC32();
-            hash.update(name.getBytes(StandardCharsets.US_ASCII));
-            String label = name.split("\\.", -1)[0];
-            name = label.substring(Math.max(0, label.length() - 4)) + "-"
-                    + Long.toString(HASHES + hash.getValue() % HASHES, 36).substring(1);
-        }
-        return PREFIX + carrier + "-" + name;
     }
 
     /** A WireGuard link. Its port and peers are in a {@link WireGuardState}. */

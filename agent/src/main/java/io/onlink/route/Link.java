@@ -34,6 +34,9 @@ public record Link(
         Ipv4 remote,
         List<Address> ipv6,
         Tunnel tunnel) {
+    /** The link that the ipip module creates itself. It is the only one that may have no local address. */
+    static final String FALLBACK = "tunl0";
+
     /**
      * Details of a tunnel link.
      *
@@ -144,8 +147,7 @@ public record Link(
      * Whether it is the link that the ipip module creates itself: tunl0, or whatever its name is. It cannot be deleted.
      */
     public boolean isFallback() {
-        return name.equals(LinkPlan.FALLBACK)
-                || (kind.equals("ipip") && local.equals(Ipv4.ANY) && remote.equals(Ipv4.ANY));
+        return name.equals(FALLBACK) || (kind.equals("ipip") && local.equals(Ipv4.ANY) && remote.equals(Ipv4.ANY));
     }
 
     /** Whether it decapsulates IPIP packets now. */

@@ -24,10 +24,7 @@ public final class LinkPlan {
     /** Smallest MTU of an IPv4 link in bytes (RFC 791 section 3.2). */
     static final int MIN_MTU = 68;
 
-    /** The link that the ipip module creates itself. It is the only one that may have no local address. */
-    static final String FALLBACK = "tunl0";
-
-    private static final String REMEDY = "; choose another name (default " + FALLBACK + ") or delete the link";
+    private static final String REMEDY = "; choose another name (default " + Link.FALLBACK + ") or delete the link";
 
     /** Kinds of link that may replace tunl0 on a kernel without ipip, for tests. */
     private static final Set<String> STAND_INS = Set.of("tun", "veth", "dummy");
@@ -47,7 +44,7 @@ public final class LinkPlan {
     private static Optional<String> unusableTunnel(Link link) {
         String name = "tunnel: " + link.name() + " is ";
         if (!link.kind().equals("ipip")) {
-            return link.name().equals(FALLBACK) && STAND_INS.contains(link.kind())
+            return link.name().equals(Link.FALLBACK) && STAND_INS.contains(link.kind())
                     ? Optional.empty()
                     : Optional.of(name + kind(link) + ", not an ipip link" + REMEDY);
         }
@@ -82,7 +79,7 @@ public final class LinkPlan {
      * there is a {@link #conflicting} link.
      */
     public static boolean needsNodeIp(Dump dump, TunnelSettings want) {
-        return !want.tunnel().equals(FALLBACK)
+        return !want.tunnel().equals(Link.FALLBACK)
                 && (dump.link(want.tunnel()).isEmpty() || stale(dump, want).isPresent());
     }
 
@@ -109,7 +106,7 @@ public final class LinkPlan {
             link(dump, new Change.CreateLink(want.bridge(), "bridge", Ipv4.ANY), gateways, 0, changes);
         }
         // The kernel allows one ipip link for each pair of local and remote address. tunl0 has the pair without any.
-        Ipv4 local = want.tunnel().equals(FALLBACK) ? Ipv4.ANY : want.nodeIp();
+        Ipv4 local = want.tunnel().equals(Link.FALLBACK) ? Ipv4.ANY : want.nodeIp();
         link(
                 dump,
                 new Change.CreateLink(want.tunnel(), "ipip", local),

@@ -4,6 +4,7 @@ import io.onlink.inet.Ip;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Peer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -12,10 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /** What carriers need to know about the links of peers, in one pass. Not thread-safe. */
 public final class PeerLinks {
+    /** 36^5: a hash has five letters and digits. */
+    private static final long HASHES = 60_466_176;
+
     private final List<Peer> peers;
     private final Dump dump;
     private final Set<String> routed;
@@ -38,7 +43,7 @@ public final class PeerLinks {
                 dump.table().routes().stream().map(route -> route.via().link()).collect(Collectors.toSet());
     }
 
-    /** {@link Device#name}, or the node IP in hexadecimal if another peer would get the same: {@code ol-g_c0000207}. */
+    /** {@link #usualName}, or the node IP in hexadecimal if another peer would get the same: {@code ol-g_c0000207}. */
     public String name(char carrier, Peer peer) {
         if (shared == null) {
             Set<String> seen = new HashSet<>();
@@ -50,11 +55,27 @@ public final class PeerLinks {
         return shared.contains(key(peer))
                 ? Device.PREFIX + carrier + "_"
                         + HexFormat.of().formatHex(peer.nodeIp().bytes())
-                : Device.name(carrier, peer.name());
+                : usualName(carrier, peer.name());
+    }
+
+    /**
+     * The name of a peer's link, such as {@code ol-g-web1}. A node name of more than ten characters, or with a dot,
+     * becomes the last four characters of its first label and a hash: {@code ol-g-er17-0k3xq}.
+     */
+    public static String usualName(char carrier, NodeName peer) {
+        String name = peer.text();
+        if (name.length() > 10 || name.contains(".")) {
+            CRC32 hash = new CRC32();
+            hash.update(name.getBytes(StandardCharsets.US_ASCII));
+            String label = name.split("\\.", -1)[0];
+            name = label.substring(Math.max(0, label.length() - 4)) + "-"
+                    + Long.toString(HASHES + hash.getValue() % HASHES, 36).substring(1);
+        }
+        return Device.PREFIX + carrier + "-" + name;
     }
 
     private static String key(Peer peer) {
-        return Device.name('-', peer.name());
+        return usualName('-', peer.name());
     }
 
     /** Whether traffic uses this link now. */

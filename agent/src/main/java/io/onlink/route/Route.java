@@ -23,6 +23,9 @@ public record Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean int
      */
     public static final int PROTOCOL = 114;
 
+    /** The worst metric: {@code RTA_PRIORITY} has 32 bits (rtnetlink(7)). */
+    public static final long UNREACHABLE_METRIC = 0xffff_ffffL;
+
     /** Above the default metric of both families: 0 and 1024. */
     public static final int STANDBY_METRIC = 2000;
 

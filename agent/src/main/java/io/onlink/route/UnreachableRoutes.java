@@ -12,8 +12,6 @@ import java.util.stream.Stream;
  * no other one to its destination. Packets for the mesh then cannot follow the default route.
  */
 public interface UnreachableRoutes {
-    /** The worst metric: {@code RTA_PRIORITY} has 32 bits (rtnetlink(7)). */
-    long METRIC = 0xffff_ffffL;
 
     /** Wants none, so those of an earlier run are deleted. */
     UnreachableRoutes NONE = (dump, view) -> Set.of();

@@ -1,6 +1,7 @@
 package io.onlink.route;
 
 import io.onlink.mesh.key.WireGuardKey;
+import io.onlink.mesh.key.WireGuardKeyPair;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,4 +14,7 @@ import java.util.Optional;
 public record WireGuardState(Optional<WireGuardKey> key, int port, List<WireGuardPeer> peers) {
     /** Of a new link, and of links of other kinds. */
     public static final WireGuardState NONE = new WireGuardState(Optional.empty(), 0, List.of());
+
+    /** The keys and the UDP port of a WireGuard link. */
+    public record Settings(WireGuardKeyPair keys, int port) {}
 }

@@ -10,6 +10,7 @@ import io.onlink.ipsec.FakeEspKernel;
 import io.onlink.route.Device;
 import io.onlink.route.Dump;
 import io.onlink.route.Outer;
+import io.onlink.route.PeerLinks;
 import io.onlink.route.Route;
 import java.util.List;
 
@@ -75,7 +76,7 @@ final class CarrierChecks {
         CarrierSettings ours = host.setup.carriers();
         CarrierSettings theirs = peer.setup.carriers();
         if (ours.links() == Links.PER_PEER && ours.mode() == Mode.IPIP) {
-            return Device.name('i', peer.name);
+            return PeerLinks.usualName('i', peer.name);
         }
         if (refused) {
             return "";
@@ -87,10 +88,10 @@ final class CarrierChecks {
             return "eth0";
         }
         if (ours.mode() == Mode.GRE && theirs.mode() == Mode.GRE) {
-            return Device.name('g', peer.name);
+            return PeerLinks.usualName('g', peer.name);
         }
         boolean asked = ours.udp() == Udp.ALWAYS || theirs.udp() == Udp.ALWAYS;
-        return asked && hasUdp(ours) && hasUdp(theirs) ? Device.name('u', peer.name) : "";
+        return asked && hasUdp(ours) && hasUdp(theirs) ? PeerLinks.usualName('u', peer.name) : "";
     }
 
     private static boolean hasUdp(CarrierSettings settings) {

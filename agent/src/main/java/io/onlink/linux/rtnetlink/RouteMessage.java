@@ -317,7 +317,7 @@ public record RouteMessage(
     /** Whether it has the form of the {@link UnreachableRoutes}. */
     boolean isUnreachableRoute() {
         return type == Uapi.RTN_UNREACHABLE
-                && metric == UnreachableRoutes.METRIC
+                && metric == Route.UNREACHABLE_METRIC
                 && tos == 0
                 && scope == Uapi.RT_SCOPE_UNIVERSE;
     }
@@ -329,7 +329,7 @@ public record RouteMessage(
                 .bytes(Uapi.RT_TABLE_MAIN, Route.PROTOCOL, Uapi.RT_SCOPE_UNIVERSE, Uapi.RTN_UNREACHABLE)
                 .u32(0)
                 .address(Uapi.RTA_DST, dst.base())
-                .u32(Uapi.RTA_PRIORITY, (int) UnreachableRoutes.METRIC);
+                .u32(Uapi.RTA_PRIORITY, (int) Route.UNREACHABLE_METRIC);
     }
 
     /** Writes a route without a nexthop object. */

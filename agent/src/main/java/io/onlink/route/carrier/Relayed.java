@@ -15,6 +15,7 @@ import io.onlink.route.PeerLinks;
 import io.onlink.route.UdpEndpoint;
 import io.onlink.route.Way;
 import io.onlink.route.WireGuardPeer;
+import io.onlink.route.WireGuardState;
 import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.Optional;
 import java.util.Set;
@@ -64,8 +65,8 @@ public record Relayed(Ipv4 nodeIp, WireGuardKeyPair keys) implements Carrier {
     }
 
     @Override
-    public Optional<WireGuard> wireGuard() {
-        return Optional.of(new WireGuard(keys, Device.RELAY_PORT));
+    public Optional<WireGuardState.Settings> wireGuard() {
+        return Optional.of(new WireGuardState.Settings(keys, Device.RELAY_PORT));
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.onlink.route.PathFacts;
 import io.onlink.route.PeerLinks;
 import io.onlink.route.UdpEndpoint;
 import io.onlink.route.Way;
+import io.onlink.route.WireGuardState;
 import io.onlink.route.carrier.CarrierKind.Needs;
 import java.util.Optional;
 import java.util.Set;
@@ -65,8 +66,8 @@ record WireGuardDirect(Ipv4 nodeIp, WireGuardKeyPair keys, boolean first, boolea
     }
 
     @Override
-    public Optional<WireGuard> wireGuard() {
-        return Optional.of(new WireGuard(keys, Outer.WIREGUARD.port()));
+    public Optional<WireGuardState.Settings> wireGuard() {
+        return Optional.of(new WireGuardState.Settings(keys, Outer.WIREGUARD.port()));
     }
 
     @Override
