@@ -33,7 +33,7 @@
         <include>grafana/provisioning/**</include>
         <include>grafana/runbooks/*</include>
         <include>proto/src/**/*.proto</include>
-        <include>agent/src/main/java/io/onlink/ipsec/KeyMessage.java</include>
+        <include>agent/src/main/java/io/onlink/ipsec/EspMessage.java</include>
         <include>agent/src/main/java/io/onlink/route/Kernel.java</include>
       </includes>
       <fileMode>0644</fileMode>

@@ -2,7 +2,7 @@ package io.onlink;
 
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
 import io.onlink.daemon.warmup.CdsWarmup;
@@ -39,7 +39,7 @@ public final class Main {
             return command.run(args, System.getenv());
         } catch (RuntimeException | Error e) {
             log().error(BUG, e);
-            return StartupException.FAULT;
+            return ExitException.FAULT;
         }
     }
 
@@ -63,7 +63,7 @@ public final class Main {
             log().error("thread {} failed: {}", thread.getName(), BUG, fault);
             Logging.end();
         } finally { // logging may be broken too
-            Runtime.getRuntime().halt(StartupException.FAULT);
+            Runtime.getRuntime().halt(ExitException.FAULT);
         }
     }
 

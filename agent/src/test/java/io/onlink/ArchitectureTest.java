@@ -306,7 +306,7 @@ class ArchitectureTest {
                         + "|util\\.(Date|\\w*Calendar)\\.(<init>|getInstance))\\(.*";
         assertThat(users(target -> target.getFullName().matches(reads)))
                 .containsExactly(
-                        "Cluster", "Encryption", "History", "KeyReloader", "MeshKeys", "PassMetrics", "Roster");
+                        "Cluster", "Encryption", "History", "KeyReloader", "PassMetrics", "Roster", "Rotations");
     }
 
     /** The source files that call such a method or constructor, in alphabetical order. */

@@ -5,8 +5,8 @@ import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.inet.Ip;
 import io.onlink.mesh.NodeName;
@@ -60,7 +60,7 @@ final class AgentCommands {
         }
     }
 
-    static int status(Invocation call) throws ConfigException, StartupException {
+    static int status(Invocation call) throws ConfigException, ExitException {
         boolean check = call.has(Options.CHECK);
         boolean json = call.wantsJson();
         AgentCommands agent = of(call);
@@ -69,52 +69,52 @@ final class AgentCommands {
             try {
                 return agent.statusOf(new NodeName(name), json, check);
             } catch (IllegalArgumentException e) {
-                throw StartupException.config("status: " + e.getMessage());
+                throw ExitException.config("status: " + e.getMessage());
             }
         }
         agent.print(json ? agent.ask("GET", "/v1/status.json") : agent.statusText());
         return call.written(check && agent.getEither("/v1/check", "/readyz").status() != OK ? 1 : 0);
     }
 
-    private int statusOf(NodeName host, boolean json, boolean check) throws StartupException {
+    private int statusOf(NodeName host, boolean json, boolean check) throws ExitException {
         print(ask("GET", "/v1/status" + (json ? ".json/" : call.streams().terminal() ? ".tty/" : "/") + host));
         return call.written(check && ask("GET", "/v1/check/" + host).status() != OK ? 1 : 0);
     }
 
     /** The body of a page. */
-    String get(String page) throws StartupException {
+    String get(String page) throws ExitException {
         return accepted(ask("GET", page)).body();
     }
 
-    private Reply statusText() throws StartupException {
+    private Reply statusText() throws ExitException {
         Reply reply = call.streams().terminal() ? getEither("/v1/status.tty", "/v1/status") : ask("GET", "/v1/status");
         boolean colour = call.environment().getOrDefault("NO_COLOR", "").isEmpty()
                 && !"dumb".equals(call.environment().get("TERM"));
         return colour ? reply : new Reply(reply.status(), reply.body().replaceAll(COLOUR, ""));
     }
 
-    static int explain(Invocation call) throws ConfigException, StartupException {
+    static int explain(Invocation call) throws ConfigException, ExitException {
         String word = call.value(Options.ADDRESS, "");
         boolean isAddress = word.matches("[0-9.]*|.*[:/].*");
         try {
             return show(call, "/" + (isAddress ? Ip.parse(word) : new NodeName(word)));
         } catch (IllegalArgumentException e) {
-            throw StartupException.config("explain: " + e.getMessage());
-        } catch (StartupException e) {
-            if (isAddress || e.status() != StartupException.UNAVAILABLE) {
+            throw ExitException.config("explain: " + e.getMessage());
+        } catch (ExitException e) {
+            if (isAddress || e.status() != ExitException.UNAVAILABLE) {
                 throw e;
             }
             // Scripts rely on this status for a word that leads to no address.
-            throw StartupException.config("explain: '" + word
+            throw ExitException.config("explain: '" + word
                     + "' is not an address, and only the agent knows the names of hosts: " + e.getMessage());
         }
     }
 
-    static int paths(Invocation call) throws ConfigException, StartupException {
+    static int paths(Invocation call) throws ConfigException, ExitException {
         String peer = call.value(Options.PEER, "");
         if (call.has(Options.EVERY)) {
             if (!peer.isEmpty()) {
-                throw StartupException.config("paths: give a name or --all, not both");
+                throw ExitException.config("paths: give a name or --all, not both");
             }
             return show(call, "/all");
         }
@@ -122,7 +122,7 @@ final class AgentCommands {
         try {
             below = peer.isEmpty() ? "" : "/to/" + new NodeName(peer);
         } catch (IllegalArgumentException e) {
-            throw StartupException.config("paths: " + e.getMessage());
+            throw ExitException.config("paths: " + e.getMessage());
         }
         if (call.wantsJson() || !call.streams().terminal()) {
             return show(call, below);
@@ -132,11 +132,11 @@ final class AgentCommands {
         return call.written(0);
     }
 
-    static int network(Invocation call) throws ConfigException, StartupException {
+    static int network(Invocation call) throws ConfigException, ExitException {
         String runtime = call.value(Options.RUNTIME, "");
         if (ContainerRuntime.of(runtime).isEmpty()) {
             String problem = runtime.isEmpty() ? "the runtime is missing" : "there is no runtime '" + runtime + "'";
-            throw StartupException.config("network: " + problem + "; give one of " + ContainerRuntime.labels());
+            throw ExitException.config("network: " + problem + "; give one of " + ContainerRuntime.labels());
         }
         if (!call.has(Options.APPLY)) {
             return show(call, "/" + runtime);
@@ -146,12 +146,12 @@ final class AgentCommands {
     }
 
     /** Creates or updates the network of a runtime, and returns what to tell the user. */
-    String connect(ContainerRuntime runtime) throws StartupException {
+    String connect(ContainerRuntime runtime) throws ExitException {
         return Runtimes.connect(runtime, get("/v1/network/" + runtime.label()), agent);
     }
 
     /** Prints the page that has the command's name, or one below it. */
-    static int show(Invocation call, String below) throws ConfigException, StartupException {
+    static int show(Invocation call, String below) throws ConfigException, ExitException {
         String page = "/v1/" + call.command().name() + (call.wantsJson() ? ".json" : "") + below;
         AgentCommands agent = of(call);
         agent.print(agent.ask("GET", page));
@@ -159,12 +159,12 @@ final class AgentCommands {
     }
 
     /** Asks the agent to do what the command's name says. */
-    static int request(Invocation call) throws ConfigException, StartupException {
+    static int request(Invocation call) throws ConfigException, ExitException {
         return of(call).post("/v1/" + call.command().name());
     }
 
     /** If the location is uncertain, this fails: the wrong agent might leave. */
-    static int leave(Invocation call) throws ConfigException, StartupException {
+    static int leave(Invocation call) throws ConfigException, ExitException {
         AgentLocation agent = call.location();
         int status = new AgentCommands(call, agent).post(LEAVE);
         if (agent.runDir().toString().equals(Setting.RUN_DIR.defaultText())
@@ -174,23 +174,23 @@ final class AgentCommands {
         return status;
     }
 
-    private int post(String page) throws StartupException {
+    private int post(String page) throws ExitException {
         print(ask("POST", page));
         return 0; // the agent has done it, whether this was printed or not
     }
 
-    private static Reply accepted(Reply reply) throws StartupException {
+    private static Reply accepted(Reply reply) throws ExitException {
         if (reply.status() == BAD_REQUEST) {
-            throw StartupException.config(refusal(reply));
+            throw ExitException.config(refusal(reply));
         }
         if (reply.status() != OK) {
             boolean missing = reply.status() == ACCEPTED || reply.status() == GATEWAY_TIMEOUT;
-            throw new StartupException(missing ? StartupException.UNAVAILABLE : 1, refusal(reply));
+            throw new ExitException(missing ? ExitException.UNAVAILABLE : 1, refusal(reply));
         }
         return reply;
     }
 
-    private void print(Reply reply) throws StartupException {
+    private void print(Reply reply) throws ExitException {
         call.out()
                 .print(accepted(reply).body()
                         + (reply.body().isEmpty() || reply.body().endsWith("\n") ? "" : "\n"));
@@ -205,7 +205,7 @@ final class AgentCommands {
                     .lines()
                     .flatMap(line -> Problem.decode(line).stream())
                     .toList();
-        } catch (StartupException e) {
+        } catch (ExitException e) {
             return List.of();
         }
     }
@@ -214,7 +214,7 @@ final class AgentCommands {
     List<String> encryptedPeers() {
         try {
             return accepted(ask("GET", "/v1/encrypted")).body().lines().toList();
-        } catch (StartupException e) {
+        } catch (ExitException e) {
             return List.of();
         }
     }
@@ -239,12 +239,12 @@ final class AgentCommands {
                 : reply.body().stripTrailing();
     }
 
-    private Reply getEither(String page, String ofOlderAgent) throws StartupException {
+    private Reply getEither(String page, String ofOlderAgent) throws ExitException {
         Reply reply = ask("GET", page);
         return reply.status() == NOT_FOUND ? ask("GET", ofOlderAgent) : reply;
     }
 
-    Reply ask(String method, String page) throws StartupException {
+    Reply ask(String method, String page) throws ExitException {
         try {
             return new ControlClient(agent.socket()).request(method, page);
         } catch (IOException e) {
@@ -252,27 +252,27 @@ final class AgentCommands {
         }
     }
 
-    private StartupException noAnswer(String page, IOException failure) {
+    private ExitException noAnswer(String page, IOException failure) {
         Path socket = agent.socket();
         boolean missing = failure instanceof ConnectException;
         try {
             socket.getFileSystem().provider().checkAccess(socket, AccessMode.WRITE);
         } catch (AccessDeniedException e) {
-            return new StartupException(StartupException.NO_PERMISSION, "permission denied; run this command as root");
+            return new ExitException(ExitException.NO_PERMISSION, "permission denied; run this command as root");
         } catch (IOException e) {
             missing = true;
         }
         if (!missing) {
-            return StartupException.unavailable(
+            return ExitException.unavailable(
                     "the agent at " + agent.runDir() + " does not answer: " + failure.getMessage() + "; see its log");
         }
         String none = "no agent is running at " + agent.runDir();
         Optional<Problem> cause = page.equals(LEAVE) ? Optional.empty() : cause();
         if (cause.isPresent() && cause.get().code() == Code.REMOVED) {
-            return StartupException.unavailable(none + "; " + cause.get());
+            return ExitException.unavailable(none + "; " + cause.get());
         }
         String next = page.equals(LEAVE) ? "remove its routes with 'onlink cleanup'" : howToStart();
-        return StartupException.unavailable(
+        return ExitException.unavailable(
                 none + "; " + cause.map(problem -> problem + "\nThen ").orElse("") + next + ", or give its --run-dir");
     }
 
@@ -297,7 +297,7 @@ final class AgentCommands {
             return Optional.of(Code.SETTINGS
                     .error("the settings file has a mistake: " + e.problems().get(0))
                     .advise("'onlink config' shows all"));
-        } catch (StartupException unreadable) {
+        } catch (ExitException unreadable) {
             return Optional.empty();
         }
     }
@@ -307,7 +307,7 @@ final class AgentCommands {
             if (!new HostSettings(call).exist()) {
                 return "this host has no settings yet: start a mesh with 'onlink init', join one with 'onlink join'";
             }
-        } catch (StartupException e) {
+        } catch (ExitException e) {
             // There is a file, but this user cannot read it.
         }
         return "start it with 'systemctl start onlink'";

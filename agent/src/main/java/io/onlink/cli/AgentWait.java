@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.AgentLocation;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.inet.Ip;
 import io.onlink.status.Problem;
 import io.onlink.status.Progress;
@@ -47,9 +47,9 @@ final class AgentWait {
     /**
      * Returns when the agent is ready and, with {@code needsPeer}, a packet has passed through the tunnel.
      *
-     * @throws StartupException with the cause if that does not happen
+     * @throws ExitException with the cause if that does not happen
      */
-    void await(boolean needsPeer) throws StartupException {
+    void await(boolean needsPeer) throws ExitException {
         long start = System.nanoTime();
         Progress now = firstAnswer(start);
         // A host that starts slowly also exchanges keys and probes slowly.
@@ -63,7 +63,7 @@ final class AgentWait {
             long time = System.nanoTime();
             since = now.stage() == Stage.WORKING ? time : since;
             if (time - since > limit || time - start > SLOW.toNanos() + limit) {
-                throw StartupException.unavailable("not connected; the agent keeps trying\n" + causes(now));
+                throw ExitException.unavailable("not connected; the agent keeps trying\n" + causes(now));
             }
             LockSupport.parkNanos(RETRY.toNanos());
             Optional<Progress> next = ask();
@@ -86,7 +86,7 @@ final class AgentWait {
         return last;
     }
 
-    private Progress firstAnswer(long start) throws StartupException {
+    private Progress firstAnswer(long start) throws ExitException {
         boolean told = false;
         long silentSince = System.nanoTime();
         while (true) {
@@ -95,12 +95,12 @@ final class AgentWait {
                 return progress.get();
             }
             if (ended.test(Duration.ofNanos(System.nanoTime() - silentSince))) {
-                throw StartupException.unavailable(
+                throw ExitException.unavailable(
                         "the agent does not start" + Service.lastError() + "; see: journalctl -u " + Service.NAME);
             }
             long waited = System.nanoTime() - start;
             if (waited > SLOW.toNanos()) {
-                throw StartupException.unavailable("the agent is still starting; run 'onlink status' later");
+                throw ExitException.unavailable("the agent is still starting; run 'onlink status' later");
             }
             if (!told && waited > QUIET.toNanos()) {
                 told = true;
@@ -127,11 +127,11 @@ final class AgentWait {
         }
     }
 
-    private Optional<Progress> ask() throws StartupException {
+    private Optional<Progress> ask() throws ExitException {
         try {
             ControlClient.Reply reply = client.request("GET", "/v1/progress");
             return Optional.of(Progress.decode(reply.body())
-                    .orElseThrow(() -> StartupException.unavailable(AgentCommands.refusal(reply))));
+                    .orElseThrow(() -> ExitException.unavailable(AgentCommands.refusal(reply))));
         } catch (IOException e) {
             return Optional.empty();
         }

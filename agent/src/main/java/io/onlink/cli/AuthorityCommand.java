@@ -1,8 +1,8 @@
 package io.onlink.cli;
 
+import io.onlink.config.ExitException;
 import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
-import io.onlink.config.StartupException;
 import io.onlink.config.Suggestions;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -39,15 +39,15 @@ final class AuthorityCommand {
 
     private AuthorityCommand() {}
 
-    static int init(Invocation call) throws StartupException {
+    static int init(Invocation call) throws ExitException {
         return run(call, Options.DIR, directory -> createKeys(directory, call.out()));
     }
 
-    static int sign(Invocation call) throws StartupException {
+    static int sign(Invocation call) throws ExitException {
         return run(call, Options.DIR, directory -> printGrant(directory, call));
     }
 
-    static int show(Invocation call) throws StartupException {
+    static int show(Invocation call) throws ExitException {
         Path authority = Path.of(call.value(Options.VERIFIER, ""));
         return run(call, Options.GRANT, file -> verify(file, authority, call.out()));
     }
@@ -56,7 +56,7 @@ final class AuthorityCommand {
         void on(Path file) throws IOException;
     }
 
-    private static int run(Invocation call, Option argument, Work work) throws StartupException {
+    private static int run(Invocation call, Option argument, Work work) throws ExitException {
         checkUsage(call);
         Path file = Path.of(call.value(argument, ""));
         String problem;
@@ -72,11 +72,11 @@ final class AuthorityCommand {
         } catch (IllegalArgumentException e) {
             problem = String.valueOf(e.getMessage());
         }
-        throw StartupException.config(problem);
+        throw ExitException.config(problem);
     }
 
     /** An unknown option is reported first: a misspelt one is also missing. */
-    private static void checkUsage(Invocation call) throws StartupException {
+    private static void checkUsage(Invocation call) throws ExitException {
         List<Option> options = call.command().options();
         if (!call.flags().isEmpty()) {
             String word = call.flags().get(0).replaceFirst("=.*", "");
@@ -94,9 +94,9 @@ final class AuthorityCommand {
         }
     }
 
-    private static StartupException misuse(Invocation call, String text) {
+    private static ExitException misuse(Invocation call, String text) {
         String help = "onlink authority " + call.command().name() + " --help";
-        return new StartupException(StartupException.USAGE, text + "\n'" + help + "' lists what is possible");
+        return new ExitException(ExitException.USAGE, text + "\n'" + help + "' lists what is possible");
     }
 
     private static void createKeys(Path directory, PrintStream out) throws IOException {

@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.ConfigException;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +14,7 @@ import java.util.Optional;
 record Command(String name, String group, List<Option> options, Action action, List<Command> subcommands, String help) {
     /** Does the work of a command and returns its exit status. */
     interface Action {
-        int run(Invocation call) throws ConfigException, StartupException;
+        int run(Invocation call) throws ConfigException, ExitException;
     }
 
     Command(String name, String group, List<Option> options, Action action, String help) {
@@ -23,7 +23,7 @@ record Command(String name, String group, List<Option> options, Action action, L
 
     /** A command that only holds others. */
     Command(String name, String group, List<Command> subcommands, String help) {
-        this(name, group, List.of(), call -> StartupException.USAGE, subcommands, help);
+        this(name, group, List.of(), call -> ExitException.USAGE, subcommands, help);
     }
 
     Optional<Command> subcommand(String word) {

@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.http.Json;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.route.KernelException;
@@ -25,7 +25,7 @@ final class Doctor {
     /** Opens the firewall if the user wants that. */
     interface FirewallOffer {
         /** Returns whether anything has changed. {@code inTheWay} means that a check has found a rule that matters. */
-        boolean opens(boolean inTheWay) throws StartupException;
+        boolean opens(boolean inTheWay) throws ExitException;
     }
 
     static boolean isFirewall(Problem problem) {
@@ -40,7 +40,7 @@ final class Doctor {
      * @param firewall offers to open the firewall
      */
     static int run(Config config, boolean fix, FirewallOffer firewall, boolean json, PrintStream out)
-            throws StartupException {
+            throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             DoctorChecks first = new DoctorChecks(config, kernel);
             List<Problem> fixed = new ArrayList<>();
@@ -92,8 +92,8 @@ final class Doctor {
             out.println("checked: " + String.join(", ", now.checked));
             return healthy ? 0 : 1;
         } catch (KernelException e) {
-            boolean denied = StartupException.statusOf(e.errno()) == StartupException.NO_PERMISSION;
-            throw StartupException.of(e.errno(), denied ? "permission denied; run this command as root" : e.text());
+            boolean denied = ExitException.statusOf(e.errno()) == ExitException.NO_PERMISSION;
+            throw ExitException.of(e.errno(), denied ? "permission denied; run this command as root" : e.text());
         }
     }
 

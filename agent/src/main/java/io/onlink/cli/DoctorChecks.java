@@ -2,8 +2,8 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.MembershipException;
 import io.onlink.host.HostWatch;
@@ -81,7 +81,7 @@ final class DoctorChecks {
     private final Optional<Ipv4> nodeIp;
 
     /** Runs the checks. */
-    DoctorChecks(Config config, LinuxKernel kernel) throws KernelException, StartupException {
+    DoctorChecks(Config config, LinuxKernel kernel) throws KernelException, ExitException {
         this.config = config;
         this.kernel = kernel;
         this.dump = kernel.dump();
@@ -106,7 +106,7 @@ final class DoctorChecks {
             try {
                 checkSettings(nodeIp.get());
                 return;
-            } catch (StartupException e) {
+            } catch (ExitException e) {
                 problems.add(Code.SETTINGS.error(e.text()));
             }
         }
@@ -123,16 +123,16 @@ final class DoctorChecks {
     }
 
     /** The same for a command that has not opened the kernel. */
-    static Optional<Ipv4> nodeIp(Config config) throws StartupException {
+    static Optional<Ipv4> nodeIp(Config config) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             return nodeIp(config, kernel.dump(), kernel);
         } catch (KernelException e) {
-            throw StartupException.of(e.errno(), e.text());
+            throw ExitException.of(e.errno(), e.text());
         }
     }
 
     /** The name of the link with the node IP; empty if there is none. */
-    static String underlay(Config config) throws StartupException {
+    static String underlay(Config config) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             Dump dump = kernel.dump();
             Ip address = nodeIp(config, dump, kernel).orElse(Ipv4.ANY);
@@ -142,7 +142,7 @@ final class DoctorChecks {
                     .findFirst()
                     .orElse("");
         } catch (KernelException e) {
-            throw StartupException.of(e.errno(), e.text());
+            throw ExitException.of(e.errno(), e.text());
         }
     }
 
@@ -150,7 +150,7 @@ final class DoctorChecks {
         problems.add(Code.UNJUDGED.note(text));
     }
 
-    private void checkSettings(Ipv4 self) throws KernelException, StartupException {
+    private void checkSettings(Ipv4 self) throws KernelException, ExitException {
 
         HostSetup host = new HostSetup(config, kernel, kernel, OriginalState.in(config.stateDir()));
         TunnelSettings links = host.links(self, AutoSubnet.resolve(config, kernel));
@@ -213,15 +213,15 @@ final class DoctorChecks {
     }
 
     /** Returns whether the guard allows other carriers than plain IPIP. */
-    private boolean checkGuard() throws StartupException {
+    private boolean checkGuard() throws ExitException {
         if (config.guard() == Config.PacketGuard.OFF) {
             return true;
         }
         checked.add("packet guard");
         try (PacketGuard guard = PacketGuard.choose(config, List.of(), new History(InstantSource.system()))) {
             return guard.coversCarriers();
-        } catch (StartupException e) {
-            if (e.status() == StartupException.NO_PERMISSION) {
+        } catch (ExitException e) {
+            if (e.status() == ExitException.NO_PERMISSION) {
                 throw e;
             }
             problems.add(Code.GUARD.error(e.text().replaceFirst("^guard: ", "")));
@@ -329,7 +329,7 @@ final class DoctorChecks {
     }
 
     /** Applies the safe repairs, and returns whether there was one. What fails is found again by the next run. */
-    boolean repair() throws KernelException, StartupException {
+    boolean repair() throws KernelException, ExitException {
         List<Problem> safe = problems.stream()
                 .filter(one -> EnumSet.of(Code.MODULE, Code.FORWARDING, Code.NETWORKD, Code.NETWORKMANAGER)
                         .contains(one.code()))
@@ -365,7 +365,7 @@ final class DoctorChecks {
     }
 
     /** The start of a new host writes these files itself. */
-    void checkService() throws StartupException {
+    void checkService() throws ExitException {
         if (Service.lacksCniFiles(config) && isService(config)) {
             problems.add(CNI_FILES);
         }

@@ -1,6 +1,6 @@
 package io.onlink.cli;
 
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.status.Problem;
 import java.nio.file.Path;
 import java.util.Map;
@@ -93,7 +93,7 @@ record Firewalld(String zone) implements HostFirewall {
     }
 
     @Override
-    public boolean isOpen(Openings needed) throws StartupException {
+    public boolean isOpen(Openings needed) throws ExitException {
         for (Map.Entry<Path, String> file : files(needed).entrySet()) {
             if (!HostFiles.has(file.getKey(), file.getValue())) {
                 return false;
@@ -109,7 +109,7 @@ record Firewalld(String zone) implements HostFirewall {
     }
 
     @Override
-    public void open(Openings needed) throws StartupException {
+    public void open(Openings needed) throws ExitException {
         Map<Path, String> files = files(needed);
         boolean first = !wasOpened();
         // A zone that names a missing service would keep firewalld from starting.

@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.config.Version;
 import java.util.List;
 import picocli.CommandLine;
@@ -19,7 +19,7 @@ final class Help {
     private Help() {}
 
     /** Answers a flag such as {@code --help}, or the lack of a command. Returns the exit status. */
-    static int answer(Command command, String path, List<String> flags, Streams streams) throws StartupException {
+    static int answer(Command command, String path, List<String> flags, Streams streams) throws ExitException {
         CommandLine line = new CommandLine(spec(command).name(path));
         try {
             if (line.parseArgs(flags.toArray(String[]::new)).isVersionHelpRequested()) {
@@ -28,10 +28,10 @@ final class Help {
                 line.usage(flags.isEmpty() ? streams.err() : streams.out());
             }
         } catch (ParameterException e) {
-            throw new StartupException(
-                    StartupException.USAGE, e.getMessage() + "\n'" + path + " --help' lists what is possible");
+            throw new ExitException(
+                    ExitException.USAGE, e.getMessage() + "\n'" + path + " --help' lists what is possible");
         }
-        return flags.isEmpty() ? StartupException.USAGE : 0;
+        return flags.isEmpty() ? ExitException.USAGE : 0;
     }
 
     /** The command in picocli's terms, from which man pages and completion are made too. */

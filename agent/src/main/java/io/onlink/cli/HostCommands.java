@@ -4,10 +4,10 @@ import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.host.HostsFile;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.restore.Cleanup;
@@ -39,35 +39,35 @@ final class HostCommands {
 
     private HostCommands() {}
 
-    static int keygen(Invocation call) throws ConfigException, StartupException {
+    static int keygen(Invocation call) throws ConfigException, ExitException {
         new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
-        call.out().println(Key.newText(new SecureRandom()));
+        call.out().println(MeshKey.newText(new SecureRandom()));
         return call.written(0);
     }
 
-    static int kubernetes(Invocation call) throws ConfigException, StartupException {
+    static int kubernetes(Invocation call) throws ConfigException, ExitException {
         new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
         Preparation.run(call.environment(), call.out());
         return 0;
     }
 
-    static int names(Invocation call) throws ConfigException, StartupException {
+    static int names(Invocation call) throws ConfigException, ExitException {
         writeNames(AgentCommands.of(call).get("/v1/names").lines().toList());
         return 0;
     }
 
-    private static void writeNames(List<String> lines) throws StartupException {
+    private static void writeNames(List<String> lines) throws ExitException {
         try {
             if (!HostsFile.SYSTEM.read().equals(lines)) {
                 HostsFile.SYSTEM.write(lines);
             }
         } catch (IOException e) {
-            throw StartupException.unavailable("cannot change " + HostsFile.SYSTEM.file() + ": " + IoErrors.text(e)
+            throw ExitException.unavailable("cannot change " + HostsFile.SYSTEM.file() + ": " + IoErrors.text(e)
                     + "; it must be a file that root can replace, not a mount");
         }
     }
 
-    static int config(Invocation call) throws ConfigException, StartupException {
+    static int config(Invocation call) throws ConfigException, ExitException {
         Config config = call.config();
         config.effective().forEach(call.out()::println);
         List<String> problems = ConfigFileCheck.problems(config);
@@ -79,7 +79,7 @@ final class HostCommands {
                     .println("onlink: warning: encrypt: require cuts off " + Problem.some(cutOff)
                             + "; 'onlink members' says when it is safe");
         }
-        return call.written(problems.isEmpty() ? 0 : StartupException.CONFIG);
+        return call.written(problems.isEmpty() ? 0 : ExitException.CONFIG);
     }
 
     /** The stored peers without ESP, unless WireGuard encrypts now and will go on; and those with which a running agent fails. */
@@ -97,7 +97,7 @@ final class HostCommands {
         return Stream.concat(off, failing).sorted().distinct().toList();
     }
 
-    static int doctor(Invocation call) throws ConfigException, StartupException {
+    static int doctor(Invocation call) throws ConfigException, ExitException {
         Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
         boolean json = call.wantsJson();
         boolean flag = call.has(Options.OPEN_FIREWALL);
@@ -113,11 +113,11 @@ final class HostCommands {
         return call.written(Doctor.run(config, call.has(Options.FIX), firewall, json, call.out()));
     }
 
-    static int cleanup(Invocation call) throws ConfigException, StartupException {
+    static int cleanup(Invocation call) throws ConfigException, ExitException {
         return cleanup(call.location());
     }
 
-    static int cleanup(AgentLocation agent) throws StartupException {
+    static int cleanup(AgentLocation agent) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(agent.tunnel());
                 NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
             LoggerFactory.getLogger(HostCommands.class).debug("took {}", lock);
@@ -132,9 +132,9 @@ final class HostCommands {
             }
             return status == 0 ? workloads : status;
         } catch (KernelException e) {
-            int status = StartupException.statusOf(e.errno());
+            int status = ExitException.statusOf(e.errno());
             String denied = "permission denied; run this command as root (it needs CAP_NET_ADMIN)";
-            throw new StartupException(status, status == StartupException.NO_PERMISSION ? denied : e.text());
+            throw new ExitException(status, status == ExitException.NO_PERMISSION ? denied : e.text());
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.onlink.cli;
 
+import io.onlink.config.ExitException;
 import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
-import io.onlink.config.StartupException;
 import io.onlink.state.AtomicFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,33 +19,33 @@ final class HostFiles {
 
     private HostFiles() {}
 
-    static String read(Path file) throws StartupException {
+    static String read(Path file) throws ExitException {
         try {
             return InputText.read(file, MAX_BYTES);
         } catch (IOException e) {
-            throw StartupException.config("cannot read " + file + ": " + IoErrors.text(e));
+            throw ExitException.config("cannot read " + file + ": " + IoErrors.text(e));
         } catch (IllegalArgumentException e) {
-            throw StartupException.config(file + " " + e.getMessage());
+            throw ExitException.config(file + " " + e.getMessage());
         }
     }
 
     /** Writes a file that only root can read. */
-    static void writeSecret(Path file, String text) throws StartupException {
+    static void writeSecret(Path file, String text) throws ExitException {
         write(file, text, "rw-------");
     }
 
     /** Writes a file that all users can read: the agent's service does not run as root. */
-    static void writePublic(Path file, String text) throws StartupException {
+    static void writePublic(Path file, String text) throws ExitException {
         write(file, text, "rw-r--r--");
     }
 
-    private static void write(Path file, String text, String permissions) throws StartupException {
+    private static void write(Path file, String text, String permissions) throws ExitException {
         try {
             makeDirectory(file.toAbsolutePath().getParent());
             AtomicFiles.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
         } catch (IOException e) {
-            throw StartupException.config("cannot write " + file + ": " + IoErrors.text(e));
+            throw ExitException.config("cannot write " + file + ": " + IoErrors.text(e));
         }
     }
 
@@ -58,12 +58,12 @@ final class HostFiles {
         }
     }
 
-    static boolean has(Path file, String text) throws StartupException {
+    static boolean has(Path file, String text) throws ExitException {
         return Files.isReadable(file) && read(file).equals(text);
     }
 
     /** Writes a file that all users can read, unless it has this text. Returns whether it did. */
-    static boolean update(Path file, String text) throws StartupException {
+    static boolean update(Path file, String text) throws ExitException {
         boolean differs = !has(file, text);
         if (differs) {
             writePublic(file, text);
@@ -72,7 +72,7 @@ final class HostFiles {
     }
 
     /** Makes a symbolic link, in place of whatever has its name. */
-    static void link(Path file, Path target) throws StartupException {
+    static void link(Path file, Path target) throws ExitException {
         try {
             if (!Files.isSymbolicLink(file) || !Files.readSymbolicLink(file).equals(target)) {
                 makeDirectory(file.getParent());
@@ -80,21 +80,21 @@ final class HostFiles {
                 Files.createSymbolicLink(file, target);
             }
         } catch (IOException e) {
-            throw StartupException.config("cannot write " + file + ": " + IoErrors.text(e));
+            throw ExitException.config("cannot write " + file + ": " + IoErrors.text(e));
         }
     }
 
     /** Returns whether there was one. */
-    static boolean delete(Path file) throws StartupException {
+    static boolean delete(Path file) throws ExitException {
         try {
             return Files.deleteIfExists(file);
         } catch (IOException e) {
-            throw StartupException.unavailable("cannot delete " + file + ": " + IoErrors.text(e));
+            throw ExitException.unavailable("cannot delete " + file + ": " + IoErrors.text(e));
         }
     }
 
     /** The lines of a key file that contain keys; none if there is no file. */
-    static List<String> keys(Path file) throws StartupException {
+    static List<String> keys(Path file) throws ExitException {
         return Files.exists(file) ? keys(read(file)) : List.of();
     }
 

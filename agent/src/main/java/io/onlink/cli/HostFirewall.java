@@ -1,8 +1,8 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.Listen;
-import io.onlink.config.StartupException;
 import java.io.PrintStream;
 import java.util.Optional;
 
@@ -14,10 +14,10 @@ interface HostFirewall {
     boolean wasOpened();
 
     /** Whether it has exactly these rules of ours. */
-    boolean isOpen(Openings needed) throws StartupException;
+    boolean isOpen(Openings needed) throws ExitException;
 
     /** Replaces our rules by these, and notes how to take them back. */
-    void open(Openings needed) throws StartupException;
+    void open(Openings needed) throws ExitException;
 
     /** The command that closes an opened TCP port to all but one address. It has the word {@code ADDRESS} in its place. */
     String onlyFromOneAddress(int port);
@@ -41,7 +41,7 @@ interface HostFirewall {
      * @return whether anything has changed
      */
     static boolean offer(Config config, String underlay, boolean flag, Questions questions, PrintStream out)
-            throws StartupException {
+            throws ExitException {
         HostFirewall firewall = active(underlay).orElse(null);
         Openings needed = Openings.of(config);
         if (firewall == null

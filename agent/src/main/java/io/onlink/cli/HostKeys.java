@@ -1,9 +1,9 @@
 package io.onlink.cli;
 
+import io.onlink.config.ExitException;
 import io.onlink.config.IoErrors;
-import io.onlink.config.StartupException;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.state.StateFile;
 import io.onlink.state.StoredKeys;
 import java.io.IOException;
@@ -12,20 +12,20 @@ import java.util.List;
 
 /** The mesh keys of this host, for a command: those of the key file, and what rotations have made of them. */
 record HostKeys(Keyring file, StoredKeys stored) {
-    static HostKeys read(Path keyFile, Path stateDir) throws StartupException {
+    static HostKeys read(Path keyFile, Path stateDir) throws ExitException {
         try {
             return new HostKeys(parse(HostFiles.read(keyFile), keyFile.toString()), StoredKeys.read(stateDir));
         } catch (IOException e) {
-            throw StartupException.config("cannot read " + StateFile.KEYS.in(stateDir) + ": " + IoErrors.text(e));
+            throw ExitException.config("cannot read " + StateFile.KEYS.in(stateDir) + ": " + IoErrors.text(e));
         }
     }
 
     /** {@code source} is for the message of an error. */
-    static Keyring parse(String text, String source) throws StartupException {
+    static Keyring parse(String text, String source) throws ExitException {
         try {
-            return Keyring.of(HostFiles.keys(text).stream().map(Key::parse).toList());
+            return Keyring.of(HostFiles.keys(text).stream().map(MeshKey::parse).toList());
         } catch (IllegalArgumentException e) {
-            throw StartupException.config(source + " has no usable mesh key: it " + e.getMessage());
+            throw ExitException.config(source + " has no usable mesh key: it " + e.getMessage());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.host.preflight.Coexistence;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
@@ -21,33 +21,33 @@ final class HostPreflight implements Preflight {
     private static final Set<Code> FATAL = EnumSet.of(Code.MODULE, Code.SETTINGS, Code.GUARD, Code.PORT);
 
     @Override
-    public List<Problem> check(Config config, boolean starts) throws StartupException {
+    public List<Problem> check(Config config, boolean starts) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             OriginalState notes = OriginalState.in(config.stateDir());
             Optional<String> harm = Coexistence.objection(
                     config, new RecordingKernel(kernel, kernel, notes).dump(), kernel, isGuarded(config));
             if (harm.isPresent()) {
-                throw StartupException.config(harm.get());
+                throw ExitException.config(harm.get());
             }
             DoctorChecks checks = new DoctorChecks(config, kernel);
             checks.checkPort();
             for (Problem problem : checks.problems) {
                 boolean needed = problem.code() == Code.ENCRYPT && config.encrypt() == Config.Encrypt.REQUIRE;
                 if (!problem.isNote() && (needed || (starts && FATAL.contains(problem.code())))) {
-                    throw StartupException.unavailable(problem + "\nNothing was changed.");
+                    throw ExitException.unavailable(problem + "\nNothing was changed.");
                 }
             }
             return checks.problems;
         } catch (KernelException e) {
-            return unchecked(StartupException.of(e.errno(), e.text()), starts);
-        } catch (StartupException e) {
+            return unchecked(ExitException.of(e.errno(), e.text()), starts);
+        } catch (ExitException e) {
             return unchecked(e, starts);
         }
     }
 
     /** A container that only writes the settings has no CAP_NET_ADMIN. */
-    private static List<Problem> unchecked(StartupException why, boolean starts) throws StartupException {
-        if (starts || why.status() != StartupException.NO_PERMISSION) {
+    private static List<Problem> unchecked(ExitException why, boolean starts) throws ExitException {
+        if (starts || why.status() != ExitException.NO_PERMISSION) {
             throw why;
         }
         return List.of(Code.UNJUDGED.note("this host was not checked, because that needs root; run 'onlink doctor'"));

@@ -4,11 +4,11 @@ import io.onlink.config.Config;
 import io.onlink.config.Config.Effective;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.InputText;
 import io.onlink.config.Listen;
 import io.onlink.config.Setting;
 import io.onlink.config.SettingsText;
-import io.onlink.config.StartupException;
 import io.onlink.status.Problem;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ final class HostSettings {
     private final List<String> given;
 
     /** Takes the flags that the user gave. They take precedence over {@link #add} and are written to the file, too. */
-    HostSettings(Invocation call) throws StartupException {
+    HostSettings(Invocation call) throws ExitException {
         String config = Setting.CONFIG.flag() + "=";
         String path = call.environment().getOrDefault(Setting.CONFIG.variable(), ConfigReader.DEFAULT_FILE.toString());
         for (String flag : call.flags()) {
@@ -42,7 +42,7 @@ final class HostSettings {
         }
         if (call.has(Options.METRICS)) {
             if (has(Setting.HTTP)) {
-                throw StartupException.config(
+                throw ExitException.config(
                         "--metrics is the same as --http " + Listen.METRICS + "; give only one of them");
             }
             add(Setting.HTTP, Listen.METRICS.toString());
@@ -104,19 +104,19 @@ final class HostSettings {
     }
 
     /** Fails before anybody pastes a secret. */
-    void checkPermission() throws StartupException {
+    void checkPermission() throws ExitException {
         Path directory = file.getParent();
         while (directory != null && !Files.exists(directory)) {
             directory = directory.getParent();
         }
         if (directory != null && !Files.isWritable(directory)) {
-            throw new StartupException(
-                    StartupException.NO_PERMISSION, "cannot write to " + directory + "; run this command as root");
+            throw new ExitException(
+                    ExitException.NO_PERMISSION, "cannot write to " + directory + "; run this command as root");
         }
     }
 
     /** Whether the file has settings. The Debian package installs one that has only comments. */
-    boolean exist() throws StartupException {
+    boolean exist() throws ExitException {
         return !Files.notExists(file)
                 && !HostFiles.read(file)
                         .lines()
@@ -134,9 +134,9 @@ final class HostSettings {
     /**
      * The settings in the file, which must exist.
      *
-     * @throws StartupException if a flag of the user says something else
+     * @throws ExitException if a flag of the user says something else
      */
-    Config existing() throws ConfigException, StartupException {
+    Config existing() throws ConfigException, ExitException {
         Config found = stored();
         Config wanted = storedWithFlags();
         String differences = differing(found, wanted).stream()
@@ -144,7 +144,7 @@ final class HostSettings {
                         + ", not " + wanted.text(setting))
                 .collect(Collectors.joining("; "));
         if (!differences.isEmpty()) {
-            throw StartupException.config("this host already has settings, with " + differences
+            throw ExitException.config("this host already has settings, with " + differences
                     + ". Nothing was changed. To start again, run '" + reset()
                     + "' first. To change the settings, run: onlink set "
                     + differing(found, wanted).stream()
@@ -186,7 +186,7 @@ final class HostSettings {
     }
 
     /** Writes the settings that are not defaults, each with a comment. */
-    void write(Config config) throws StartupException {
+    void write(Config config) throws ExitException {
         StringBuilder text = new StringBuilder(HEAD);
         for (Effective line : config.effective()) {
             if (line.origin().startsWith("flag") && line.setting() != Setting.CONFIG) {
@@ -203,17 +203,17 @@ final class HostSettings {
         HostFiles.writePublic(file, text.toString());
     }
 
-    private void checkReadable(String text, Config config) throws StartupException {
+    private void checkReadable(String text, Config config) throws ExitException {
 
         try {
             List<Setting> changed =
                     differing(config, ConfigReader.ofContent(file, text.getBytes(StandardCharsets.UTF_8), Map.of()));
             if (!changed.isEmpty()) {
-                throw StartupException.config(
+                throw ExitException.config(
                         changed.get(0).key() + ": a settings file cannot hold this value; choose another one");
             }
         } catch (ConfigException e) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "a settings file cannot hold these values: " + e.problems().get(0));
         }
     }

@@ -2,9 +2,9 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import java.io.PrintStream;
@@ -27,7 +27,7 @@ final class InitCommand {
         this.questions = questions;
     }
 
-    int run() throws ConfigException, StartupException {
+    int run() throws ConfigException, ExitException {
         HostSettings settings = new HostSettings(call);
         settings.checkPermission();
         NewHost host = new NewHost(call, settings, preflight, questions);
@@ -48,10 +48,10 @@ final class InitCommand {
         return call.written(0);
     }
 
-    private Config keep(HostSettings settings, NewHost host) throws ConfigException, StartupException {
+    private Config keep(HostSettings settings, NewHost host) throws ConfigException, ExitException {
         Config config = settings.existing();
         if (!config.seeds().isEmpty() && !settings.has(Setting.SEED)) {
-            throw StartupException.config("this host already has settings: " + settings.file()
+            throw ExitException.config("this host already has settings: " + settings.file()
                     + ". To add other hosts, run 'onlink invite'. To start a new mesh: " + settings.reset());
         }
         out.println("this host already has these settings; " + settings.file() + " was not changed");
@@ -59,8 +59,7 @@ final class InitCommand {
         return config;
     }
 
-    private Config create(HostSettings settings, NewHost host, OwnAddresses own)
-            throws ConfigException, StartupException {
+    private Config create(HostSettings settings, NewHost host, OwnAddresses own) throws ConfigException, ExitException {
         UsedNetworks used = UsedNetworks.of(Path.of("/"));
         if (!settings.has(Setting.OVERLAY_CIDR)) {
             settings.add(Setting.OVERLAY_CIDR, freePrefix(used).toString());
@@ -95,9 +94,9 @@ final class InitCommand {
         return config;
     }
 
-    private void write(HostSettings settings, Config config) throws StartupException {
+    private void write(HostSettings settings, Config config) throws ExitException {
         if (HostFiles.keys(config.keyFile()).isEmpty()) {
-            HostFiles.writeSecret(config.keyFile(), Key.newText(new SecureRandom()) + "\n");
+            HostFiles.writeSecret(config.keyFile(), MeshKey.newText(new SecureRandom()) + "\n");
             out.println("created " + config.keyFile() + ", the secret key of the mesh");
         } else {
             out.println("using the key in " + config.keyFile());
@@ -109,18 +108,18 @@ final class InitCommand {
         }
     }
 
-    private static Prefix freePrefix(UsedNetworks used) throws StartupException {
+    private static Prefix freePrefix(UsedNetworks used) throws ExitException {
         return used.freePrefix()
                 .orElseThrow(
-                        () -> StartupException.config(
+                        () -> ExitException.config(
                                 "overlay-cidr: this host has routes to all private networks; choose one that is free with --overlay-cidr"));
     }
 
-    private static void checkOverlay(Config config, UsedNetworks used) throws StartupException {
+    private static void checkOverlay(Config config, UsedNetworks used) throws ExitException {
         for (Prefix overlay : config.overlay()) {
             Optional<Prefix> conflict = used.within(overlay);
             if (conflict.isPresent()) {
-                throw StartupException.config(
+                throw ExitException.config(
                         "overlay-cidr: " + overlay + " contains " + conflict.get()
                                 + ", which this host already uses; choose another prefix. To offer a network of this host to the mesh, give --lan");
             }

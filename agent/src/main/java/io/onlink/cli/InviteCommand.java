@@ -1,10 +1,10 @@
 package io.onlink.cli;
 
 import io.onlink.config.ConfigException;
+import io.onlink.config.ExitException;
 import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.Authority;
@@ -29,7 +29,7 @@ final class InviteCommand {
 
     private InviteCommand() {}
 
-    static int run(Invocation call) throws ConfigException, StartupException {
+    static int run(Invocation call) throws ConfigException, ExitException {
         String authority = call.value(Options.SIGNER, "");
         Map<Setting, String> host = new EnumMap<>(Setting.class);
         host.put(Setting.NODE_NAME, call.value(Options.NEW_NAME, ""));
@@ -80,7 +80,7 @@ final class InviteCommand {
             // Only a host with version 0.2.0 uses this one.
             files.put(Setting.GRANT, grant(Path.of(authority), host, settings, files, Optional.empty()));
         } else if (files.containsKey(Setting.AUTHORITY)) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "hosts need a grant in this mesh; give the authority's directory and the new host:"
                             + " --authority DIR --node-name NAME --node-ip ADDRESS");
         }
@@ -103,17 +103,17 @@ final class InviteCommand {
     }
 
     /** Asks the agent for {@code KEY=VALUE} lines with the settings that all hosts share, and the paths of its files. */
-    private static String askForMesh(Invocation call) throws ConfigException, StartupException {
+    private static String askForMesh(Invocation call) throws ConfigException, ExitException {
         ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/mesh");
         if (reply.status() != AgentCommands.OK) {
-            throw StartupException.unavailable(AgentCommands.refusal(reply));
+            throw ExitException.unavailable(AgentCommands.refusal(reply));
         }
         return reply.body();
     }
 
     private record Inviter(List<String> witnesses, Path stateDir) {
         /** An agent of version 0.2.0 has no such page, and no keys in its state directory. */
-        static Inviter ask(Invocation call) throws ConfigException, StartupException {
+        static Inviter ask(Invocation call) throws ConfigException, ExitException {
             ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/invite");
             String[] parts = reply.body().split("\n", 2);
             return reply.status() == AgentCommands.OK && parts.length == 2
@@ -143,7 +143,7 @@ final class InviteCommand {
             List<String> settings,
             Map<Setting, String> files,
             Optional<String> nodeKey)
-            throws StartupException {
+            throws ExitException {
         String overlay = Setting.OVERLAY_CIDR.key() + "=";
         List<String> subnets = host.containsKey(Setting.SUBNET)
                 ? List.of(host.get(Setting.SUBNET).split(",", -1))
@@ -152,7 +152,7 @@ final class InviteCommand {
                         .map(setting -> setting.substring(overlay.length()))
                         .toList();
         if (!host.containsKey(Setting.NODE_NAME) || !host.containsKey(Setting.NODE_IP) || subnets.isEmpty()) {
-            throw StartupException.config("a grant is for one host; describe it with --node-name NAME --node-ip ADDRESS"
+            throw ExitException.config("a grant is for one host; describe it with --node-name NAME --node-ip ADDRESS"
                     + (subnets.isEmpty() ? " --subnet PREFIX" : ""));
         }
         try {
@@ -177,9 +177,9 @@ final class InviteCommand {
             }
             return grant.base64() + "\n";
         } catch (IOException e) {
-            throw StartupException.config(directory + ": " + IoErrors.text(e));
+            throw ExitException.config(directory + ": " + IoErrors.text(e));
         } catch (IllegalArgumentException e) {
-            throw StartupException.config(String.valueOf(e.getMessage()));
+            throw ExitException.config(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -4,10 +4,10 @@ import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Flags;
 import io.onlink.config.Flags.Word;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.status.Problem;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -61,17 +61,17 @@ record Invocation(
     }
 
     /** Whether the switch is given. */
-    boolean has(Option option) throws StartupException {
+    boolean has(Option option) throws ExitException {
         if (!values(option).stream().allMatch(String::isEmpty)) {
-            throw StartupException.config(option.name() + ": takes no value");
+            throw ExitException.config(option.name() + ": takes no value");
         }
         return !values(option).isEmpty();
     }
 
-    boolean wantsJson() throws StartupException {
+    boolean wantsJson() throws ExitException {
         String format = value(Options.FORMAT, "text").toLowerCase(Locale.ROOT);
         if (!format.matches("text|json")) {
-            throw StartupException.config("-o: '" + format + "' is not text or json");
+            throw ExitException.config("-o: '" + format + "' is not text or json");
         }
         return has(Options.JSON) || format.equals("json");
     }
@@ -103,10 +103,10 @@ record Invocation(
     }
 
     /** Returns the status, unless the output was lost: a key file, for example, would be empty. */
-    int written(int status) throws StartupException {
+    int written(int status) throws ExitException {
         if (out().checkError()) {
-            throw new StartupException(
-                    StartupException.NOT_WRITTEN,
+            throw new ExitException(
+                    ExitException.NOT_WRITTEN,
                     "cannot write the output: the disk is full, or the program that reads it has ended");
         }
         return status;

@@ -2,9 +2,9 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.gossip.MembershipException;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -31,10 +31,10 @@ final class JoinCommand {
         this.out = call.out();
     }
 
-    int run() throws ConfigException, StartupException {
+    int run() throws ConfigException, ExitException {
         if (call.flags().stream().anyMatch(flag -> flag.contains(Invitation.START))) {
-            throw new StartupException(
-                    StartupException.USAGE,
+            throw new ExitException(
+                    ExitException.USAGE,
                     "an invitation is secret, but other users can see arguments, and the shell keeps them in its history;"
                             + " run 'onlink join' and paste the invitation");
         }
@@ -82,7 +82,7 @@ final class JoinCommand {
 
     /** Checks a host without settings, and writes them. */
     private Config create(JoinKeys keys, JoinKeys.Relation relation, HostSettings settings, NewHost host)
-            throws ConfigException, StartupException {
+            throws ConfigException, ExitException {
         Invitation invitation = keys.invitation();
         checkSeeds(keys.config());
         checkOverlay(keys.config());
@@ -96,9 +96,8 @@ final class JoinCommand {
                     && !invitation
                             .values(Setting.PUBLIC_IP)
                             .contains(publicIp.get().toString())) {
-                throw StartupException.config(
-                        "the grant lacks this host's public address; invite again with --public-ip " + publicIp.get()
-                                + "\nNo settings were written.");
+                throw ExitException.config("the grant lacks this host's public address; invite again with --public-ip "
+                        + publicIp.get() + "\nNo settings were written.");
             }
             keys.writePublicIp(publicIp.get());
         }
@@ -116,7 +115,7 @@ final class JoinCommand {
     }
 
     /** In Onlink's image, the state directory exists only if a volume is mounted there. Without one, all that is written to it is lost. */
-    private void checkStateVolume(JoinKeys keys) throws StartupException {
+    private void checkStateVolume(JoinKeys keys) throws ExitException {
         Path state = keys.config().stateDir();
         if (!call.environment().containsKey(IN_IMAGE) || Files.exists(state)) {
             return;
@@ -124,7 +123,7 @@ final class JoinCommand {
         String text = "this container lacks the volume of the agent; add '-v onlink:" + state
                 + "' (see \"Container\" in docs/install.md). Without it, ";
         if (keys.invitation().extras().nodeKey().isPresent()) {
-            throw StartupException.config(text + "the node key for the grant would be lost.\nNothing was changed.");
+            throw ExitException.config(text + "the node key for the grant would be lost.\nNothing was changed.");
         }
         out.println("warning: " + text + "a host that was removed or has lost its seeds cannot return");
     }
@@ -146,7 +145,7 @@ final class JoinCommand {
     }
 
     /** After the firewall was opened, because members connect to this host. */
-    private Optional<Ipv4> checkNat(JoinKeys keys, HostSettings settings) throws StartupException {
+    private Optional<Ipv4> checkNat(JoinKeys keys, HostSettings settings) throws ExitException {
         Config config = keys.config();
         try {
             return NatCheck.ask(keys.invitation(), config, keys.invited(), config.gossipPort())
@@ -158,19 +157,19 @@ final class JoinCommand {
     }
 
     /** Two virtual machines may have the same address on a card with NAT. */
-    private static void checkSeeds(Config config) throws StartupException {
+    private static void checkSeeds(Config config) throws ExitException {
         List<Ipv4> own = OwnAddresses.read().all();
         if (!config.seeds().isEmpty()
                 && config.seeds().stream()
                         .allMatch(seed -> seed.address().filter(own::contains).isPresent())) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "the invitation leads to " + config.seeds().get(0).host()
                             + ", which is an address of this host. On the host that invites, run 'onlink set node-ip=ADDRESS' with an address that this host can reach, and invite again");
         }
     }
 
     /** The mesh would take these addresses from connections that use them now. */
-    private static void checkOverlay(Config config) throws StartupException {
+    private static void checkOverlay(Config config) throws ExitException {
         UsedNetworks used = UsedNetworks.of(Path.of("/"));
         for (Prefix overlay : config.isSet(Setting.OVERLAY_CIDR) ? config.overlay() : List.<Prefix>of()) {
             Optional<Prefix> partner = used.partnerWithin(overlay);
@@ -179,7 +178,7 @@ final class JoinCommand {
                     && config.seeds().stream()
                             .flatMap(seed -> seed.address().stream())
                             .noneMatch(overlay::contains)) {
-                throw StartupException.config(
+                throw ExitException.config(
                         "overlay-cidr: this host has a connection with "
                                 + partner.get().base() + ", which is in the mesh's " + overlay
                                 + " and would be cut off; start the mesh with another --overlay-cidr, or give --overlay-unreachable false");
@@ -187,7 +186,7 @@ final class JoinCommand {
         }
     }
 
-    private Invitation readInvitation() throws StartupException {
+    private Invitation readInvitation() throws ExitException {
         try {
             if (Streams.isTerminal(0)) {
                 out.println("Paste the invitation, which 'onlink invite' prints on a host of the mesh:");
@@ -197,14 +196,14 @@ final class JoinCommand {
             var unused = invitation.seeds();
             return invitation;
         } catch (IOException e) {
-            throw StartupException.config("cannot read the invitation: " + e.getMessage());
+            throw ExitException.config("cannot read the invitation: " + e.getMessage());
         } catch (IllegalArgumentException e) {
-            throw StartupException.config(String.valueOf(e.getMessage()));
+            throw ExitException.config(String.valueOf(e.getMessage()));
         }
     }
 
     /** Refuses a host with a key of another mesh. */
-    private static JoinKeys.Relation relation(JoinKeys keys, HostSettings settings) throws StartupException {
+    private static JoinKeys.Relation relation(JoinKeys keys, HostSettings settings) throws ExitException {
         JoinKeys.Relation relation = keys.relation();
         if (relation == JoinKeys.Relation.STRANGER) {
             Path keyFile = keys.config().keyFile();
@@ -223,19 +222,19 @@ final class JoinCommand {
 
     private static String fingerprint(String key) {
         try {
-            return Key.parse(key).fingerprint();
+            return MeshKey.parse(key).fingerprint();
         } catch (IllegalArgumentException e) {
             return "unreadable";
         }
     }
 
     /** Names the command that removes the settings of another mesh. */
-    private static StartupException occupied(String why, HostSettings settings) {
-        return StartupException.config(
+    private static ExitException occupied(String why, HostSettings settings) {
+        return ExitException.config(
                 why + ". To replace them, leave the old mesh, then join again: " + settings.reset());
     }
 
-    private static void checkFiles(Invitation invitation, HostSettings settings) throws StartupException {
+    private static void checkFiles(Invitation invitation, HostSettings settings) throws ExitException {
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
             String text = invitation.content(file).orElse(null);
             Path path = settings.fileOf(file);
@@ -246,7 +245,7 @@ final class JoinCommand {
     }
 
     /** Writes the settings file last, so that an interrupted command can be repeated. */
-    private void write(Invitation invitation, HostSettings settings, Config config) throws StartupException {
+    private void write(Invitation invitation, HostSettings settings, Config config) throws ExitException {
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
             String text = invitation.content(file).orElse(null);
             Path path = settings.fileOf(file);

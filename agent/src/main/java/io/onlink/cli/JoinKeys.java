@@ -1,9 +1,9 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.crypto.Keyring;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.key.NodeKeyPair;
@@ -32,7 +32,7 @@ record JoinKeys(Invitation invitation, Config config) {
         STRANGER
     }
 
-    Relation relation() throws StartupException {
+    Relation relation() throws ExitException {
         if (HostFiles.keys(config.keyFile()).isEmpty() || !invitation.files().containsKey(Setting.KEY_FILE)) {
             return Relation.NEW;
         }
@@ -40,7 +40,7 @@ record JoinKeys(Invitation invitation, Config config) {
         HostKeys own = HostKeys.read(config.keyFile(), config.stateDir());
         List<String> current = own.current().fingerprints();
         if (own.retired().containsAll(invited) && StoppedAgent.isRemoved(config)) {
-            throw StartupException.config("the invitation has a key that the mesh has retired; get a new one");
+            throw ExitException.config("the invitation has a key that the mesh has retired; get a new one");
         } else if (!Collections.disjoint(current, invited) || !Collections.disjoint(own.retired(), invited)) {
             return invitation.extras().retired().contains(current.get(0)) || StoppedAgent.isRemoved(config)
                     ? Relation.FORMER
@@ -50,14 +50,14 @@ record JoinKeys(Invitation invitation, Config config) {
     }
 
     /** Whether the invitation is from before a rotation that this host has taken part in. */
-    boolean isOutdated() throws StartupException {
+    boolean isOutdated() throws ExitException {
         return !config.insecure()
                 && HostKeys.read(config.keyFile(), config.stateDir())
                         .retired()
                         .containsAll(invited().fingerprints());
     }
 
-    Keyring invited() throws StartupException {
+    Keyring invited() throws ExitException {
         if (!invitation.files().containsKey(Setting.KEY_FILE)) {
             return Keyring.INSECURE;
         }
@@ -65,7 +65,7 @@ record JoinKeys(Invitation invitation, Config config) {
     }
 
     /** For a host without settings. It takes over which keys are retired, so that its own invitations can tell. */
-    void writeState() throws StartupException {
+    void writeState() throws ExitException {
         try {
             if (invitation.extras().nodeKey().isPresent()) {
                 NodeKeyFile.write(
@@ -79,12 +79,12 @@ record JoinKeys(Invitation invitation, Config config) {
                 Files.deleteIfExists(StateFile.KEYS.in(config.stateDir()));
             }
         } catch (IOException e) {
-            throw StartupException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
+            throw ExitException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
         }
     }
 
     /** For a {@link Relation#FORMER} member. The key file goes last, so that an interrupted command can be repeated. */
-    void replace(PrintStream out) throws StartupException {
+    void replace(PrintStream out) throws ExitException {
         renewIdentity();
         // These name hosts that the mesh may have dropped meanwhile.
         for (StateFile file : List.of(StateFile.NODES, StateFile.VIEW, StateFile.DEAD)) {
@@ -97,7 +97,7 @@ record JoinKeys(Invitation invitation, Config config) {
     }
 
     /** Gives the host a new node key, and the invitation's grant. */
-    void renewIdentity() throws StartupException {
+    void renewIdentity() throws ExitException {
         Optional<String> grant = invitation.grant();
         if (grant.isPresent() && config.grant().isPresent()) {
             HostFiles.writePublic(config.grant().get(), grant.get());
@@ -111,21 +111,21 @@ record JoinKeys(Invitation invitation, Config config) {
                         invitation.extras().nodeKey().orElseGet(() -> NodeKeyPair.generate(new SecureRandom())));
             }
         } catch (IOException e) {
-            throw StartupException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
+            throw ExitException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
         }
     }
 
     /** Stores a fact for the agent's next start. */
-    void write(FactsFile.Fact fact, List<?> values) throws StartupException {
+    void write(FactsFile.Fact fact, List<?> values) throws ExitException {
         try {
             new FactsFile(StateDirectory.of(config.stateDir())).write(fact, values);
         } catch (IOException e) {
-            throw StartupException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
+            throw ExitException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
         }
     }
 
     /** The agent's next start advertises this address. */
-    void writePublicIp(Ipv4 address) throws StartupException {
+    void writePublicIp(Ipv4 address) throws ExitException {
         write(
                 FactsFile.Fact.PUBLIC_IP,
                 DoctorChecks.nodeIp(config)

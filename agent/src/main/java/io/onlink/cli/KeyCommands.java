@@ -2,8 +2,8 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
+import io.onlink.config.ExitException;
 import io.onlink.config.IoErrors;
-import io.onlink.config.StartupException;
 import io.onlink.crypto.Keyring;
 import io.onlink.keys.Transcript;
 import io.onlink.mesh.KnownNode;
@@ -28,15 +28,15 @@ final class KeyCommands {
 
     /** A job of the agent that has ended, perhaps with a statement of what is to happen next. */
     private record Job(String id, Optional<String> statement, String error) {
-        Job orThrow() throws StartupException {
+        Job orThrow() throws ExitException {
             if (!error.isEmpty()) {
-                throw new StartupException(1, error);
+                throw new ExitException(1, error);
             }
             return this;
         }
     }
 
-    private KeyCommands(Invocation call) throws ConfigException, StartupException {
+    private KeyCommands(Invocation call) throws ConfigException, ExitException {
         this.call = call;
         this.agent = new AgentCommands(call, call.location());
         this.authority = call.values(Options.APPROVER).isEmpty()
@@ -44,34 +44,34 @@ final class KeyCommands {
                 : Optional.of(authority(Path.of(call.value(Options.APPROVER, ""))));
     }
 
-    private static AuthorityKey authority(Path directory) throws StartupException {
+    private static AuthorityKey authority(Path directory) throws ExitException {
         try {
             return AuthorityCommand.key(directory);
         } catch (IOException e) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "--authority: " + directory + " has no usable authority.key: " + IoErrors.text(e));
         } catch (IllegalArgumentException e) {
-            throw StartupException.config(String.valueOf(e.getMessage()));
+            throw ExitException.config(String.valueOf(e.getMessage()));
         }
     }
 
-    static int list(Invocation call) throws ConfigException, StartupException {
+    static int list(Invocation call) throws ConfigException, ExitException {
         var unused = new KeyCommands(call).run("list/" + (call.wantsJson() ? "json" : "text"));
         return call.written(0);
     }
 
-    static int rotate(Invocation call) throws ConfigException, StartupException {
+    static int rotate(Invocation call) throws ConfigException, ExitException {
         KeyCommands commands = new KeyCommands(call);
         commands.carryOut(commands.plan("plan/" + (call.has(Options.FORCE) ? "force/" : "rotate/") + commands.signs()));
         return call.written(0);
     }
 
-    static int remove(Invocation call) throws ConfigException, StartupException {
+    static int remove(Invocation call) throws ConfigException, ExitException {
         NodeName name;
         try {
             name = new NodeName(call.value(Options.MEMBER, ""));
         } catch (IllegalArgumentException e) {
-            throw StartupException.config("remove: give the name of a host; " + e.getMessage());
+            throw ExitException.config("remove: give the name of a host; " + e.getMessage());
         }
         String then = call.has(Options.KEEP_KEY) ? "keep" : call.has(Options.FORCE) ? "force" : "rotate";
         boolean yes = call.has(Options.YES);
@@ -80,7 +80,7 @@ final class KeyCommands {
         Job removal = commands.plan("remove/" + name + "/" + then + "/" + approval);
         if (removal.statement.isPresent()) {
             if (!yes && !commands.confirm("Give the new key to the hosts in the table?")) {
-                throw new StartupException(
+                throw new ExitException(
                         1,
                         name
                                 + " still has the mesh key; to change it, run the command again and confirm, or add --yes");
@@ -90,25 +90,25 @@ final class KeyCommands {
         return call.written(0);
     }
 
-    static int forget(Invocation call) throws ConfigException, StartupException {
+    static int forget(Invocation call) throws ConfigException, ExitException {
         boolean yes = call.has(Options.YES);
         KeyCommands commands = new KeyCommands(call);
         Job listed = commands.run("gone/" + commands.signs());
         if (listed.statement.isPresent()) {
             if (!yes && !commands.confirm("Forget these hosts?")) {
-                throw new StartupException(1, "nothing was changed; to forget these hosts, confirm or add --yes");
+                throw new ExitException(1, "nothing was changed; to forget these hosts, confirm or add --yes");
             }
             commands.forget(listed);
         }
         return call.written(0);
     }
 
-    private void forget(Job listed) throws StartupException {
+    private void forget(Job listed) throws ExitException {
         var unused = run("forget/" + listed.id + "/" + approve(listed));
     }
 
     /** Runs a job that plans a rotation. If hosts that are gone stop it, the person at the terminal can go on without them. */
-    private Job plan(String request) throws StartupException {
+    private Job plan(String request) throws ExitException {
         Job job = attempt(request);
         if (job.statement.equals(Optional.of(Transcript.HOSTS_ARE_GONE))
                 && call.streams().terminal()
@@ -126,10 +126,10 @@ final class KeyCommands {
         return Questions.atTerminal(call.streams(), false).confirm(question);
     }
 
-    static int save(Invocation call) throws ConfigException, StartupException {
+    static int save(Invocation call) throws ConfigException, ExitException {
         Config config = call.config();
         if (config.insecure()) {
-            throw StartupException.config("this mesh has no key, because 'insecure' is set");
+            throw ExitException.config("this mesh has no key, because 'insecure' is set");
         }
         HostKeys keys = HostKeys.read(config.keyFile(), config.stateDir());
         Keyring current = keys.current();
@@ -150,16 +150,16 @@ final class KeyCommands {
         return authority.map(key -> key.approve(job.statement.orElseThrow())).orElse(KnownNode.NONE);
     }
 
-    private void carryOut(Job plan) throws StartupException {
+    private void carryOut(Job plan) throws ExitException {
         var unused = run("rotate/" + plan.id + "/" + approve(plan));
     }
 
-    private Job run(String request) throws StartupException {
+    private Job run(String request) throws ExitException {
         return attempt(request).orThrow();
     }
 
     /** Starts a job, and prints its output until it ends. */
-    private Job attempt(String request) throws StartupException {
+    private Job attempt(String request) throws ExitException {
         String id = accepted(agent.ask("POST", "/v1/keys/" + request)).body().strip();
         List<String> errors = new ArrayList<>();
         Optional<String> statement = Optional.empty();
@@ -181,9 +181,9 @@ final class KeyCommands {
         return new Job(id, statement, String.join("\n", errors));
     }
 
-    private static ControlClient.Reply accepted(ControlClient.Reply reply) throws StartupException {
+    private static ControlClient.Reply accepted(ControlClient.Reply reply) throws ExitException {
         if (reply.status() != AgentCommands.OK && reply.status() != RUNNING) {
-            throw new StartupException(1, AgentCommands.refusal(reply));
+            throw new ExitException(1, AgentCommands.refusal(reply));
         }
         return reply;
     }

@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.ConfigException;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.status.Problem;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,10 +33,10 @@ final class MonitoringCommand {
 
     private MonitoringCommand() {}
 
-    static int run(Invocation call) throws ConfigException, StartupException {
+    static int run(Invocation call) throws ConfigException, ExitException {
         String given = call.value(Options.OUTPUT, "");
         if (given.isEmpty()) {
-            throw StartupException.config("monitoring: the directory is missing; give one, such as /srv/monitoring");
+            throw ExitException.config("monitoring: the directory is missing; give one, such as /srv/monitoring");
         }
         Path directory = Path.of(given);
         boolean isNew = !Files.exists(directory.resolve("compose.yaml"));
@@ -52,7 +52,7 @@ final class MonitoringCommand {
         if (!different.isEmpty()
                 && !yes
                 && !Questions.atTerminal(call.streams(), false).confirm(what + ". Replace them?")) {
-            throw new StartupException(1, what + "; nothing was changed. To replace them, add --yes");
+            throw new ExitException(1, what + "; nothing was changed. To replace them, add --yes");
         }
         for (Map.Entry<String, String> file : files.entrySet()) {
             HostFiles.writePublic(directory.resolve(file.getKey()), file.getValue());

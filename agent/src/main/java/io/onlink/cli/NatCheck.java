@@ -1,9 +1,9 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.Seed;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.crypto.Keyring;
 import io.onlink.gossip.MembershipException;
 import io.onlink.gossip.NatProbe;
@@ -30,7 +30,7 @@ record NatCheck(List<Sighting> seen, List<Ipv4> own, int port) {
      * @throws MembershipException if that port is in use
      */
     static NatCheck ask(Invitation invitation, Config config, Keyring keys, int port)
-            throws MembershipException, StartupException {
+            throws MembershipException, ExitException {
         List<Contact> members = invitation.extras().witnesses().stream()
                 .map(Seed::parse)
                 .flatMap(seed -> seed.address().map(address -> new Contact(address, seed.port(), 0)).stream())
@@ -65,9 +65,9 @@ record NatCheck(List<Sighting> seen, List<Ipv4> own, int port) {
      * For a new host: adds the private network, unless the user has given one.
      *
      * @return the public address, unless the host has none or the user has given one
-     * @throws StartupException if no member can reach this host
+     * @throws ExitException if no member can reach this host
      */
-    Optional<Ipv4> apply(HostSettings settings, Config config, PrintStream out) throws StartupException {
+    Optional<Ipv4> apply(HostSettings settings, Config config, PrintStream out) throws ExitException {
         List<Sighting> translated = translated();
         neighbour().filter(any -> !settings.has(Setting.PRIVATE_NETWORK)).ifPresent(neighbour -> {
             settings.add(Setting.PRIVATE_NETWORK, neighbour.network());
@@ -85,7 +85,7 @@ record NatCheck(List<Sighting> seen, List<Ipv4> own, int port) {
             settings.add(Setting.PRIVATE_NETWORK, reachable.get().toString());
             out.println("this host is behind 1:1 NAT, and advertises " + reachable.get());
         } else if (translated.size() == seen.size()) {
-            throw StartupException.unavailable(problem(translated.get(0))
+            throw ExitException.unavailable(problem(translated.get(0))
                     + "\nNo settings were written. To join without this check, give --public-ip none.");
         } else {
             out.println("warning: this host reaches only a part of the mesh: " + problem(translated.get(0)));

@@ -3,8 +3,8 @@ package io.onlink.cli;
 import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.status.Code;
 import io.onlink.status.Problem;
 import java.io.IOException;
@@ -51,14 +51,14 @@ final class NewHost {
     }
 
     /** Refuses settings that cannot work or would harm something. Then offers to open the firewall, and names what is in the way. */
-    void check(Config config) throws StartupException {
+    void check(Config config) throws ExitException {
         if (runs(config.location())) {
-            throw StartupException.unavailable(
+            throw ExitException.unavailable(
                     "an agent with other settings is running on this host; stop it first: onlink leave");
         }
         Optional<String> unfit = service ? Service.objection(config) : Optional.empty();
         if (unfit.isPresent()) {
-            throw StartupException.config(unfit.get());
+            throw ExitException.config(unfit.get());
         }
         List<Problem> problems = preflight.check(config, service);
         if (offerFirewall(config, problems.stream().anyMatch(Doctor::isFirewall))) {
@@ -75,7 +75,7 @@ final class NewHost {
     }
 
     /** Without the flag, it asks only if the firewall is in the way. */
-    boolean offerFirewall(Config config, boolean inTheWay) throws StartupException {
+    boolean offerFirewall(Config config, boolean inTheWay) throws ExitException {
         boolean flag = call.has(Options.OPEN_FIREWALL);
         return (flag || inTheWay) && HostFirewall.offer(config, DoctorChecks.underlay(config), flag, questions, out);
     }
@@ -98,9 +98,9 @@ final class NewHost {
      * Starts the systemd service and waits for it, or prints the command that starts the agent.
      *
      * @param needsPeer whether a packet has to pass through the tunnel
-     * @throws StartupException if the agent is not connected in time, with the cause
+     * @throws ExitException if the agent is not connected in time, with the cause
      */
-    void start(Config config, boolean needsPeer) throws StartupException {
+    void start(Config config, boolean needsPeer) throws ExitException {
         AgentLocation agent = config.location();
         boolean runs = restarting || runs(agent);
         if (!runs && !service) {
@@ -136,7 +136,7 @@ final class NewHost {
         Runtimes.find().filter(runtime -> !Runtimes.isConnected(runtime)).ifPresent(runtime -> {
             try {
                 out.println(new AgentCommands(call, agent).connect(runtime));
-            } catch (StartupException e) {
+            } catch (ExitException e) {
                 out.println("warning: " + e.text() + "; to try again: onlink network " + runtime.label() + " --apply");
             }
         });

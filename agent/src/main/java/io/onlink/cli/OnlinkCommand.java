@@ -2,8 +2,8 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
+import io.onlink.config.ExitException;
 import io.onlink.config.InputText;
-import io.onlink.config.StartupException;
 import io.onlink.config.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +43,8 @@ public final class OnlinkCommand {
         } catch (ConfigException e) {
             e.problems().forEach(problem -> streams.err().println("onlink: " + problem));
             e.advice().lines().forEach(streams.err()::println);
-            return StartupException.CONFIG;
-        } catch (StartupException e) {
+            return ExitException.CONFIG;
+        } catch (ExitException e) {
             streams.err().println("onlink: " + e.text());
             return e.status();
         }
@@ -52,7 +52,7 @@ public final class OnlinkCommand {
 
     /** {@code path} is the command's full name, such as {@code onlink authority sign}. */
     private int run(Command command, String path, List<String> words, Map<String, String> environment)
-            throws ConfigException, StartupException {
+            throws ConfigException, ExitException {
         if (command.subcommands().isEmpty()) {
             // Help is printed even if another flag is wrong.
             return words.contains("-h") || words.contains("--help")
@@ -67,13 +67,13 @@ public final class OnlinkCommand {
         return run(subcommand, path + " " + name, words.subList(1, words.size()), environment);
     }
 
-    private static StartupException unknown(Command parent, String path, String name) {
+    private static ExitException unknown(Command parent, String path, String name) {
         List<String> names = parent.subcommands().stream().map(Command::name).toList();
         String advice =
                 STOP_WORDS.contains(name) ? "; to stop the agent: onlink leave" : Suggestions.suggest(name, names);
         String help = path.replace("onlink", "onlink help");
-        return new StartupException(
-                StartupException.USAGE,
+        return new ExitException(
+                ExitException.USAGE,
                 "there is no command '" + name + "'" + advice + "\n'" + help + "' lists all commands");
     }
 }

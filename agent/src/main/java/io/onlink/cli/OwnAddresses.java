@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.inet.Ipv4;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param outward the source of packets that take the default route
  */
 record OwnAddresses(List<Ipv4> all, Optional<Ipv4> outward) {
-    static OwnAddresses read() throws StartupException {
+    static OwnAddresses read() throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
             Dump dump = kernel.dump();
             Optional<Ipv4> outward = HostSetup.sourceFor(HostSetup.ELSEWHERE, dump, kernel);
@@ -33,12 +33,12 @@ record OwnAddresses(List<Ipv4> all, Optional<Ipv4> outward) {
                             .toList(),
                     outward);
         } catch (KernelException e) {
-            throw StartupException.of(e.errno(), e.text());
+            throw ExitException.of(e.errno(), e.text());
         }
     }
 
     /** Also those on bridges and on links that are down. */
-    static List<Ipv4> every() throws StartupException {
+    static List<Ipv4> every() throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
             return kernel.dump().links().stream()
                     .flatMap(Link::allAddresses)
@@ -47,14 +47,14 @@ record OwnAddresses(List<Ipv4> all, Optional<Ipv4> outward) {
                     .map(Ipv4.class::cast)
                     .toList();
         } catch (KernelException e) {
-            throw StartupException.of(e.errno(), e.text());
+            throw ExitException.of(e.errno(), e.text());
         }
     }
 
     /** The address of a host that has exactly one. */
-    Ipv4 only() throws StartupException {
+    Ipv4 only() throws ExitException {
         if (all.size() != 1) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "node-ip: this host has no default route; give the address at which other hosts reach it with --node-ip"
                             + (all.isEmpty() ? "" : ", one of " + all));
         }

@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.status.Problem;
 import java.util.List;
 
@@ -11,7 +11,7 @@ interface Preflight {
      * What {@code onlink doctor} would find.
      *
      * @param starts whether the agent is started next, so that what keeps it from starting is an error too
-     * @throws StartupException if the settings cannot work here, or would harm something
+     * @throws ExitException if the settings cannot work here, or would harm something
      */
-    List<Problem> check(Config config, boolean starts) throws StartupException;
+    List<Problem> check(Config config, boolean starts) throws ExitException;
 }

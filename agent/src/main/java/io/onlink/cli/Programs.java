@@ -1,6 +1,6 @@
 package io.onlink.cli;
 
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
@@ -18,9 +18,9 @@ final class Programs {
         }
 
         /** The output; throws with it unless the program has succeeded. */
-        String orThrow(String what) throws StartupException {
+        String orThrow(String what) throws ExitException {
             if (!succeeded()) {
-                throw StartupException.unavailable("cannot " + what + ": " + output);
+                throw ExitException.unavailable("cannot " + what + ": " + output);
             }
             return output;
         }

@@ -2,9 +2,9 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
+import io.onlink.config.ExitException;
 import io.onlink.config.Seed;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.crypto.Keyring;
 import io.onlink.gossip.MembershipException;
 import io.onlink.gossip.NatProbe.Sighting;
@@ -60,7 +60,7 @@ final class Rejoin {
     }
 
     /** Whether this host has made the invitation, as when a playbook runs the command on all hosts. A lasting host names itself first. */
-    boolean isOwnInvitation() throws StartupException {
+    boolean isOwnInvitation() throws ExitException {
         List<Ipv4> own = OwnAddresses.every();
         List<Ipv4> outside = Stream.concat(
                         config.publicIp().stream(),
@@ -74,7 +74,7 @@ final class Rejoin {
     }
 
     /** Returns whether an agent outside the systemd service is starting again. */
-    boolean run(JoinKeys.Relation relation) throws ConfigException, StartupException {
+    boolean run(JoinKeys.Relation relation) throws ConfigException, ExitException {
         boolean former = relation == JoinKeys.Relation.FORMER;
         int answer = DoctorChecks.ask(config, "/v1/connected")
                 .map(ControlClient.Reply::status)
@@ -84,7 +84,7 @@ final class Rejoin {
         } else if (former || ((answer == OUT || answer == UNKNOWN) && !isOwnInvitation())) {
             try {
                 repair(former, answer == OUT);
-            } catch (ConfigException | StartupException e) {
+            } catch (ConfigException | ExitException e) {
                 if (stopped) {
                     var unused = Programs.run("systemctl", "start", Service.NAME);
                 }
@@ -98,7 +98,7 @@ final class Rejoin {
     }
 
     /** The host may be healthy if its agent cannot be asked. Its settings then change only if they are certainly wrong. */
-    private void repair(boolean former, boolean isOut) throws ConfigException, StartupException {
+    private void repair(boolean former, boolean isOut) throws ConfigException, ExitException {
         boolean neverJoined = Files.notExists(StateFile.VIEW.in(config.stateDir()))
                 && RejoinFile.read(config.stateDir()).isEmpty();
         addSeeds(former);
@@ -136,7 +136,7 @@ final class Rejoin {
     }
 
     /** With {@code all}, the agent also gets those that it has, and so knows that it was invited. */
-    private void addSeeds(boolean all) throws StartupException {
+    private void addSeeds(boolean all) throws ExitException {
         List<Seed> added = facts.get(Fact.SEED, Seed::parse);
         List<Seed> news = invitation.seeds().stream()
                 .filter(seed -> (all || !config.seeds().contains(seed)) && !added.contains(seed))
@@ -155,7 +155,7 @@ final class Rejoin {
     }
 
     /** A running agent has the gossip port. Another port shows the address too, and the agent tests it before it uses it. */
-    private NatCheck askMembers() throws StartupException {
+    private NatCheck askMembers() throws ExitException {
         Keyring keyring = config.insecure()
                 ? Keyring.INSECURE
                 : HostKeys.read(config.keyFile(), config.stateDir()).current();
@@ -178,7 +178,7 @@ final class Rejoin {
     }
 
     /** An old invitation must not replace a grant that works. So it takes only one that has what the present grant lacks. */
-    private void renewGrant(NatCheck nat) throws StartupException {
+    private void renewGrant(NatCheck nat) throws ExitException {
         if (config.authority().isEmpty() || invitation.extras().nodeKey().isEmpty()) {
             return;
         }
@@ -215,7 +215,7 @@ final class Rejoin {
     }
 
     /** Lets the agent find its public address, if members see another one than the settings have. */
-    private void follow(NatCheck nat, boolean wrong) throws ConfigException, StartupException {
+    private void follow(NatCheck nat, boolean wrong) throws ConfigException, ExitException {
         List<Ipv4> seen = nat.translated().stream()
                 .map(Sighting::address)
                 .filter(Ipv4::isPublic)

@@ -2,7 +2,7 @@ package io.onlink.cli;
 
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.config.Version;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.route.KernelException;
@@ -21,7 +21,7 @@ final class ReportCommand {
 
     private ReportCommand() {}
 
-    static int run(Invocation call) throws ConfigException, StartupException {
+    static int run(Invocation call) throws ConfigException, ExitException {
         // Refuses unknown flags.
         var unused = new ConfigReader().locationWithoutFile(call.settings(), call.flags(), call.environment());
         call.out().println("This report has names and addresses of your hosts, but no key.");
@@ -62,12 +62,12 @@ final class ReportCommand {
     }
 
     /** The container image has no program ip. */
-    private static int routes(Invocation call) throws ConfigException, StartupException {
+    private static int routes(Invocation call) throws ConfigException, ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(call.location().tunnel())) {
             kernel.dump().table().all().forEach(call.out()::println);
             return 0;
         } catch (KernelException e) {
-            throw StartupException.of(e.errno(), e.text());
+            throw ExitException.of(e.errno(), e.text());
         }
     }
 
@@ -81,7 +81,7 @@ final class ReportCommand {
                     call.flags(),
                     call.environment(),
                     new Streams(InputStream.nullInputStream(), to, to, false)));
-        } catch (ConfigException | StartupException e) {
+        } catch (ConfigException | ExitException e) {
             to.println(e.getMessage());
         }
         return bytes.toString(StandardCharsets.UTF_8);

@@ -4,8 +4,8 @@ import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.state.StateFile;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -27,7 +27,7 @@ final class ResetCommand {
 
     private ResetCommand() {}
 
-    static int run(Invocation call) throws ConfigException, StartupException {
+    static int run(Invocation call) throws ConfigException, ExitException {
         HostSettings settings = new HostSettings(call);
         settings.checkPermission();
         AgentLocation agent = Files.exists(settings.file())
@@ -46,7 +46,7 @@ final class ResetCommand {
         if (!call.has(Options.YES)
                 && !Questions.atTerminal(call.streams(), false)
                         .confirm("Leave the mesh, and delete this host's settings and its copy of the mesh key?")) {
-            throw new StartupException(
+            throw new ExitException(
                     1, "nothing was changed; to leave the mesh and delete this host's settings and key, add --yes");
         }
         leave(agent, call.out());
@@ -76,7 +76,7 @@ final class ResetCommand {
             deleteIfEmpty(Path.of(Setting.STATE_DIR.defaultText()));
             deleteIfEmpty(settings.file().resolveSibling(""));
         }
-        return call.written(undone ? 0 : StartupException.UNAVAILABLE);
+        return call.written(undone ? 0 : ExitException.UNAVAILABLE);
     }
 
     /** systemd makes the state directory a link. */
@@ -89,7 +89,7 @@ final class ResetCommand {
     }
 
     /** Empty if the settings are missing or invalid. */
-    private static Optional<Path> keyFile(HostSettings settings) throws StartupException {
+    private static Optional<Path> keyFile(HostSettings settings) throws ExitException {
         try {
             return settings.exist()
                     ? Optional.of(settings.stored())
@@ -107,7 +107,7 @@ final class ResetCommand {
             return settings.file().equals(ConfigReader.DEFAULT_FILE)
                     || file.equals(settings.file())
                     || HostFiles.read(settings.file()).contains(": " + file + "\n");
-        } catch (StartupException e) {
+        } catch (ExitException e) {
             return false;
         }
     }

@@ -1,10 +1,10 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.Listen;
 import io.onlink.config.Scope;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.control.MeshWide;
 import io.onlink.inet.Ipv4;
 import io.onlink.status.Problem;
@@ -28,7 +28,7 @@ record Rollout(Invocation call, Config config) {
     }
 
     /** {@code page} is {@code /v1/rollout} of the agent. */
-    void print(List<Setting> settings, String page) throws StartupException {
+    void print(List<Setting> settings, String page) throws ExitException {
         List<String> wanted = settings.stream()
                 .map(setting -> setting.key() + "=" + MeshWide.settings(config).get(setting.key()))
                 .toList();
@@ -71,7 +71,7 @@ record Rollout(Invocation call, Config config) {
     }
 
     /** Two shells read each word: this host's and the other host's. */
-    private String command(List<Setting> settings) throws StartupException {
+    private String command(List<Setting> settings) throws ExitException {
         return call.command().name() + " " + Options.BRIEF.name()
                 + (call.has(Options.DRY_RUN) ? " --dry-run" : "")
                 + (call.has(Options.ANYWAY) ? " --force " : " ")

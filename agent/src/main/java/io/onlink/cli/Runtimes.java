@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.AgentLocation;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.host.workload.NetworkFiles;
 import java.nio.file.Files;
@@ -35,9 +35,9 @@ final class Runtimes {
     }
 
     /** Creates or updates the network, and returns a line that says how to use it. {@code script} is the agent's page for it. */
-    static String connect(ContainerRuntime runtime, String script, AgentLocation agent) throws StartupException {
+    static String connect(ContainerRuntime runtime, String script, AgentLocation agent) throws ExitException {
         if (runtime == ContainerRuntime.CNI) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "network: the agent writes the file for cni itself; run: onlink set cni=/etc/cni/net.d");
         }
         if (runtime != ContainerRuntime.PODMAN) {

@@ -2,8 +2,8 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.host.workload.CniFiles;
 import io.onlink.route.Device;
 import io.onlink.status.Problem;
@@ -85,7 +85,7 @@ final class Service {
     }
 
     /** Installs the units and the command of an archive, unless the service exists. */
-    static void install(PrintStream out) throws StartupException {
+    static void install(PrintStream out) throws ExitException {
         Path home = archive().filter(any -> !isInstalled()).orElse(null);
         if (home == null) {
             return;
@@ -110,7 +110,7 @@ final class Service {
     }
 
     /** Tells systemd-networkd and NetworkManager to leave the mesh's links alone. A bridge that exists may be theirs. */
-    static void hideLinks(Config config) throws StartupException {
+    static void hideLinks(Config config) throws ExitException {
         List<String> links = new ArrayList<>(List.of(config.tunnel(), Device.PREFIX + "*"));
         config.bridge()
                 .filter(bridge -> !Files.exists(Path.of("/sys/class/net", bridge)))
@@ -136,7 +136,7 @@ final class Service {
                 "nmcli general reload conf");
     }
 
-    private static void hide(String manager, Path file, String text, String reload) throws StartupException {
+    private static void hide(String manager, Path file, String text, String reload) throws ExitException {
         if (Files.isDirectory(file.resolveSibling("."))) {
             Undo.note(manager, "rm -f " + file);
             HostFiles.update(file, text);
@@ -167,7 +167,7 @@ final class Service {
                 .orElse(Map.of());
     }
 
-    static boolean lacksCniFiles(Config config) throws StartupException {
+    static boolean lacksCniFiles(Config config) throws ExitException {
         for (Map.Entry<Path, String> file : cniFiles(config).entrySet()) {
             if (!HostFiles.has(file.getKey(), file.getValue())) {
                 return true;
@@ -177,7 +177,7 @@ final class Service {
     }
 
     /** Restarts a running agent, which needs the new group. */
-    static void allowCni(Config config) throws StartupException {
+    static void allowCni(Config config) throws ExitException {
         if (!lacksCniFiles(config)) {
             return;
         }
@@ -203,10 +203,10 @@ final class Service {
     }
 
     /** Starts it now and at every boot. */
-    static void start() throws StartupException {
+    static void start() throws ExitException {
         Programs.run("systemctl", "enable", "--now", NAME).orThrow("start the service");
         if (state("ConditionResult").equals("no")) {
-            throw StartupException.unavailable(
+            throw ExitException.unavailable(
                     "systemd does not start the service, because a file is missing; see: systemctl status " + NAME);
         }
     }

@@ -2,12 +2,12 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
+import io.onlink.config.ExitException;
 import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.config.Suggestions;
-import io.onlink.control.MeshPage;
+import io.onlink.control.InvitationPage;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.GrantFiles;
 import io.onlink.status.Code;
@@ -39,7 +39,7 @@ final class SetCommand {
     /** A key without values is removed. */
     private final Map<String, List<String>> changes = new LinkedHashMap<>();
 
-    SetCommand(Invocation call, Preflight preflight) throws StartupException {
+    SetCommand(Invocation call, Preflight preflight) throws ExitException {
         this.call = call;
         this.out = call.out();
         this.preflight = preflight;
@@ -47,47 +47,47 @@ final class SetCommand {
         this.force = call.has(Options.ANYWAY);
     }
 
-    int set() throws ConfigException, StartupException {
+    int set() throws ConfigException, ExitException {
         for (String word : call.values(Options.ASSIGNMENTS)) {
             String[] parts = word.split("=", 2);
             if (parts.length < 2) {
-                throw StartupException.config(
+                throw ExitException.config(
                         "set: '" + Problem.printable(word) + "' is not KEY=VALUE, such as encrypt=prefer or seed=a,b");
             }
             List<String> values =
                     setting(parts[0]).repeatable() ? InputText.values(parts[1]) : List.of(InputText.value(parts[1]));
             if (changes.put(parts[0], values.isEmpty() ? List.of("") : values) != null) {
-                throw StartupException.config(
+                throw ExitException.config(
                         "set: " + parts[0] + " is given twice; commas separate the values of a list");
             }
         }
         return run();
     }
 
-    int unset() throws ConfigException, StartupException {
+    int unset() throws ConfigException, ExitException {
         call.values(Options.KEYS).forEach(key -> changes.put(key, List.of()));
         if (changes.isEmpty()) {
-            throw StartupException.config("unset: give the key of a setting, such as mtu");
+            throw ExitException.config("unset: give the key of a setting, such as mtu");
         }
         return run();
     }
 
-    private static Setting setting(String key) throws StartupException {
+    private static Setting setting(String key) throws ExitException {
         String similar = Suggestions.suggest(
                 key, Stream.of(Setting.values()).map(Setting::key).toList());
         return Setting.ofKey(key)
-                .orElseThrow(() -> StartupException.config(Problem.printable(key) + ": no such setting"
+                .orElseThrow(() -> ExitException.config(Problem.printable(key) + ": no such setting"
                         + (similar.isEmpty() ? "; 'onlink agent --help' lists all" : similar)));
     }
 
-    private int run() throws ConfigException, StartupException {
+    private int run() throws ConfigException, ExitException {
         HostSettings settings = new HostSettings(call);
         checkPlace(settings);
         // Two commands at once would undo each other's work.
         Path lock = settings.file().resolveSibling(".onlink.lock");
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (channel.tryLock() == null) {
-                throw StartupException.unavailable("another command is changing the settings; try again");
+                throw ExitException.unavailable("another command is changing the settings; try again");
             }
             try {
                 change(settings.file());
@@ -95,12 +95,12 @@ final class SetCommand {
                 Files.deleteIfExists(lock);
             }
         } catch (IOException e) {
-            throw new StartupException(StartupException.NOT_WRITTEN, "cannot write " + lock + ": " + IoErrors.text(e));
+            throw new ExitException(ExitException.NOT_WRITTEN, "cannot write " + lock + ": " + IoErrors.text(e));
         }
         return call.written(0);
     }
 
-    private void checkPlace(HostSettings settings) throws StartupException {
+    private void checkPlace(HostSettings settings) throws ExitException {
         if ("true".equals(call.environment().get(Setting.KUBERNETES.variable()))) {
             StringBuilder command = new StringBuilder("kubectl -n kube-system set env daemonset/onlink");
             for (Map.Entry<String, List<String>> change : changes.entrySet()) {
@@ -108,21 +108,21 @@ final class SetCommand {
                         .append(Problem.word(setting(change.getKey()).variable()
                                 + (change.getValue().isEmpty() ? "-" : "=" + String.join(",", change.getValue()))));
             }
-            throw StartupException.config(
+            throw ExitException.config(
                     "a pod gets its settings from the DaemonSet; change your chart's values, or run: " + command);
         }
         if (call.environment().containsKey(JoinCommand.IN_IMAGE) && !Files.isWritable(settings.file())) {
-            throw StartupException.config("this container cannot write " + settings.file()
+            throw ExitException.config("this container cannot write " + settings.file()
                     + "; edit the file on the host, and restart the container");
         }
         settings.checkPermission();
         if (!settings.exist()) {
-            throw StartupException.config(settings.file()
+            throw ExitException.config(settings.file()
                     + " has no settings yet; start a mesh with 'onlink init', or join one with 'onlink join'");
         }
     }
 
-    private void change(Path file) throws ConfigException, StartupException {
+    private void change(Path file) throws ConfigException, ExitException {
         SettingsEdit edit = new SettingsEdit(file, changes);
         SettingsInUse inUse = SettingsInUse.of(call, file);
         checkKeys(file, inUse);
@@ -151,7 +151,7 @@ final class SetCommand {
         }
     }
 
-    private void checkKeys(Path file, SettingsInUse inUse) throws StartupException {
+    private void checkKeys(Path file, SettingsInUse inUse) throws ExitException {
         for (String key : changes.keySet()) {
             // A misspelt key can be removed from the file.
             if (Setting.ofKey(key).isEmpty() && !new SettingsEdit(file, Map.of(key, List.of())).changesFile()) {
@@ -161,14 +161,14 @@ final class SetCommand {
                     .filter(line -> line.setting().key().equals(key))
                     .reduce((first, last) -> last);
             if (override.isPresent()) {
-                throw StartupException.config(
+                throw ExitException.config(
                         key + ": the agent's " + override.get().origin()
                                 + " overrides the file; change the value there, and restart the agent");
             }
         }
     }
 
-    private void apply(SettingsEdit edit, Config before, Config after, boolean service) throws StartupException {
+    private void apply(SettingsEdit edit, Config before, Config after, boolean service) throws ExitException {
         List<Problem> warnings = check(before, after, service);
         before.differences(after)
                 .forEach(setting -> out.println(
@@ -203,17 +203,17 @@ final class SetCommand {
     }
 
     /** Throws if the settings cannot work or are not safe. Returns what {@code onlink doctor} would say about them. */
-    private List<Problem> check(Config before, Config after, boolean service) throws StartupException {
+    private List<Problem> check(Config before, Config after, boolean service) throws ExitException {
         Optional<String> unfit = ConfigFileCheck.problems(after).stream()
                 .findFirst()
                 .or(() -> service && Service.objection(before).isEmpty() ? Service.objection(after) : Optional.empty());
         if (unfit.isPresent()) {
-            throw StartupException.config(unfit.get());
+            throw ExitException.config(unfit.get());
         }
         if (force) {
             try {
                 return preflight.check(after, true);
-            } catch (StartupException e) {
+            } catch (ExitException e) {
                 out.println("warning: " + e.text().lines().findFirst().orElse(""));
                 return List.of();
             }
@@ -238,17 +238,17 @@ final class SetCommand {
         return problems;
     }
 
-    private static void refuse(List<String> risks, Config config) throws StartupException {
+    private static void refuse(List<String> risks, Config config) throws ExitException {
         if (!risks.isEmpty()) {
-            throw new StartupException(
+            throw new ExitException(
                     1,
                     String.join("\nonlink: ", risks) + "\nNothing was changed on " + config.nodeName()
                             + ". To make the change anyway, add --force.");
         }
     }
 
-    private void adviseOnOthers(Config before, Config after) throws StartupException {
-        if (!MeshPage.shared(before).equals(MeshPage.shared(after))
+    private void adviseOnOthers(Config before, Config after) throws ExitException {
+        if (!InvitationPage.shared(before).equals(InvitationPage.shared(after))
                 || !before.authority().equals(after.authority())) {
             out.println(
                     "note: stored invitations keep the old settings; replace them with a new one from 'onlink invite'");

@@ -1,9 +1,9 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.Listen;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ip;
@@ -47,7 +47,7 @@ final class SettingsAdvice {
     }
 
     /** The lines of {@code subnet.env} that containers get when they are created; none without an agent. */
-    static List<String> network(Config config) throws StartupException {
+    static List<String> network(Config config) throws ExitException {
         Path file = config.runDir().resolve("subnet.env");
         return Files.exists(file)
                 ? HostFiles.read(file)
@@ -58,7 +58,7 @@ final class SettingsAdvice {
     }
 
     /** What containers need, given the {@link #network} before the change. */
-    static Optional<String> containers(List<String> before, Config after) throws StartupException {
+    static Optional<String> containers(List<String> before, Config after) throws ExitException {
         List<String> news = network(after).stream()
                 .filter(line -> !before.isEmpty() && !before.contains(line))
                 .map(line -> line.startsWith(MTU)

@@ -3,9 +3,9 @@ package io.onlink.cli;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.IoErrors;
 import io.onlink.config.SettingsText;
-import io.onlink.config.StartupException;
 import io.onlink.state.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ final class SettingsEdit {
     private final byte[] edited;
 
     /** Writes nothing yet. A key without values is removed. */
-    SettingsEdit(Path file, Map<String, List<String>> changes) throws StartupException {
+    SettingsEdit(Path file, Map<String, List<String>> changes) throws ExitException {
         this.file = file;
         // Refuses a file that is too long.
         var unused = HostFiles.read(file);
@@ -34,13 +34,13 @@ final class SettingsEdit {
             }
             edited = bytes;
         } catch (IOException e) {
-            throw StartupException.config("cannot read " + file + ": " + IoErrors.text(e));
+            throw ExitException.config("cannot read " + file + ": " + IoErrors.text(e));
         } catch (IllegalArgumentException e) {
-            throw StartupException.config(file + " " + e.getMessage() + "; change "
+            throw ExitException.config(file + " " + e.getMessage() + "; change "
                     + String.join(" and ", changes.keySet()) + " in it by hand");
         }
         if (edited.length > ConfigReader.MAX_FILE_BYTES) {
-            throw StartupException.config(
+            throw ExitException.config(
                     file + " would be longer than " + ConfigReader.MAX_FILE_BYTES + " bytes; shorten its comments");
         }
     }
@@ -63,22 +63,22 @@ final class SettingsEdit {
         return ConfigReader.ofContent(file, edited, environment);
     }
 
-    void apply() throws StartupException {
+    void apply() throws ExitException {
         write(edited);
     }
 
-    void undo() throws StartupException {
+    void undo() throws ExitException {
         write(old);
     }
 
-    private void write(byte[] content) throws StartupException {
+    private void write(byte[] content) throws ExitException {
         try {
             if (changesFile()) {
                 AtomicFiles.edit(file, content);
             }
         } catch (IOException e) {
-            throw new StartupException(
-                    StartupException.NOT_WRITTEN,
+            throw new ExitException(
+                    ExitException.NOT_WRITTEN,
                     "cannot write " + file + ": " + IoErrors.text(e) + "; the file is as it was");
         }
     }

@@ -4,8 +4,8 @@ import io.onlink.config.AgentLocation;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.status.Problem;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides, boolean service) {
     private static final Path VARIABLES = Path.of("/etc/default/onlink");
 
-    static SettingsInUse of(Invocation call, Path file) throws ConfigException, StartupException {
+    static SettingsInUse of(Invocation call, Path file) throws ConfigException, ExitException {
         boolean installed = Service.reads(file);
         boolean service = installed && Service.state("ActiveState").matches("activ.*");
         Optional<List<Config.Effective>> running = ask(call.location(), file, service);
@@ -57,7 +57,7 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
                 .filter(line -> running.isEmpty() || !line.origin().endsWith(VARIABLES.toString())));
     }
 
-    private static Map<String, String> ofService() throws StartupException {
+    private static Map<String, String> ofService() throws ExitException {
         return (Files.exists(VARIABLES) ? HostFiles.read(VARIABLES) : "")
                 .lines()
                 .map(line -> line.split("=", 2))
@@ -66,16 +66,16 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
     }
 
     private static Optional<List<Config.Effective>> ask(AgentLocation agent, Path file, boolean service)
-            throws StartupException {
+            throws ExitException {
         List<String> lines;
         try {
             ControlClient.Reply reply = new ControlClient(agent.socket()).request("GET", "/v1/settings");
             if (reply.status() != AgentCommands.OK) {
-                throw StartupException.unavailable(AgentCommands.refusal(reply));
+                throw ExitException.unavailable(AgentCommands.refusal(reply));
             }
             lines = reply.body().lines().toList();
             if (!Files.exists(Path.of(lines.get(0))) || !Files.isSameFile(Path.of(lines.get(0)), file)) {
-                throw StartupException.config("the running agent does not read " + file
+                throw ExitException.config("the running agent does not read " + file
                         + (lines.get(0).isEmpty()
                                 ? "; change its flags or its environment"
                                 : "; add --config " + Problem.word(lines.get(0))));
@@ -84,8 +84,7 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
             if (e instanceof ConnectException || Files.notExists(agent.socket())) {
                 return Optional.empty();
             }
-            throw StartupException.unavailable(
-                    "the agent at " + agent.runDir() + " does not answer: " + e.getMessage());
+            throw ExitException.unavailable("the agent at " + agent.runDir() + " does not answer: " + e.getMessage());
         }
         return Optional.of(lines.stream()
                 .skip(1)

@@ -2,8 +2,8 @@ package io.onlink.cli;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.status.Progress;
 import java.io.PrintStream;
 import java.util.Optional;
@@ -19,7 +19,7 @@ final class SettingsSwitch {
     private final Optional<HostFirewall> firewall;
 
     /** Changes nothing yet. {@code service} says whether systemd runs the agent. */
-    SettingsSwitch(Config before, Config after, boolean service, PrintStream out) throws StartupException {
+    SettingsSwitch(Config before, Config after, boolean service, PrintStream out) throws ExitException {
         this.before = before;
         this.after = after;
         this.service = service;
@@ -28,14 +28,14 @@ final class SettingsSwitch {
     }
 
     /** The openings are for the whole host, so they follow only the default settings file. */
-    private static Optional<HostFirewall> opened(Config config) throws StartupException {
+    private static Optional<HostFirewall> opened(Config config) throws ExitException {
         return Undo.exist() && config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString())
                 ? HostFirewall.active(DoctorChecks.underlay(config)).filter(HostFirewall::wasOpened)
                 : Optional.empty();
     }
 
     /** For an agent that has its settings already, after an edit by hand or an interrupted command. */
-    static void finishFirewall(Config config, PrintStream out) throws StartupException {
+    static void finishFirewall(Config config, PrintStream out) throws ExitException {
         if (opened(config).isPresent()) {
             HostFirewall.offer(config, DoctorChecks.underlay(config), true, question -> "", out);
         }
@@ -50,7 +50,7 @@ final class SettingsSwitch {
      *
      * @param insists whether the change stays if the agent runs, but does not get that far
      */
-    void run(SettingsEdit edit, boolean insists) throws StartupException {
+    void run(SettingsEdit edit, boolean insists) throws ExitException {
         Optional<Progress.Stage> stage = DoctorChecks.ask(before, "/v1/progress")
                 .flatMap(reply -> Progress.decode(reply.body()))
                 .map(Progress::stage);
@@ -77,13 +77,13 @@ final class SettingsSwitch {
             } else {
                 out.println("no agent runs; the change takes effect at its next start");
             }
-        } catch (StartupException e) {
+        } catch (ExitException e) {
             if (restarted
                     && (insists || !wasReady)
                     && DoctorChecks.ask(after, "/livez").isPresent()) {
-                throw StartupException.unavailable(e.text() + "\nThe new settings stay.");
+                throw ExitException.unavailable(e.text() + "\nThe new settings stay.");
             }
-            throw StartupException.unavailable(e.text() + "\n" + restore(edit));
+            throw ExitException.unavailable(e.text() + "\n" + restore(edit));
         }
         if (!both.equals(Openings.of(after))) {
             open(Openings.of(after));
@@ -111,12 +111,12 @@ final class SettingsSwitch {
                 await(before, false);
             }
             return "The old settings are restored" + (runs ? "." : "; start the agent again.");
-        } catch (StartupException e) {
+        } catch (ExitException e) {
             return "The return to the old settings has failed too: " + e.text();
         }
     }
 
-    private void open(Openings needed) throws StartupException {
+    private void open(Openings needed) throws ExitException {
         if (firewall.isPresent()) {
             firewall.get().open(needed);
         }
@@ -129,7 +129,7 @@ final class SettingsSwitch {
                         && Programs.run("systemctl", "restart", Service.NAME).succeeded());
     }
 
-    private void await(Config config, boolean needsPeer) throws StartupException {
+    private void await(Config config, boolean needsPeer) throws ExitException {
         new AgentWait(
                         config.location(),
                         out,

@@ -1,8 +1,8 @@
 package io.onlink.cli;
 
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.KnownNode;
@@ -64,7 +64,7 @@ final class StoppedAgent {
             KnownNode own =
                     new KnownNode(new NodeName(config.nodeName()), Ipv4.ANY, key, KnownNode.Granted.of(grant), 0);
             return removals.last().stream().anyMatch(removal -> removal.covers(own));
-        } catch (IOException | StartupException | IllegalArgumentException e) {
+        } catch (IOException | ExitException | IllegalArgumentException e) {
             return false;
         }
     }

@@ -1,6 +1,6 @@
 package io.onlink.cli;
 
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.inet.Family;
 import io.onlink.route.Device;
 import io.onlink.status.Problem;
@@ -96,7 +96,7 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
     }
 
     @Override
-    public boolean isOpen(Openings needed) throws StartupException {
+    public boolean isOpen(Openings needed) throws ExitException {
         for (Family family : Family.values()) {
             String text = Files.exists(rules(family)) ? HostFiles.read(rules(family)) : "";
             String block = block(needed, family);
@@ -113,7 +113,7 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
     }
 
     @Override
-    public void open(Openings needed) throws StartupException {
+    public void open(Openings needed) throws ExitException {
         String files = rules(Family.IPV4) + " " + rules(Family.IPV6);
         Undo.note(
                 "ufw",

@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.config.ConfigReader;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -16,12 +16,12 @@ final class Undo {
     private Undo() {}
 
     /** Call it before the change, so that an interrupted one is taken back too. */
-    static void note(String name, String script) throws StartupException {
+    static void note(String name, String script) throws ExitException {
         HostFiles.update(DIRECTORY.resolve(name), script + "\n");
     }
 
     /** Takes back a change that has failed. */
-    static void run(String name) throws StartupException {
+    static void run(String name) throws ExitException {
         if (Programs.run("/bin/sh", DIRECTORY.resolve(name).toString()).succeeded()) {
             HostFiles.delete(DIRECTORY.resolve(name));
         }
@@ -32,7 +32,7 @@ final class Undo {
     }
 
     /** Runs and deletes all scripts. One that fails is named, and stays. Returns whether all have succeeded. */
-    static boolean runAll(PrintStream out) throws StartupException {
+    static boolean runAll(PrintStream out) throws ExitException {
         boolean all = true;
         for (String name : Stream.ofNullable(DIRECTORY.toFile().list())
                 .flatMap(Stream::of)

@@ -221,7 +221,7 @@ public record Config(
      *
      * @param setting the setting
      * @param value several are separated by commas
-     * @param origin its source, as in {@link Problem}
+     * @param origin its source, as in {@link SettingError}
      */
     public record Effective(Setting setting, String value, String origin) {
         /** Whether it was not given by flag, environment or file. */

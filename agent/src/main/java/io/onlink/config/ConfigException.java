@@ -7,18 +7,18 @@ import java.util.stream.Collectors;
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1;
 
-    private final transient List<Problem> problems;
+    private final transient List<SettingError> problems;
 
     private final String advice;
 
-    ConfigException(List<Problem> problems, String advice) {
-        super(problems.stream().map(Problem::toString).collect(Collectors.joining("\n")));
+    ConfigException(List<SettingError> problems, String advice) {
+        super(problems.stream().map(SettingError::toString).collect(Collectors.joining("\n")));
         this.problems = List.copyOf(problems);
         this.advice = advice;
     }
 
     /** At least one problem: first unknown settings, then bad values, then values that contradict each other. */
-    public List<Problem> problems() {
+    public List<SettingError> problems() {
         return problems;
     }
 

@@ -77,7 +77,7 @@ public final class ConfigReader {
     }
 
     private Config read(List<String> flags, Map<String, String> environment, boolean anySubnet) throws ConfigException {
-        Problems problems = new Problems();
+        SettingErrors problems = new SettingErrors();
         RawSettings settings = Flags.read(flags, EnumSet.allOf(Setting.class), problems);
         settings.addMissing(Environment.read(environment, problems));
         boolean fileRead = addFile(settings, problems);
@@ -117,9 +117,9 @@ public final class ConfigReader {
         Set<Setting> accepted = EnumSet.of(Setting.CONFIG);
         accepted.addAll(allowed);
         Set<String> keys = accepted.stream().map(Setting::key).collect(Collectors.toSet());
-        Problems problems = new Problems();
+        SettingErrors problems = new SettingErrors();
         RawSettings settings = Flags.read(flags, accepted, problems);
-        Problems others = new Problems();
+        SettingErrors others = new SettingErrors();
         settings.addMissing(Environment.read(environment, others));
         boolean complete = allowed.stream()
                 .allMatch(setting ->
@@ -138,7 +138,7 @@ public final class ConfigReader {
     }
 
     /** Adds the settings of the file; returns false if there is one that cannot be read. */
-    private boolean addFile(RawSettings settings, Problems problems) {
+    private boolean addFile(RawSettings settings, SettingErrors problems) {
         if (settings.of(Setting.CONFIG).isEmpty() && Files.exists(defaultFile)) {
             settings.add(Setting.CONFIG, defaultFile.toString(), RawSettings.DEFAULT);
         }
@@ -149,7 +149,7 @@ public final class ConfigReader {
         return fromFile.isPresent() || !values.has(Setting.CONFIG);
     }
 
-    private void addHostName(RawSettings settings, Problems problems) {
+    private void addHostName(RawSettings settings, SettingErrors problems) {
         if (settings.of(Setting.NODE_NAME).isPresent()) {
             return;
         }

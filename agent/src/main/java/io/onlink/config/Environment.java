@@ -16,7 +16,7 @@ final class Environment {
 
     private Environment() {}
 
-    static RawSettings read(Map<String, String> variables, Problems problems) {
+    static RawSettings read(Map<String, String> variables, SettingErrors problems) {
         RawSettings settings = new RawSettings();
         // Sorted, so that problems are always reported in the same order.
         new TreeMap<>(variables).forEach((name, value) -> {
@@ -27,7 +27,7 @@ final class Environment {
         return settings;
     }
 
-    private static void add(String name, String value, RawSettings settings, Problems problems) {
+    private static void add(String name, String value, RawSettings settings, SettingErrors problems) {
         String origin = "environment " + name;
         Optional<Setting> setting = Arrays.stream(Setting.values())
                 .filter(s -> s.variable().equals(name))

@@ -19,16 +19,16 @@ public final class Flags {
     }
 
     private final Set<Setting> allowed;
-    private final Problems problems;
+    private final SettingErrors problems;
     private final RawSettings settings = new RawSettings();
     private final Map<Setting, Integer> counts = new EnumMap<>(Setting.class);
 
-    private Flags(Set<Setting> allowed, Problems problems) {
+    private Flags(Set<Setting> allowed, SettingErrors problems) {
         this.allowed = allowed;
         this.problems = problems;
     }
 
-    static RawSettings read(List<String> arguments, Set<Setting> allowed, Problems problems) {
+    static RawSettings read(List<String> arguments, Set<Setting> allowed, SettingErrors problems) {
         Flags flags = new Flags(allowed, problems);
         split(arguments, List.of()).forEach(flags::add);
         flags.checkRepetitions();

@@ -12,7 +12,7 @@ final class RawSettings {
      * A value and its source.
      *
      * @param text in the form that {@link ValueParser#plain} returns; may be empty
-     * @param origin as in {@link Problem}
+     * @param origin as in {@link SettingError}
      */
     record Text(String text, String origin) {}
 

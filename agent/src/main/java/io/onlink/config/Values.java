@@ -16,15 +16,15 @@ final class Values {
      * A value and its source.
      *
      * @param value the parsed value
-     * @param origin as in {@link Problem}
+     * @param origin as in {@link SettingError}
      */
     record Located<T>(T value, String origin) {}
 
     private final RawSettings settings;
-    private final Problems problems;
+    private final SettingErrors problems;
     private final Set<Setting> invalid = EnumSet.noneOf(Setting.class);
 
-    Values(RawSettings settings, Problems problems) {
+    Values(RawSettings settings, SettingErrors problems) {
         this.settings = settings;
         this.problems = problems;
     }

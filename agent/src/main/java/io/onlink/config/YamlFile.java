@@ -35,23 +35,23 @@ final class YamlFile {
     private static final int MAX_DEPTH = 2;
 
     private final Path file;
-    private final Problems problems;
+    private final SettingErrors problems;
     private final RawSettings settings = new RawSettings();
 
-    private YamlFile(Path file, Problems problems) {
+    private YamlFile(Path file, SettingErrors problems) {
         this.file = file;
         this.problems = problems;
     }
 
     /** Reads the settings of the file; empty, with a problem, if it is not readable YAML. */
-    static Optional<RawSettings> read(Path file, Optional<String> content, Problems problems) {
+    static Optional<RawSettings> read(Path file, Optional<String> content, SettingErrors problems) {
         YamlFile yaml = new YamlFile(file, problems);
         return content.or(yaml::text).flatMap(yaml::root).flatMap(yaml::settings);
     }
 
     /** The keys and values of a text, with their positions. Throws {@link IllegalArgumentException} if it is not such YAML. */
     static Optional<MappingNode> mapping(String text) {
-        return new YamlFile(Path.of(""), new Problems())
+        return new YamlFile(Path.of(""), new SettingErrors())
                 .root(text)
                 .filter(node -> node.stream().allMatch(MappingNode.class::isInstance))
                 .orElseThrow(() -> new IllegalArgumentException(

@@ -1,9 +1,9 @@
 package io.onlink.control;
 
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.workload.ContainerRuntime;
 import io.onlink.http.Endpoint;
@@ -21,9 +21,9 @@ import io.onlink.status.Progress;
 import io.onlink.subsystem.Encryption;
 import io.onlink.subsystem.HostChecks;
 import io.onlink.subsystem.HostNames;
-import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.PublicAddress;
 import io.onlink.subsystem.Roster;
+import io.onlink.subsystem.Rotations;
 import io.onlink.subsystem.SeedReport;
 import io.onlink.subsystem.Subsystems;
 import io.onlink.subsystem.WorkloadPage;
@@ -125,7 +125,7 @@ public final class ControlApi implements AutoCloseable {
                                         .filter(PeerStatus::isEncrypted)
                                         .map(one -> one.peer().name() + "\n")
                                         .collect(Collectors.joining()))),
-                page("/v1/mesh", status -> Response.lines(200, MeshPage.text(config, status, publicIps()))),
+                page("/v1/mesh", status -> Response.lines(200, InvitationPage.text(config, status, publicIps()))),
                 new Endpoint("GET", "/v1/history", false, () -> Response.lines(200, history.text())),
                 new Endpoint("GET", "/v1/history.json", false, () -> Response.json(history.json())),
                 Endpoint.below("/v1/explain/", address -> explain(address, false)),
@@ -148,7 +148,7 @@ public final class ControlApi implements AutoCloseable {
                         paths("/v1/paths.tty", status -> Response.lines(200, StatusTable.paths(status))),
                         paths("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
                         MeshApi.endpoints(() -> subsystems.find(MeshApi.class)),
-                        new KeysApi(() -> subsystems.find(MeshKeys.class)).endpoints())
+                        new KeysApi(() -> subsystems.find(Rotations.class)).endpoints())
                 .flatMap(List::stream)
                 .toList());
     }
@@ -320,7 +320,7 @@ public final class ControlApi implements AutoCloseable {
                 server.bindUnix(socket);
                 LOG.warn("the control socket {} was deleted; created it again", socket);
             }
-        } catch (StartupException | IOException e) {
+        } catch (ExitException | IOException e) {
             String reason = e instanceof IOException io ? IoErrors.text(io) : e.getMessage();
             now.add(Code.HTTP_PORT.error(
                     "the control socket " + socket + " was deleted and cannot be created again yet: " + reason));

@@ -6,7 +6,7 @@ import io.onlink.keys.Coordinator;
 import io.onlink.keys.Transcript;
 import io.onlink.mesh.KnownNode;
 import io.onlink.mesh.NodeName;
-import io.onlink.subsystem.MeshKeys;
+import io.onlink.subsystem.Rotations;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,10 +28,10 @@ final class KeysApi {
     private static final String NAME = "[A-Za-z0-9._-]{1,63}";
     private static final String APPROVAL = "(-|[0-9a-f]{128})";
 
-    private final Supplier<Optional<MeshKeys>> keys;
+    private final Supplier<Optional<Rotations>> keys;
     private final Map<String, Transcript> jobs = new LinkedHashMap<>();
 
-    KeysApi(Supplier<Optional<MeshKeys>> keys) {
+    KeysApi(Supplier<Optional<Rotations>> keys) {
         this.keys = keys;
     }
 
@@ -42,7 +42,7 @@ final class KeysApi {
     }
 
     private synchronized Response start(String request) {
-        MeshKeys mesh = keys.get()
+        Rotations mesh = keys.get()
                 .filter(one -> one.isComplete() || request.startsWith("list"))
                 .orElse(null);
         if (mesh == null) {

@@ -7,7 +7,7 @@ import io.onlink.http.Response;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Feature;
-import io.onlink.status.Member;
+import io.onlink.status.MemberStatus;
 import io.onlink.status.NodeStatus.Line;
 import io.onlink.status.Problem;
 import io.onlink.status.Report;
@@ -39,7 +39,7 @@ final class MembersPage {
         List<List<String>> rows = new ArrayList<>(
                 List.of(List.of("NAME", "ADDRESS", "SUBNETS", "VERSION", "STATE", "ENCRYPTION", "PROBLEM")));
         for (Host host : survey.hosts()) {
-            Member member = host.member();
+            MemberStatus member = host.member();
             rows.add(Stream.of(
                             host.name(),
                             member.nodeIp().toString(),
@@ -66,7 +66,7 @@ final class MembersPage {
     }
 
     /** One host with dozens of subnets must not widen all rows. */
-    private static String subnets(Member member) {
+    private static String subnets(MemberStatus member) {
         List<Prefix> first = Stream.of(Family.values())
                 .flatMap(family -> family.among(member.subnets()).stream().limit(1))
                 .toList();
@@ -189,10 +189,10 @@ final class MembersPage {
     /** For {@code onlink set}: a line for each other host, with its name. Node IP and {@code KEY=VALUE} settings follow if it has reported, after tabs. */
     static String settings(Survey survey) {
         Stream<String> present = survey.hosts().stream()
-                .filter(host -> host.member().kind() != Member.Kind.SELF && host.state() != Survey.State.DEAD)
+                .filter(host -> host.member().kind() != MemberStatus.Kind.SELF && host.state() != Survey.State.DEAD)
                 .map(host -> host.name()
                         + host.report()
-                                .filter(any -> host.member().kind() == Member.Kind.ALIVE)
+                                .filter(any -> host.member().kind() == MemberStatus.Kind.ALIVE)
                                 .map(report -> "\t" + host.member().nodeIp()
                                         + report.settings().entrySet().stream()
                                                 .map(one -> "\t" + one.getKey() + "=" + one.getValue())
@@ -215,7 +215,7 @@ final class MembersPage {
     }
 
     private static Map<String, Object> member(Host host) {
-        Member member = host.member();
+        MemberStatus member = host.member();
         Map<String, Object> object = Json.object(
                 "name",
                 member.name(),

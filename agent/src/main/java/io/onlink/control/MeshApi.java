@@ -16,7 +16,7 @@ import io.onlink.http.Endpoint;
 import io.onlink.http.Response;
 import io.onlink.mesh.NodeName;
 import io.onlink.status.Code;
-import io.onlink.status.Member;
+import io.onlink.status.MemberStatus;
 import io.onlink.status.NodeStatus;
 import io.onlink.status.Problem;
 import io.onlink.status.Report;
@@ -150,8 +150,8 @@ public final class MeshApi implements Subsystem {
 
     private List<Long> witnesses() {
         return roster.members().stream()
-                .filter(Member::canBeAsked)
-                .map(Member::boot)
+                .filter(MemberStatus::canBeAsked)
+                .map(MemberStatus::boot)
                 .sorted()
                 .limit(WITNESSES)
                 .toList();
@@ -196,31 +196,33 @@ public final class MeshApi implements Subsystem {
     }
 
     private CompletionStage<Response> survey(boolean withPaths, Function<Survey, Response> render) {
-        List<Member> all = roster.members();
+        List<MemberStatus> all = roster.members();
         int maxPaths = withPaths ? PairsPage.pathsEach(all.size()) : 0;
-        List<Long> asked =
-                all.stream().filter(Member::canBeAsked).map(Member::boot).toList();
+        List<Long> asked = all.stream()
+                .filter(MemberStatus::canBeAsked)
+                .map(MemberStatus::boot)
+                .toList();
         return requests.ask(asked, new Question(Page.REPORT, maxPaths))
                 .map(answers -> answers.thenApply(byBoot -> render.apply(survey(all, byBoot, maxPaths))))
                 .orElse(now(BUSY));
     }
 
-    private Survey survey(List<Member> all, Map<Long, Answer> answers, int maxPaths) {
+    private Survey survey(List<MemberStatus> all, Map<Long, Answer> answers, int maxPaths) {
         NodeStatus own = status.get();
         Map<String, Problem> known = new HashMap<>();
         own.causes().forEach(problem -> known.putIfAbsent(problem.subject(), problem));
         Set<String> addresses = otherKeys.get();
         all.stream()
-                .filter(member -> member.kind() == Member.Kind.SILENT || member.kind() == Member.Kind.DEAD)
+                .filter(member -> member.kind() == MemberStatus.Kind.SILENT || member.kind() == MemberStatus.Kind.DEAD)
                 .filter(member -> addresses.contains(member.nodeIp().toString()))
                 .forEach(member -> known.put(
                         member.name().text(),
                         Code.WRONG_KEY.error("it has used a mesh key that this host does not have")));
         ReportCodec codec = new ReportCodec();
         List<Host> hosts = new ArrayList<>();
-        for (Member member : all) {
+        for (MemberStatus member : all) {
             Optional<Answer> answer = Optional.ofNullable(answers.get(member.boot()));
-            Optional<Report> report = member.kind() == Member.Kind.SELF
+            Optional<Report> report = member.kind() == MemberStatus.Kind.SELF
                     ? Optional.of(Report.of(own, settings.get(), maxPaths))
                     : answer.filter(one -> one.outcome() == Outcome.OK)
                             .flatMap(one -> codec.decode(one.body(), maxPaths));
@@ -245,8 +247,8 @@ public final class MeshApi implements Subsystem {
 
     /** The status is 504 if the host's agent gives no answer. */
     private CompletionStage<Response> statusOf(String name, Page page) {
-        List<Member> all = roster.members();
-        Member member = all.stream()
+        List<MemberStatus> all = roster.members();
+        MemberStatus member = all.stream()
                 .filter(one ->
                         one.name().isCalled(name) || one.nodeIp().toString().equals(name))
                 .findFirst()
@@ -259,7 +261,7 @@ public final class MeshApi implements Subsystem {
                     "the mesh has no host '" + Report.clipped(name, Report.MAX_WORD) + "'"
                             + (similar.isEmpty() ? "; 'onlink members' lists all" : similar)));
         }
-        if (member.kind() == Member.Kind.SELF) {
+        if (member.kind() == MemberStatus.Kind.SELF) {
             return now(response(page, page(new Question(page, 0))));
         }
         if (!member.canBeAsked()) {

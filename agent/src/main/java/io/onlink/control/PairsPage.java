@@ -2,7 +2,7 @@ package io.onlink.control;
 
 import io.onlink.control.Survey.Host;
 import io.onlink.http.Json;
-import io.onlink.status.Member;
+import io.onlink.status.MemberStatus;
 import io.onlink.status.NodeStatus.Line;
 import io.onlink.status.Problem;
 import io.onlink.status.Report;
@@ -65,7 +65,7 @@ final class PairsPage {
 
     private static int routable(Survey survey) {
         return (int) survey.hosts().stream()
-                .filter(host -> host.member().kind() != Member.Kind.REFUSED
+                .filter(host -> host.member().kind() != MemberStatus.Kind.REFUSED
                         && !host.member().subnets().isEmpty())
                 .count();
     }

@@ -1,7 +1,7 @@
 package io.onlink.control;
 
 import io.onlink.config.Setting;
-import io.onlink.status.Member;
+import io.onlink.status.MemberStatus;
 import io.onlink.status.NodeStatus.Line;
 import io.onlink.status.Problem;
 import io.onlink.status.Report;
@@ -46,7 +46,7 @@ record Survey(List<Host> hosts, boolean complete, List<String> gone) {
      * @param problemCode empty if the problem has none
      * @param problem the worst one by its own report; without a report, what this host knows. May be empty
      */
-    record Host(Member member, State state, Optional<Report> report, String problemCode, String problem) {
+    record Host(MemberStatus member, State state, Optional<Report> report, String problemCode, String problem) {
         String name() {
             return member.name().text();
         }
@@ -56,7 +56,7 @@ record Survey(List<Host> hosts, boolean complete, List<String> gone) {
             return report.map(one -> one.settings().get(Setting.ENCRYPT.key())).orElse(member.encrypt());
         }
 
-        static Host reporting(Member member, Report report) {
+        static Host reporting(MemberStatus member, Report report) {
             return new Host(
                     member,
                     report.problems() == 0 ? State.OK : State.PROBLEM,
@@ -71,7 +71,7 @@ record Survey(List<Host> hosts, boolean complete, List<String> gone) {
          * @param known this host's worst problem with it
          * @param why it has not answered, if it was asked
          */
-        static Host missing(Member member, Optional<Problem> known, String why) {
+        static Host missing(MemberStatus member, Optional<Problem> known, String why) {
             State state = switch (member.kind()) {
                 case DEAD -> State.DEAD;
                 case SILENT -> State.SILENT;

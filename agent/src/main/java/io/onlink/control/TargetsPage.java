@@ -5,7 +5,7 @@ import io.onlink.http.Json;
 import io.onlink.http.Response;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
-import io.onlink.status.Member;
+import io.onlink.status.MemberStatus;
 import io.onlink.status.Problem;
 import java.util.List;
 import java.util.Optional;
@@ -19,15 +19,15 @@ final class TargetsPage {
      *
      * @param members those of a complete view
      */
-    static String json(List<Member> members) {
+    static String json(List<MemberStatus> members) {
         // Older agents do not tell their port.
         int usual = members.stream()
-                .mapToInt(Member::httpPort)
+                .mapToInt(MemberStatus::httpPort)
                 .filter(port -> port > 0)
                 .findFirst()
                 .orElse(Listen.METRICS.port());
         return Json.lines(members.stream()
-                .filter(member -> member.kind() != Member.Kind.REFUSED && member.httpPort() != 0)
+                .filter(member -> member.kind() != MemberStatus.Kind.REFUSED && member.httpPort() != 0)
                 .map(member -> Json.object(
                         "targets", List.of(member.nodeIp() + ":" + (member.httpPort() < 0 ? usual : member.httpPort())),
                         "labels", Json.object("instance", member.name())))
@@ -35,10 +35,10 @@ final class TargetsPage {
     }
 
     /** For {@code onlink monitoring}: a line with the URL of this agent's list, and a line for each warning. */
-    static Response source(List<Member> members) {
+    static Response source(List<MemberStatus> members) {
 
-        Member self = members.stream()
-                .filter(member -> member.kind() == Member.Kind.SELF)
+        MemberStatus self = members.stream()
+                .filter(member -> member.kind() == MemberStatus.Kind.SELF)
                 .findFirst()
                 .orElseThrow();
         if (self.httpPort() == 0) {
@@ -62,11 +62,11 @@ final class TargetsPage {
         return Response.lines(200, text.toString());
     }
 
-    private static Optional<String> named(List<Member> members, int httpPort) {
+    private static Optional<String> named(List<MemberStatus> members, int httpPort) {
         List<NodeName> names = members.stream()
                 .filter(member ->
                         member.httpPort() == httpPort && !member.subnets().isEmpty())
-                .map(Member::name)
+                .map(MemberStatus::name)
                 .toList();
         return names.isEmpty() ? Optional.empty() : Optional.of(Problem.some(names));
     }

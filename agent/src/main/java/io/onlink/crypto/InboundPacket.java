@@ -10,7 +10,7 @@ import java.util.Objects;
  * @param key the mesh key that it was made with
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record InboundPacket(byte[] packet, int length, InetSocketAddress source, boolean stream, Key key, long now) {
+record InboundPacket(byte[] packet, int length, InetSocketAddress source, boolean stream, MeshKey key, long now) {
     SealedPacket.Type type() {
         return Objects.requireNonNull(SealedPacket.type(packet));
     }

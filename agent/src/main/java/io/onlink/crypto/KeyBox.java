@@ -27,7 +27,7 @@ public final class KeyBox {
     }
 
     /** Encrypts a key for the box with this {@link #publicKey}; empty if that is invalid. */
-    public static Optional<byte[]> seal(Key key, byte[] publicKey) {
+    public static Optional<byte[]> seal(MeshKey key, byte[] publicKey) {
         try {
             HPKE suite = suite();
             byte[] text = key.text().getBytes(StandardCharsets.US_ASCII);
@@ -42,12 +42,12 @@ public final class KeyBox {
     }
 
     /** The opposite of {@link #seal}; empty for all other bytes. */
-    public Optional<Key> open(byte[] sealed) {
+    public Optional<MeshKey> open(byte[] sealed) {
         try {
             byte[] encrypted = Arrays.copyOfRange(sealed, PUBLIC_BYTES, sealed.length);
             byte[] text =
                     suite().open(Arrays.copyOf(sealed, PUBLIC_BYTES), pair, INFO, NO_DATA, encrypted, null, null, null);
-            return Optional.of(Key.parse(new String(text, StandardCharsets.US_ASCII)));
+            return Optional.of(MeshKey.parse(new String(text, StandardCharsets.US_ASCII)));
         } catch (InvalidCipherTextException | IllegalArgumentException | IllegalStateException e) {
             return Optional.empty();
         }

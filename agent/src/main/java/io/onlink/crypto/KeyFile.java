@@ -141,13 +141,13 @@ public final class KeyFile {
     }
 
     private Keyring parse(byte[] bytes) throws BadKeyFile {
-        List<Key> keys = new ArrayList<>();
+        List<MeshKey> keys = new ArrayList<>();
         List<String> lines = InputText.decode(bytes).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             String line = InputText.value(lines.get(i));
             if (!line.isEmpty() && !line.startsWith("#")) {
                 try {
-                    keys.add(Key.parse(line));
+                    keys.add(MeshKey.parse(line));
                 } catch (IllegalArgumentException e) {
                     throw bad("line " + (i + 1) + " " + e.getMessage()
                             + "; a key is the line of 44 characters that 'onlink" + " keygen' prints");

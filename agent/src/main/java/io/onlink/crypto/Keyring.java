@@ -10,19 +10,19 @@ public final class Keyring {
     public static final int MAX_KEYS = 8;
 
     /** The keyring of a mesh that runs without a key file. Its only key is public. */
-    public static final Keyring INSECURE = new Keyring(List.of(Key.ofText("onlink without a key")), false);
+    public static final Keyring INSECURE = new Keyring(List.of(MeshKey.ofText("onlink without a key")), false);
 
-    private final Key[] keys;
+    private final MeshKey[] keys;
     private final boolean secret;
 
-    private Keyring(List<Key> keys, boolean secret) {
+    private Keyring(List<MeshKey> keys, boolean secret) {
         if (keys.isEmpty() || keys.size() > MAX_KEYS) {
             throw new IllegalArgumentException("holds " + keys.size() + " keys, not 1 to " + MAX_KEYS);
         }
-        if (keys.stream().map(Key::id).distinct().count() < keys.size()) {
+        if (keys.stream().map(MeshKey::id).distinct().count() < keys.size()) {
             throw new IllegalArgumentException("holds the same key twice");
         }
-        this.keys = keys.toArray(Key[]::new);
+        this.keys = keys.toArray(MeshKey[]::new);
         this.secret = secret;
     }
 
@@ -31,7 +31,7 @@ public final class Keyring {
      *
      * @throws IllegalArgumentException if there are too few or too many keys, or one is there twice
      */
-    public static Keyring of(List<Key> keys) {
+    public static Keyring of(List<MeshKey> keys) {
         return new Keyring(keys, true);
     }
 
@@ -41,13 +41,13 @@ public final class Keyring {
     }
 
     /** All keys. The first is the one to encrypt with. */
-    public List<Key> keys() {
+    public List<MeshKey> keys() {
         return List.of(keys);
     }
 
     /** The fingerprints of all keys, in the same order. */
     public List<String> fingerprints() {
-        return keys().stream().map(Key::fingerprint).toList();
+        return keys().stream().map(MeshKey::fingerprint).toList();
     }
 
     /** The keys themselves, as a key file has them. */
@@ -55,14 +55,14 @@ public final class Keyring {
         return keys().stream().map(key -> key.text() + "\n").collect(Collectors.joining());
     }
 
-    Key sealing() {
+    MeshKey sealing() {
         return keys[0];
     }
 
     /** The key with this id, or null. Called for each foreign packet, so it allocates nothing. */
     @Nullable
-    Key find(int id) {
-        for (Key key : keys) {
+    MeshKey find(int id) {
+        for (MeshKey key : keys) {
             if (key.id() == id) {
                 return key;
             }

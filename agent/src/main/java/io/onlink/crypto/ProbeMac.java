@@ -22,7 +22,7 @@ public final class ProbeMac {
         ids = new int[ring.keys().size()];
         hashKeys = new long[2 * ids.length];
         for (int i = 0; i < ids.length; i++) {
-            Key key = ring.keys().get(i);
+            MeshKey key = ring.keys().get(i);
             byte[] derived = key.derive("onlink " + purpose);
             ids[i] = key.id();
             hashKeys[2 * i] = SipHash.little(derived, 0, 8);

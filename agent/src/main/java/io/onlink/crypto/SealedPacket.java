@@ -72,7 +72,7 @@ public final class SealedPacket {
      * @param from the sender's boot id
      * @param to the receiver's boot id, or 0 in a HELLO
      */
-    record Header(Type type, Key key, long from, long to, long sequence) {}
+    record Header(Type type, MeshKey key, long from, long to, long sequence) {}
 
     private final Cipher encryptor = cipher();
     private Cipher decryptor = cipher();
@@ -99,7 +99,7 @@ public final class SealedPacket {
     }
 
     /** Whether {@code mac} is right for this key and this receiver's boot id. Overwrites the field. */
-    static boolean hasValidMac(byte[] packet, int length, Key key, long to) {
+    static boolean hasValidMac(byte[] packet, int length, MeshKey key, long to) {
         long mac = read(packet, MAC, 8);
         write(packet, MAC, 8, to);
         return SipHash.hash(key.mac0, key.mac1, packet, 0, length) == mac;

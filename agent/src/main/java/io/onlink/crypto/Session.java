@@ -46,8 +46,8 @@ public final class Session {
      */
     final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>(1);
 
-    private final Map<Key, SecretKeySpec> inboundKeys = new HashMap<>(2);
-    private final Map<Key, SecretKeySpec> outboundKeys = new HashMap<>(2);
+    private final Map<MeshKey, SecretKeySpec> inboundKeys = new HashMap<>(2);
+    private final Map<MeshKey, SecretKeySpec> outboundKeys = new HashMap<>(2);
 
     /** When the window last advanced, or when the peer was last told that it does not. */
     private long advancedAt;
@@ -87,11 +87,11 @@ public final class Session {
         return address;
     }
 
-    SecretKeySpec inboundKey(Key key, long self) {
+    SecretKeySpec inboundKey(MeshKey key, long self) {
         return inboundKeys.computeIfAbsent(key, k -> k.packetKey(boot, self));
     }
 
-    SecretKeySpec outboundKey(Key key, long self) {
+    SecretKeySpec outboundKey(MeshKey key, long self) {
         return outboundKeys.computeIfAbsent(key, k -> k.packetKey(self, boot));
     }
 

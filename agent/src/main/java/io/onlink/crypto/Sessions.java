@@ -172,17 +172,17 @@ public final class Sessions {
     }
 
     private byte[] seal(Session session, SealedPacket.Type type, byte[] text) {
-        Key key = keyring.sealing();
+        MeshKey key = keyring.sealing();
         return packets.seal(header(type, key, session.boot()), session.outboundKey(key, self.boot), text);
     }
 
-    private SealedPacket.Header header(SealedPacket.Type type, Key key, long to) {
+    private SealedPacket.Header header(SealedPacket.Type type, MeshKey key, long to) {
         return new SealedPacket.Header(type, key, self.boot, to, ++sequence);
     }
 
     private void sendHello(Handshake handshake, long now) {
         InetSocketAddress to = handshake.target.address();
-        Key key = keyring.sealing();
+        MeshKey key = keyring.sealing();
         SealedPacket.Header header = header(SealedPacket.Type.HELLO, key, 0);
         Self sender = hidesSender ? new Self(self.boot, self.address, true) : self;
         sink.datagram(to, packets.seal(header, key.packetKey(self.boot, 0), HelloMessage.of(sender, to)));
@@ -192,7 +192,7 @@ public final class Sessions {
     /** Asks the sender of a packet to prove that it is there now. Keeps no state about it. */
     private void sendChallenge(InboundPacket packet, InetSocketAddress to) {
         long cookie = cookies.make(packet.from(), to.getAddress(), packet.now());
-        Key key = keyring.sealing();
+        MeshKey key = keyring.sealing();
         SealedPacket.Header header = header(SealedPacket.Type.CHALLENGE, key, packet.from());
         byte[] text = SealedPacket.challengeText(packet.sequence(), cookie);
         sink.datagram(to, packets.seal(header, key.packetKey(self.boot, packet.from()), text));
@@ -203,7 +203,7 @@ public final class Sessions {
      * and no memory is allocated for it.
      */
     public void datagram(byte[] packet, int length, InetSocketAddress source, long now) {
-        Key key = authenticate(packet, length, source);
+        MeshKey key = authenticate(packet, length, source);
         if (key != null) {
             Session unused = receive(new InboundPacket(packet, length, source, false, key, now));
         }
@@ -211,12 +211,12 @@ public final class Sessions {
 
     /** Handles a packet received on a stream. Returns the sender's session, or null if the stream must be closed. */
     public @Nullable Session frame(byte[] packet, InetSocketAddress source, long now) {
-        Key key = authenticate(packet, packet.length, source);
+        MeshKey key = authenticate(packet, packet.length, source);
         return key == null ? null : receive(new InboundPacket(packet, packet.length, source, true, key, now));
     }
 
     /** The mesh key that the packet was made with, or null if it is rejected. */
-    private @Nullable Key authenticate(byte[] packet, int length, InetSocketAddress source) {
+    private @Nullable MeshKey authenticate(byte[] packet, int length, InetSocketAddress source) {
         if (length < SealedPacket.OVERHEAD) {
             sink.refused(RejectReason.SIZE, source, 0);
             return null;
@@ -227,7 +227,7 @@ public final class Sessions {
             return null;
         }
         long to = type == SealedPacket.Type.HELLO ? 0 : self.boot;
-        Key key = keyring.find(SealedPacket.keyId(packet));
+        MeshKey key = keyring.find(SealedPacket.keyId(packet));
         if (key == null) {
             sink.refused(RejectReason.UNKNOWN_KEY, source, SealedPacket.keyId(packet));
         } else if (!SealedPacket.hasValidMac(packet, length, key, to)) {

@@ -7,7 +7,7 @@ import io.onlink.agent.PassReport;
 import io.onlink.agent.SubnetSearch;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.config.Version;
 import io.onlink.control.ControlApi;
 import io.onlink.control.LoopWatchdog;
@@ -61,8 +61,8 @@ import io.onlink.subsystem.AutoSubnet;
 import io.onlink.subsystem.DiskReport;
 import io.onlink.subsystem.HostNames;
 import io.onlink.subsystem.LoopStatus;
-import io.onlink.subsystem.MeshKeys;
 import io.onlink.subsystem.Roster;
+import io.onlink.subsystem.Rotations;
 import io.onlink.subsystem.SettingsReport;
 import io.onlink.subsystem.SizeReport;
 import io.onlink.subsystem.StaleSeeds;
@@ -209,18 +209,18 @@ public final class Daemon implements ControlApi.Agent {
             Joined mesh = join(startup, host, api);
             boolean leave = mesh.agent.run();
             return !leave ? stop(mesh) : renumbering ? giveUpSubnet(startup) : leave(startup, host, mesh);
-        } catch (StartupException e) {
+        } catch (ExitException e) {
             LOG.error("{}", e.text());
             return e.status();
         } catch (KernelException e) {
             LOG.error("{}", e.text());
-            return StartupException.statusOf(e.errno());
+            return ExitException.statusOf(e.errno());
         } catch (MembershipException | IOException e) {
             LOG.error("{}", e.getMessage());
-            return StartupException.UNAVAILABLE;
+            return ExitException.UNAVAILABLE;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return StartupException.UNAVAILABLE;
+            return ExitException.UNAVAILABLE;
         } finally {
             Logging.end();
             ended.countDown();
@@ -244,7 +244,7 @@ public final class Daemon implements ControlApi.Agent {
      * @return empty if the agent is to stop before
      */
     private Optional<Startup> chooseSubnet(Startup loaded)
-            throws StartupException, KernelException, MembershipException, InterruptedException {
+            throws ExitException, KernelException, MembershipException, InterruptedException {
         AutoSubnet auto = loaded.autoSubnet().orElse(null);
         // The mesh may have given the subnet to another host while this one was out.
         boolean newcomer = loaded.memory().isInvited()
@@ -296,7 +296,7 @@ public final class Daemon implements ControlApi.Agent {
     }
 
     /** Creates the packet guard and the tunnel. */
-    private Prepared prepareHost(Startup startup, Shared shared) throws StartupException, KernelException, IOException {
+    private Prepared prepareHost(Startup startup, Shared shared) throws ExitException, KernelException, IOException {
         subnets = startup.links().subnets();
         startup.unreachable().ownSubnets(subnets);
         startup.autoSubnet().ifPresent(auto -> {
@@ -312,7 +312,7 @@ public final class Daemon implements ControlApi.Agent {
         node.observe(dump);
         startup.host().rememberCard(startup.memory().facts(), dump, startup.links());
         if (node.self().grant().namesKey() && !AdvertisementCodec.hasRoomForSignature(node.self())) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "grant: it names a node key, but with so many subnets this host's claim has no room for a signature; sign one with fewer prefixes, or without --node-key");
         }
         return new Prepared(node, routing, traffic);
@@ -364,13 +364,13 @@ public final class Daemon implements ControlApi.Agent {
         subsystems.add(new DiskReport(disk));
         subsystems.add(new SizeReport(driver::isFull, history));
         Roster roster = subsystems.add(new Roster(self, ListFile.dead(disk), InstantSource.system()));
-        MeshKeys meshKeys = subsystems.add(meshKeys(startup, self, roster));
+        Rotations rotations = subsystems.add(rotations(startup, self, roster));
         subsystems.add(new MeshApi(
                 api::status,
                 roster,
                 () -> MeshWide.of(
                         given, startup.keys().keyring(), startup.grants().authority()),
-                meshKeys::gone,
+                rotations::gone,
                 driver::send));
         subsystems.add(new HostNames(
                 given,
@@ -425,18 +425,18 @@ public final class Daemon implements ControlApi.Agent {
         });
     }
 
-    private MeshKeys meshKeys(Startup startup, Advertisement run, Roster roster) {
+    private Rotations rotations(Startup startup, Advertisement run, Roster roster) {
         Self self = new Self(
                 new Host(KnownNode.of(run, 0), Host.State.ALIVE, run.boot()),
                 startup.nodeKey(),
                 given.acceptKeys() && !given.insecure(),
                 startup.grants().authority());
-        return new MeshKeys(
+        return new Rotations(
                 self,
                 startup.keys(),
                 startup.exclusions(),
                 startup.memory().directory(),
-                new MeshKeys.Loop(events::pathsChanged, events::leave, roster::hasLeftUnseen, !given.kubernetes()),
+                new Rotations.Loop(events::pathsChanged, events::leave, roster::hasLeftUnseen, !given.kubernetes()),
                 history);
     }
 
@@ -532,7 +532,7 @@ public final class Daemon implements ControlApi.Agent {
         }
         LOG.info(startAgain ? "starting again; routes stay" : "stopped; routes stay. To remove them: onlink cleanup");
         refuseLeave();
-        return nodeIpChanged ? StartupException.UNAVAILABLE : 0;
+        return nodeIpChanged ? ExitException.UNAVAILABLE : 0;
     }
 
     /** Answers {@code onlink leave}, also if it comes later, when the agent stops for another reason. */

@@ -1,7 +1,7 @@
 package io.onlink.daemon;
 
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.host.HostWatch;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
@@ -43,7 +43,7 @@ public interface Platform {
     }
 
     /** Keeps other agents out of this network namespace. */
-    default AutoCloseable lock() throws StartupException, KernelException {
+    default AutoCloseable lock() throws ExitException, KernelException {
         return NamespaceLock.take();
     }
 
@@ -54,7 +54,7 @@ public interface Platform {
 
     /** Adds the subsystems that need this host's subnets. The tunnel does not exist yet. */
     default Routing addSubsystems(Startup startup, Daemon.Shared shared)
-            throws StartupException, KernelException, IOException {
+            throws ExitException, KernelException, IOException {
         Config config = startup.config();
         TunnelSettings links = startup.links();
         Subsystems list = shared.subsystems();

@@ -2,9 +2,9 @@ package io.onlink.daemon;
 
 import io.onlink.agent.NodeSettings;
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.KeyFile;
 import io.onlink.gossip.GossipSockets;
@@ -84,7 +84,7 @@ public record Startup(
         UnreachablePrefixes unreachable) {
     /** Reads all files and finds the node IP. If this fails, only unreachable routes of earlier runs were added. */
     static Startup load(Config config, Platform platform, Daemon.Shared shared)
-            throws StartupException, KernelException, MembershipException {
+            throws ExitException, KernelException, MembershipException {
         Resources resources = shared.resources();
         LinuxKernel linux = resources.add(LinuxKernel.open(config.tunnel()));
         resources.add(platform.lock());
@@ -112,7 +112,7 @@ public record Startup(
                 KnownNode.Granted.of(grants.grant()),
                 0))) {
             // The status of a leave, so that the service is not started again and again.
-            throw new StartupException(
+            throw new ExitException(
                     0, "this host was removed from the mesh; to bring it back, run " + Problem.INVITE + " on a member");
         }
         NodeStateFile state = new NodeStateFile(disk, new NodeName(config.nodeName()));
@@ -180,7 +180,7 @@ public record Startup(
     }
 
     private static KeyReloader keys(Config config, StateDirectory disk, KeyProofs proofs, Daemon.Shared shared)
-            throws StartupException {
+            throws ExitException {
         try {
             KeyFile file = config.insecure()
                     ? null
@@ -194,23 +194,23 @@ public record Startup(
                     shared.events()::pathsChanged,
                     shared.history());
         } catch (BadKeyFile e) {
-            throw StartupException.config(e.getMessage() + " (key-file), or use --insecure for a test without a key");
+            throw ExitException.config(e.getMessage() + " (key-file), or use --insecure for a test without a key");
         }
     }
 
     /** Without them, a retired key would count again. */
-    private static StoredKeys storedKeys(Config config) throws StartupException {
+    private static StoredKeys storedKeys(Config config) throws ExitException {
         Path file = StateFile.KEYS.in(config.stateDir());
         try {
             return config.insecure() || !Files.exists(file) ? StoredKeys.NONE : StoredKeys.read(config.stateDir());
         } catch (IOException e) {
-            throw StartupException.config("cannot read " + file + ", which has the mesh key: " + IoErrors.text(e)
+            throw ExitException.config("cannot read " + file + ", which has the mesh key: " + IoErrors.text(e)
                     + ". Delete it, and run 'onlink join' with a new invitation");
         }
     }
 
     /** The same with the subnets that the agent has chosen. */
-    Startup withSubnets(List<Prefix> subnets) throws StartupException, KernelException {
+    Startup withSubnets(List<Prefix> subnets) throws ExitException, KernelException {
         return new Startup(
                 config,
                 host.links(links.nodeIp(), subnets),

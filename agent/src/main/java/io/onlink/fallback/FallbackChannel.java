@@ -40,7 +40,7 @@ public final class FallbackChannel implements Fallbacks.Sender {
     }
 
     @Override
-    public void send(Advertisement to, Message message, Attempt attempt) {
+    public void send(Advertisement to, PathMessage message, Attempt attempt) {
         network.send(to.boot(), MessageCodec.encode(message, keys, boot, to.boot()), attempt);
     }
 
@@ -55,11 +55,11 @@ public final class FallbackChannel implements Fallbacks.Sender {
             return Optional.empty();
         }
         Advertisement run = from.agent().orElseThrow();
-        Optional<Message> message = MessageCodec.decode(payload, run, boot);
-        if (message.orElse(null) instanceof Message.Request request) {
+        Optional<PathMessage> message = MessageCodec.decode(payload, run, boot);
+        if (message.orElse(null) instanceof PathMessage.Request request) {
             peers.atTunnel(request.peer())
                     .flatMap(other -> grant(from, other, request, facts.get(), now))
-                    .ifPresent(port -> send(run, new Message.Answer(request.peer(), port), Attempt.REPLY));
+                    .ifPresent(port -> send(run, new PathMessage.Answer(request.peer(), port), Attempt.REPLY));
             return Optional.empty();
         }
         return message.map(verified -> new Fallbacks.Received(run, verified));
@@ -67,7 +67,7 @@ public final class FallbackChannel implements Fallbacks.Sender {
 
     /** A host may ask only for its own address, and both ends must allow relays. */
     private Optional<UdpEndpoint> grant(
-            PeerEntry from, PeerEntry other, Message.Request request, PathFacts facts, long now) {
+            PeerEntry from, PeerEntry other, PathMessage.Request request, PathFacts facts, long now) {
         if (address.isEmpty()
                 || other.name().equals(from.name())
                 || !from.hasTunnelAddress(request.sender())

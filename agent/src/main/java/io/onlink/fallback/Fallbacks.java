@@ -71,11 +71,11 @@ public final class Fallbacks {
 
     /** Sends a message to a run of a peer. The message can be lost. */
     public interface Sender {
-        void send(Advertisement to, Message message, Attempt attempt);
+        void send(Advertisement to, PathMessage message, Attempt attempt);
     }
 
     /** A message that this run of a peer has signed. */
-    public record Received(Advertisement from, Message message) {}
+    public record Received(Advertisement from, PathMessage message) {}
 
     public Fallbacks(Self self, Sender sender, RandomGenerator random) {
         this.self = self;
@@ -180,11 +180,11 @@ public final class Fallbacks {
                     Optional.ofNullable(installed.get(peer.peer().subnets().get(0)));
             pairing.search
                     .due(peer, endpoint, peers, facts, random, now)
-                    .forEach(one -> send(one, new Message.Request(own, other), pairing.search.attempt(one.name())));
+                    .forEach(one -> send(one, new PathMessage.Request(own, other), pairing.search.attempt(one.name())));
         }
     }
 
-    private void send(PeerEntry to, Message message, Attempt attempt) {
+    private void send(PeerEntry to, PathMessage message, Attempt attempt) {
         to.agent().ifPresent(run -> {
             sent++;
             sender.send(run, message, attempt);
@@ -200,16 +200,16 @@ public final class Fallbacks {
             return;
         }
         sent = 0;
-        if (received.message instanceof Message.Answer answer) {
+        if (received.message instanceof PathMessage.Answer answer) {
             answered(from, answer, now);
-        } else if (received.message instanceof Message.Tell tell
+        } else if (received.message instanceof PathMessage.Tell tell
                 && (shares(from, Feature.WIREGUARD) || shares(from, Feature.RELAYED))) {
             pairing(from, now).receive(tell, now);
             step(from, now);
         }
     }
 
-    private void answered(PeerEntry from, Message.Answer answer, long now) {
+    private void answered(PeerEntry from, PathMessage.Answer answer, long now) {
         PeerEntry peer = peers.atTunnel(answer.peer()).orElse(null);
         Pairing pairing = peer == null ? null : pairings.get(peer.name());
         if (peer != null

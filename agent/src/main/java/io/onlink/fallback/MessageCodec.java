@@ -24,9 +24,9 @@ final class MessageCodec {
     private MessageCodec() {}
 
     /** For the run with the boot id {@code to}, from the run {@code from}. */
-    static byte[] encode(Message message, NodeKeyPair keys, long from, long to) {
+    static byte[] encode(PathMessage message, NodeKeyPair keys, long from, long to) {
         FallbackMessage.Builder out = FallbackMessage.newBuilder();
-        if (message instanceof Message.Tell tell) {
+        if (message instanceof PathMessage.Tell tell) {
             Offer offer = tell.offer();
             out.setOffer(FallbackOffer.newBuilder()
                     .setSequence(tell.sequence())
@@ -41,11 +41,11 @@ final class MessageCodec {
                             .orElse(Ipv4.ANY)
                             .bits())
                     .setRelayPort(offer.relay().map(UdpEndpoint::port).orElse(0)));
-        } else if (message instanceof Message.Request request) {
+        } else if (message instanceof PathMessage.Request request) {
             out.setRelayRequest(RelayRequest.newBuilder()
                     .setSender(request.sender().bits())
                     .setPeer(request.peer().bits()));
-        } else if (message instanceof Message.Answer answer) {
+        } else if (message instanceof PathMessage.Answer answer) {
             out.setRelayAnswer(RelayAnswer.newBuilder()
                     .setPeer(answer.peer().bits())
                     .setRelay(answer.relay().address().bits())
@@ -59,7 +59,7 @@ final class MessageCodec {
     }
 
     /** Empty if the bytes are malformed, of an unknown kind, or not signed by this run of the sender for the run {@code to}. */
-    static Optional<Message> decode(byte[] bytes, Advertisement sender, long to) {
+    static Optional<PathMessage> decode(byte[] bytes, Advertisement sender, long to) {
         int end = Math.max(0, bytes.length - NodeKey.SIGNATURE);
         byte[] body = Arrays.copyOf(bytes, end);
         byte[] signature = Arrays.copyOfRange(bytes, end, bytes.length);
@@ -74,7 +74,7 @@ final class MessageCodec {
                     switch (in.getBodyCase()) {
                         case OFFER -> tell(in.getOffer());
                         case RELAY_REQUEST ->
-                            new Message.Request(
+                            new PathMessage.Request(
                                     new Ipv4(in.getRelayRequest().getSender()),
                                     new Ipv4(in.getRelayRequest().getPeer()));
                         case RELAY_ANSWER -> answer(in.getRelayAnswer());
@@ -85,13 +85,14 @@ final class MessageCodec {
         }
     }
 
-    private static Message answer(RelayAnswer in) {
-        return new Message.Answer(new Ipv4(in.getPeer()), new UdpEndpoint(new Ipv4(in.getRelay()), in.getRelayPort()));
+    private static PathMessage answer(RelayAnswer in) {
+        return new PathMessage.Answer(
+                new Ipv4(in.getPeer()), new UdpEndpoint(new Ipv4(in.getRelay()), in.getRelayPort()));
     }
 
-    private static Message tell(FallbackOffer in) {
+    private static PathMessage tell(FallbackOffer in) {
         Fallback.Need[] needs = Fallback.Need.values();
-        return new Message.Tell(
+        return new PathMessage.Tell(
                 in.getSequence(),
                 in.getAcknowledged(),
                 in.getWantsReply(),

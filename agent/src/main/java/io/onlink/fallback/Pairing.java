@@ -32,7 +32,7 @@ final class Pairing {
     private int retries;
 
     /** The last message to the peer, and when it was first sent. */
-    private Message.@Nullable Tell sent;
+    private PathMessage.@Nullable Tell sent;
 
     private long firstSentAt;
 
@@ -98,7 +98,7 @@ final class Pairing {
         search.answered(by, port, acknowledged, now);
     }
 
-    void receive(Message.Tell tell, long now) {
+    void receive(PathMessage.Tell tell, long now) {
         if (tell.sequence() >= theirSequence) {
             theirSequence = tell.sequence();
             theirs = tell.offer();
@@ -117,14 +117,14 @@ final class Pairing {
     }
 
     /** The message to send now. */
-    Optional<Message> due(long now) {
+    Optional<PathMessage> due(long now) {
         boolean retry = !acknowledged && now - retryAt >= 0;
         if (ours == null || !(retry || owesReply)) {
             return Optional.empty();
         }
         owesReply = false;
         retryAt = now + FallbackTiming.OFFERS.nanosAfter(retries++);
-        Message.Tell tell = new Message.Tell(sequence, theirSequence, !acknowledged, ours);
+        PathMessage.Tell tell = new PathMessage.Tell(sequence, theirSequence, !acknowledged, ours);
         firstSentAt = tell.equals(sent) ? firstSentAt : now;
         sent = tell;
         return Optional.of(tell);

@@ -1,6 +1,6 @@
 package io.onlink.gossip;
 
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import java.net.InetAddress;
@@ -73,7 +73,7 @@ public final class RetiredKeyUsers {
     public synchronized Map<Ipv4, String> current(long now) {
         expire(now);
         Map<Ipv4, String> all = new TreeMap<>();
-        users.forEach((address, use) -> all.put(Ip.of(address.getAddress()).v4(), Key.fingerprint(use.keyId)));
+        users.forEach((address, use) -> all.put(Ip.of(address.getAddress()).v4(), MeshKey.fingerprint(use.keyId)));
         return all;
     }
 }

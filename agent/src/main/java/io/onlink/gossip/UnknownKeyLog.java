@@ -1,6 +1,6 @@
 package io.onlink.gossip;
 
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.status.Problem;
 import java.net.InetAddress;
 import java.util.Map;
@@ -78,7 +78,7 @@ final class UnknownKeyLog {
             LOG.warn(
                     "member {} uses key {}, {} (packets rejected: {})",
                     source.getHostAddress(),
-                    Key.fingerprint(keyId),
+                    MeshKey.fingerprint(keyId),
                     explain(keyId),
                     count.packets.sum());
         }
@@ -93,7 +93,10 @@ final class UnknownKeyLog {
             strangerLogged = true;
             strangerLoggedAt = now;
             LOG.warn(
-                    "unknown host {} uses key {}, {}", source.getHostAddress(), Key.fingerprint(keyId), explain(keyId));
+                    "unknown host {} uses key {}, {}",
+                    source.getHostAddress(),
+                    MeshKey.fingerprint(keyId),
+                    explain(keyId));
         }
     }
 

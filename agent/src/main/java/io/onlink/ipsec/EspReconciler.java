@@ -67,7 +67,7 @@ public final class EspReconciler {
     /** The way to the peers. Anything may be lost, duplicated or reordered. */
     public interface Network {
         /** Sends a message inside the sealed session with this run of the peer. */
-        void send(Advertisement to, KeyMessage message);
+        void send(Advertisement to, EspMessage message);
 
         /** Sends a UDP packet from {@link EspSettings#testPort} to the peer's gossip port. */
         void test(Advertisement to);
@@ -77,7 +77,7 @@ public final class EspReconciler {
     }
 
     /** A message from the run with this boot id. */
-    public record Received(long boot, KeyMessage message) {
+    public record Received(long boot, EspMessage message) {
         /** This one, unless the earlier one is a newer message of the same run. */
         Received newest(@Nullable Received earlier) {
             return earlier != null && earlier.boot == boot && earlier.message.sequence() > message.sequence()
@@ -258,7 +258,7 @@ public final class EspReconciler {
         published = null;
     }
 
-    private static @Nullable KeyMessage fromRun(@Nullable Advertisement agent, @Nullable Received received) {
+    private static @Nullable EspMessage fromRun(@Nullable Advertisement agent, @Nullable Received received) {
         return agent != null && received != null && received.boot == agent.boot() ? received.message : null;
     }
 

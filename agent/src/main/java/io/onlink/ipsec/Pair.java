@@ -3,7 +3,7 @@ package io.onlink.ipsec;
 import io.onlink.crypto.EphemeralKey;
 import io.onlink.crypto.EspKey;
 import io.onlink.inet.Ipv4;
-import io.onlink.ipsec.KeyMessage.Side;
+import io.onlink.ipsec.EspMessage.Side;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.route.KernelException;
@@ -60,7 +60,7 @@ final class Pair {
 
     private EspPeer peer = EspPeer.SILENT;
     private Installed installed;
-    private KeyChannel channel = new KeyChannel(0);
+    private EspChannel channel = new EspChannel(0);
 
     /** What the peer advertised when it was last heard; null before that. */
     private @Nullable Set<Feature> peerFeatures;
@@ -116,13 +116,13 @@ final class Pair {
     }
 
     /** Takes the news for a pass. A message must be from the run that {@code now} names. */
-    void observe(EspPeer now, Installed inKernel, @Nullable KeyMessage message) {
+    void observe(EspPeer now, Installed inKernel, @Nullable EspMessage message) {
         peer = now;
         installed = inKernel;
         Advertisement agent = now.agent();
         claimRequires = now.requires() || (claimRequires && agent == null);
         if (agent != null && agent.boot() != channel.boot) {
-            channel = new KeyChannel(agent.boot());
+            channel = new EspChannel(agent.boot());
             peerFeatures = agent.features();
         }
         if (message != null) {
@@ -180,7 +180,7 @@ final class Pair {
         if (peerKey != null
                 || theirs.epoch() != epoch
                 || theirs.tunnel() != tunnel
-                || theirs.publicKey().equals(KeyMessage.NO_KEY)
+                || theirs.publicKey().equals(EspMessage.NO_KEY)
                 || installed.states().size() >= MAX_STATES) {
             return Map.of();
         }
@@ -293,7 +293,7 @@ final class Pair {
         if (agent == null || !peerHas(Feature.KEY_EXCHANGE)) {
             return false;
         }
-        Optional<KeyMessage> message = channel.next(side(), testing(), sequence, timers);
+        Optional<EspMessage> message = channel.next(side(), testing(), sequence, timers);
         // The test goes first: the message makes the peer read its counters.
         if (message.isPresent() && testing() && !testedThere()) {
             network.test(agent);
@@ -305,7 +305,7 @@ final class Pair {
     private Side side() {
         return new Side(
                 epoch,
-                ownKey == null ? KeyMessage.NO_KEY : ownKey.publicKey(),
+                ownKey == null ? EspMessage.NO_KEY : ownKey.publicKey(),
                 activeSpi(),
                 candidate == null ? 0 : candidate.out.spi(),
                 willing(),

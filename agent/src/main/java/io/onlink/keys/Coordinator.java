@@ -1,7 +1,7 @@
 package io.onlink.keys;
 
 import io.onlink.config.Suggestions;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.mesh.Forgetting;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
@@ -85,7 +85,7 @@ public final class Coordinator {
         } else if (!parts.self.acceptsKeys()) {
             out.fail("the key was not changed, because this host takes no key from the mesh.\n" + STEPS);
         } else {
-            new Planning(parts, new Plan.Options(force, false), out).start(parts.hosts.all());
+            new Planning(parts, new RotationPlan.Options(force, false), out).start(parts.hosts.all());
         }
     }
 
@@ -93,7 +93,8 @@ public final class Coordinator {
     public void rotate(Transcript planned, String approval, Transcript out) {
         planned.takePlan()
                 .ifPresentOrElse(
-                        plan -> new Rotation(parts, plan, approval, Key.parse(Key.newText(random)), out).start(),
+                        plan -> new Rotation(parts, plan, approval, MeshKey.parse(MeshKey.newText(random)), out)
+                                .start(),
                         () -> out.fail("the agent no longer has the plan; run the command again"));
     }
 
@@ -171,7 +172,7 @@ public final class Coordinator {
             } else if (!parts.self.acceptsKeys()) {
                 out.fail(name + " still has the mesh key, and can join under another name.\n" + STEPS);
             } else {
-                new Planning(parts, new Plan.Options(then == Then.FORCE, true), out).start(others);
+                new Planning(parts, new RotationPlan.Options(then == Then.FORCE, true), out).start(others);
             }
         });
     }
@@ -190,7 +191,7 @@ public final class Coordinator {
     }
 
     private Signed removals(List<Removal> removals) {
-        return parts.orders.sign(Order.newBuilder().setStep(Order.Step.REMOVE).setRemovals(Wire.lines(removals)));
+        return parts.orders.sign(Order.newBuilder().setStep(Order.Step.REMOVE).setRemovals(OrderCodec.lines(removals)));
     }
 
     /** Tells hosts that have joined or returned which hosts were removed or forgotten. */

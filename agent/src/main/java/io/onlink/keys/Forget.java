@@ -28,7 +28,8 @@ final class Forget {
         List<Host> asked = members().filter(host -> host.obstacle().isEmpty()).toList();
         Signed question = parts.orders()
                 .sign(Order.newBuilder()
-                        .setRecipients(Wire.hash(asked.stream().map(Host::name).toList())));
+                        .setRecipients(
+                                OrderCodec.hash(asked.stream().map(Host::name).toList())));
         parts.orders().send(asked, host -> question, Planning.PATIENCE, this::propose);
     }
 
@@ -41,7 +42,7 @@ final class Forget {
     private void propose(Map<NodeName, Receipt> receipts) {
         NavigableMap<NodeName, String> gone = new TreeMap<>();
         receipts.forEach((witness, receipt) ->
-                Wire.names(receipt.getOthers()).forEach(name -> gone.put(name, witness + " remembers it")));
+                OrderCodec.names(receipt.getOthers()).forEach(name -> gone.put(name, witness + " remembers it")));
         parts.hosts().gone().forEach(node -> gone.put(node.name(), "it was at " + node.nodeIp()));
         Stream.concat(members(), parts.hosts().refused().stream()).forEach(host -> gone.remove(host.name()));
         if (gone.isEmpty()) {
@@ -68,7 +69,8 @@ final class Forget {
     }
 
     static Signed order(Coordinator.Parts parts, List<Forgetting> runs) {
-        return parts.orders().sign(Order.newBuilder().setStep(Order.Step.FORGET).setForgettings(Wire.lines(runs)));
+        return parts.orders()
+                .sign(Order.newBuilder().setStep(Order.Step.FORGET).setForgettings(OrderCodec.lines(runs)));
     }
 
     private Optional<String> obstacle(Host host) {

@@ -35,7 +35,7 @@ final class KeyTable {
         }
 
         List<String> meshKeys() {
-            return Wire.fingerprints(receipt.map(Receipt::getKeys).orElse(""));
+            return OrderCodec.fingerprints(receipt.map(Receipt::getKeys).orElse(""));
         }
 
         Optional<String> obstacle() {

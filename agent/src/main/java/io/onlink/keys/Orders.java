@@ -35,12 +35,12 @@ public final class Orders {
     private final Self self;
     private final Hosts hosts;
     private final Recipient own;
-    private final Link link;
+    private final RotationIo link;
     private final RandomGenerator random;
     private final List<Delivery> deliveries = new ArrayList<>();
 
     /** Outside of tests, the generator must be a secure one. */
-    public Orders(Self self, Hosts hosts, Recipient own, Link link, RandomGenerator random) {
+    public Orders(Self self, Hosts hosts, Recipient own, RotationIo link, RandomGenerator random) {
         this.self = self;
         this.hosts = hosts;
         this.own = own;
@@ -49,7 +49,7 @@ public final class Orders {
     }
 
     Signed sign(Order.Builder order) {
-        return Wire.sign(
+        return OrderCodec.sign(
                 order.setSender(self.name().text()).setId(random.nextLong()).build(), Purpose.ORDER, self.keys());
     }
 
@@ -79,14 +79,14 @@ public final class Orders {
 
     /** Takes a frame with a receipt. It counts only with the signature of the key that the host had when the round began. */
     public void receive(byte[] frame) {
-        Signed signed = Wire.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
-        Receipt receipt =
-                Wire.parse(Receipt.parser(), signed.getBody().toByteArray()).orElse(Receipt.getDefaultInstance());
+        Signed signed = OrderCodec.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
+        Receipt receipt = OrderCodec.parse(Receipt.parser(), signed.getBody().toByteArray())
+                .orElse(Receipt.getDefaultInstance());
         for (Delivery delivery : deliveries) {
-            Wire.name(receipt.getSender())
+            OrderCodec.name(receipt.getSender())
                     .flatMap(delivery::awaitedFrom)
-                    .filter(letter ->
-                            letter.hash.equals(receipt.getOrder()) && Wire.isFrom(letter.to, signed, Purpose.RECEIPT))
+                    .filter(letter -> letter.hash.equals(receipt.getOrder())
+                            && OrderCodec.isFrom(letter.to, signed, Purpose.RECEIPT))
                     .ifPresent(letter -> delivery.take(letter.to, receipt));
         }
     }
@@ -125,7 +125,7 @@ public final class Orders {
         Letter letterTo(Host host) {
             return open.computeIfAbsent(host.name(), name -> {
                 Signed signed = order.apply(host);
-                return new Letter(host, signed, Wire.hash(signed.toByteArray()));
+                return new Letter(host, signed, OrderCodec.hash(signed.toByteArray()));
             });
         }
 
@@ -138,7 +138,7 @@ public final class Orders {
         void take(Host sender, Receipt receipt) {
             open.remove(sender.name());
             round.answered(sender);
-            List<NodeName> news = Wire.names(receipt.getOthers()).stream()
+            List<NodeName> news = OrderCodec.names(receipt.getOthers()).stream()
                     .filter(name -> others.size() < 2 * Hosts.MAX_HOSTS && others.add(name))
                     .toList();
             receipts.put(
@@ -147,13 +147,13 @@ public final class Orders {
                             .setRefusal(Problem.printable(Report.clipped(receipt.getRefusal(), Report.MAX_TEXT)))
                             .setSuperseded(receipt.getSuperseded())
                             .setNumber(receipt.getNumber())
-                            .setKeys(Wire.lines(Wire.fingerprints(receipt.getKeys())))
+                            .setKeys(OrderCodec.lines(OrderCodec.fingerprints(receipt.getKeys())))
                             .setAcceptsKeys(receipt.getAcceptsKeys())
                             .setBox(
                                     receipt.getBox().size() == KeyBox.PUBLIC_BYTES
                                             ? receipt.getBox()
                                             : ByteString.EMPTY)
-                            .setOthers(Wire.lines(news))
+                            .setOthers(OrderCodec.lines(news))
                             .build());
         }
 

@@ -33,7 +33,7 @@ final class Planning {
     private static final String FORGET = " If hosts are gone for good, run 'onlink forget'.";
 
     private final Coordinator.Parts parts;
-    private final Plan.Options options;
+    private final RotationPlan.Options options;
     private final Transcript out;
 
     /** Hosts that stop the rotation unless it is forced, and those that do not. */
@@ -41,7 +41,7 @@ final class Planning {
 
     private final NavigableMap<NodeName, String> excluded = new TreeMap<>();
 
-    Planning(Coordinator.Parts parts, Plan.Options options, Transcript out) {
+    Planning(Coordinator.Parts parts, RotationPlan.Options options, Transcript out) {
         this.parts = parts;
         this.options = options;
         this.out = out;
@@ -60,8 +60,9 @@ final class Planning {
         Order.Builder question = Order.newBuilder();
         // The lists can be long, and a refusal does not need them.
         if (obstacles.isEmpty() || options.force()) {
-            question.setRecipients(Wire.hash(asked.stream().map(Host::name).toList()))
-                    .setLeftBehind(Wire.lines(leftBehind().keySet()));
+            question.setRecipients(
+                            OrderCodec.hash(asked.stream().map(Host::name).toList()))
+                    .setLeftBehind(OrderCodec.lines(leftBehind().keySet()));
         }
         Signed order = parts.orders().sign(question);
         parts.orders().send(asked, host -> order, PATIENCE, receipts -> decide(asked, receipts));
@@ -113,7 +114,7 @@ final class Planning {
                     "If an SSH key can run 'onlink invite' and the thief may have it, revoke that key first: it gets the new mesh key too.");
         }
         listThoseWithoutKey();
-        out.propose(new Plan(ballot, recipients, leftBehind(), options));
+        out.propose(new RotationPlan(ballot, recipients, leftBehind(), options));
     }
 
     private void refuse(List<Host> recipients) {
@@ -174,7 +175,7 @@ final class Planning {
     static NavigableMap<NodeName, String> strangers(
             Map<NodeName, Receipt> receipts, List<Host> recipients, Collection<NodeName> leftBehind) {
         NavigableMap<NodeName, String> found = new TreeMap<>();
-        receipts.forEach((witness, receipt) -> Wire.names(receipt.getOthers())
+        receipts.forEach((witness, receipt) -> OrderCodec.names(receipt.getOthers())
                 .forEach(name ->
                         found.put(name, witness + " knows it, but it was not known here when the command began")));
         recipients.forEach(host -> found.remove(host.name()));

@@ -2,9 +2,9 @@ package io.onlink.keys;
 
 import com.google.protobuf.ByteString;
 import io.onlink.config.IoErrors;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyBox;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.crypto.TokenBucket;
 import io.onlink.mesh.Exclusions;
 import io.onlink.mesh.Forgetting;
@@ -33,7 +33,7 @@ public final class Recipient {
     private final Self self;
     private final KeyStore store;
     private final Hosts hosts;
-    private final Link link;
+    private final RotationIo link;
     private final Listener listener;
     private final TokenBucket questions;
 
@@ -76,7 +76,7 @@ public final class Recipient {
         }
     }
 
-    public Recipient(Self self, KeyStore store, Hosts hosts, Link link, Listener listener) {
+    public Recipient(Self self, KeyStore store, Hosts hosts, RotationIo link, Listener listener) {
         this.self = self;
         this.store = store;
         this.hosts = hosts;
@@ -87,18 +87,19 @@ public final class Recipient {
 
     /** Returns the receipt. There is none unless a peer or this host has signed the order. */
     public Optional<byte[]> handle(byte[] frame) {
-        Signed signed = Wire.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
-        Order order = Wire.parse(Order.parser(), signed.getBody().toByteArray()).orElse(Order.getDefaultInstance());
-        Host sender = Wire.name(order.getSender())
+        Signed signed = OrderCodec.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
+        Order order =
+                OrderCodec.parse(Order.parser(), signed.getBody().toByteArray()).orElse(Order.getDefaultInstance());
+        Host sender = OrderCodec.name(order.getSender())
                 .flatMap(name -> name.equals(self.name()) ? Optional.of(self.host()) : hosts.find(name))
                 .filter(host -> host.boot() != 0 && !hosts.exclusions.isRemoved(host.node()))
-                .filter(host -> Wire.isFrom(host, signed, Purpose.ORDER))
+                .filter(host -> OrderCodec.isFrom(host, signed, Purpose.ORDER))
                 .orElse(null);
         if (sender == null || (order.getStep() == Step.ASK && !questions.take(link.now()))) {
             return Optional.empty();
         }
         Receipt.Builder receipt =
-                Receipt.newBuilder().setSender(self.name().text()).setOrder(Wire.hash(frame));
+                Receipt.newBuilder().setSender(self.name().text()).setOrder(OrderCodec.hash(frame));
         try {
             switch (order.getStep()) {
                 case ASK -> {}
@@ -114,11 +115,11 @@ public final class Recipient {
             receipt.setBox(ByteString.copyFrom(box.publicKey()));
         }
         receipt.setNumber(promised().map(Ballot::number).orElse(0L))
-                .setKeys(Wire.lines(store.keyring().fingerprints()))
+                .setKeys(OrderCodec.lines(store.keyring().fingerprints()))
                 .setAcceptsKeys(self.acceptsKeys())
-                .setOthers(Wire.lines(others(order)));
+                .setOthers(OrderCodec.lines(others(order)));
         return Optional.of(
-                Wire.sign(receipt.build(), Purpose.RECEIPT, self.keys()).toByteArray());
+                OrderCodec.sign(receipt.build(), Purpose.RECEIPT, self.keys()).toByteArray());
     }
 
     /** The rotation that this host follows. It ends with the key that it began with. */
@@ -135,7 +136,7 @@ public final class Recipient {
         if (order.getRecipients().isEmpty()) {
             return List.of();
         }
-        Set<NodeName> left = Set.copyOf(Wire.names(order.getLeftBehind()));
+        Set<NodeName> left = Set.copyOf(OrderCodec.names(order.getLeftBehind()));
         List<Host> known = Stream.concat(hosts.all().stream(), Stream.of(self.host()))
                 .filter(host -> !left.contains(host.name()))
                 .toList();
@@ -143,7 +144,7 @@ public final class Recipient {
                 .filter(host -> host.state() != Host.State.SILENT)
                 .map(Host::name)
                 .toList();
-        boolean same = Wire.hash(heard).equals(order.getRecipients());
+        boolean same = OrderCodec.hash(heard).equals(order.getRecipients());
         return known.stream()
                 .filter(host -> !same || host.state() == Host.State.SILENT)
                 .map(Host::name)
@@ -236,7 +237,7 @@ public final class Recipient {
             }
             case INSTALL -> install(order, signed, next, sender);
             case USE -> {
-                Key key = newKey(order);
+                MeshKey key = newKey(order);
                 save(
                         Stream.concat(Stream.of(key), store.keyring().keys().stream())
                                 .distinct()
@@ -254,13 +255,13 @@ public final class Recipient {
     }
 
     private void install(Order order, Signed signed, Taken next, Host sender) throws Refusal {
-        Key key = Optional.ofNullable(box)
+        MeshKey key = Optional.ofNullable(box)
                 .flatMap(own -> own.open(signed.getSealedKey().toByteArray()))
-                .filter(opened -> Wire.hash(opened).equals(order.getKeyHash()))
+                .filter(opened -> OrderCodec.hash(opened).equals(order.getKeyHash()))
                 .orElseThrow(() -> new Refusal("its agent has restarted meanwhile", false));
-        List<Key> keys = new ArrayList<>(store.keyring().keys());
+        List<MeshKey> keys = new ArrayList<>(store.keyring().keys());
         if (keys.size() == Keyring.MAX_KEYS) {
-            List<String> inUse = Wire.fingerprints(order.getInUse());
+            List<String> inUse = OrderCodec.fingerprints(order.getInUse());
             keys.subList(1, keys.size()).removeIf(old -> !inUse.contains(old.fingerprint()));
         }
         if (keys.size() == Keyring.MAX_KEYS || keys.stream().anyMatch(old -> old.id() == key.id())) {
@@ -273,9 +274,9 @@ public final class Recipient {
     }
 
     private void retire(Order order, Taken next, Host sender) throws Refusal {
-        Key key = newKey(order);
+        MeshKey key = newKey(order);
         save(List.of(key), next);
-        List<NodeName> left = Wire.names(order.getLeftBehind());
+        List<NodeName> left = OrderCodec.names(order.getLeftBehind());
         Set<NodeName> kept = new HashSet<>(vouched == null ? names() : vouched);
         left.forEach(kept::remove);
         hosts.drop(left);
@@ -289,14 +290,14 @@ public final class Recipient {
         return hosts.all().stream().map(Host::name).collect(Collectors.toSet());
     }
 
-    private Key newKey(Order order) throws Refusal {
+    private MeshKey newKey(Order order) throws Refusal {
         return store.keyring().keys().stream()
-                .filter(key -> Wire.hash(key).equals(order.getKeyHash()))
+                .filter(key -> OrderCodec.hash(key).equals(order.getKeyHash()))
                 .findFirst()
                 .orElseThrow(() -> new Refusal("its key file was changed meanwhile", false));
     }
 
-    private void save(List<Key> keys, Taken step) throws Refusal {
+    private void save(List<MeshKey> keys, Taken step) throws Refusal {
         save(store.stored().with(keys, store.fileKeys()), step);
     }
 

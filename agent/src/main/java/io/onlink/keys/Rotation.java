@@ -1,8 +1,8 @@
 package io.onlink.keys;
 
 import com.google.protobuf.ByteString;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyBox;
+import io.onlink.crypto.MeshKey;
 import io.onlink.mesh.NodeName;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Order.Step;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Takes the mesh through the steps of a {@link Plan}. A step begins when all recipients have taken the one before, so they can talk to
+ * Takes the mesh through the steps of a {@link RotationPlan}. A step begins when all recipients have taken the one before, so they can talk to
  * one another wherever it stops. Each attempt has a new key.
  */
 final class Rotation {
@@ -28,14 +28,14 @@ final class Rotation {
     private static final String AGAIN = "The mesh works. Run the command again to finish";
 
     private final Coordinator.Parts parts;
-    private final Plan plan;
+    private final RotationPlan plan;
     private final String approval;
-    private final Key key;
+    private final MeshKey key;
     private final Transcript out;
     private final List<Host> recipients;
     private final NavigableMap<NodeName, String> leftBehind;
 
-    Rotation(Coordinator.Parts parts, Plan plan, String approval, Key key, Transcript out) {
+    Rotation(Coordinator.Parts parts, RotationPlan plan, String approval, MeshKey key, Transcript out) {
         this.parts = parts;
         this.plan = plan;
         this.approval = approval;
@@ -71,14 +71,15 @@ final class Rotation {
                 .setStep(step)
                 .setBallot(plan.ballot().toString())
                 .setApproval(approval)
-                .setKeyHash(Wire.hash(key))
-                .setLeftBehind(Wire.lines(leftBehind.keySet()))
-                .setRecipients(Wire.hash(recipients.stream().map(Host::name).toList()));
+                .setKeyHash(OrderCodec.hash(key))
+                .setLeftBehind(OrderCodec.lines(leftBehind.keySet()))
+                .setRecipients(
+                        OrderCodec.hash(recipients.stream().map(Host::name).toList()));
         if (step == Step.INSTALL) {
             Stream<String> inUse = before.values().stream()
                     .flatMap(receipt ->
-                            Wire.fingerprints(receipt.getKeys()).stream().limit(1));
-            order.setInUse(Wire.lines(new TreeSet<>(
+                            OrderCodec.fingerprints(receipt.getKeys()).stream().limit(1));
+            order.setInUse(OrderCodec.lines(new TreeSet<>(
                     Stream.concat(inUse, Stream.of(plan.ballot().meshKey())).toList())));
         }
         Signed signed = parts.orders().sign(order);

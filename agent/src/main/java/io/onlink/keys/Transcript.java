@@ -18,7 +18,7 @@ public final class Transcript {
 
     private final List<String> lines = new ArrayList<>();
     private boolean ended;
-    private Optional<Plan> plan = Optional.empty();
+    private Optional<RotationPlan> plan = Optional.empty();
     private Optional<Forgetting> forgetting = Optional.empty();
 
     /** The lines from a position on, and whether more will follow. */
@@ -53,7 +53,7 @@ public final class Transcript {
     }
 
     /** Ends with a plan, which waits for the operator. */
-    synchronized void propose(Plan proposed) {
+    synchronized void propose(RotationPlan proposed) {
         plan = Optional.of(proposed);
         propose(proposed.ballot().toString());
     }
@@ -68,8 +68,8 @@ public final class Transcript {
     }
 
     /** Returns it once. */
-    synchronized Optional<Plan> takePlan() {
-        Optional<Plan> taken = plan;
+    synchronized Optional<RotationPlan> takePlan() {
+        Optional<RotationPlan> taken = plan;
         plan = Optional.empty();
         return taken;
     }

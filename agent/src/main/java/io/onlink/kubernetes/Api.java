@@ -1,6 +1,6 @@
 package io.onlink.kubernetes;
 
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.http.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -41,17 +41,16 @@ final class Api {
     }
 
     /** The API server as the variables of a pod name it. */
-    static Api ofPod(Map<String, String> environment) throws StartupException {
+    static Api ofPod(Map<String, String> environment) throws ExitException {
         String host = environment.get("KUBERNETES_SERVICE_HOST");
         if (host == null || ServiceAccount.POD.cluster() == 0) {
-            throw StartupException.config(
-                    "kubernetes: this needs a pod with a service account; see docs/kubernetes.md");
+            throw ExitException.config("kubernetes: this needs a pod with a service account; see docs/kubernetes.md");
         }
         try {
             int port = Integer.parseInt(environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
             return new Api(new URI("https", null, host, port, null, null, null), ServiceAccount.POD, System::nanoTime);
         } catch (URISyntaxException | NumberFormatException e) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "kubernetes: correct KUBERNETES_SERVICE_HOST or KUBERNETES_SERVICE_PORT: " + e.getMessage());
         }
     }

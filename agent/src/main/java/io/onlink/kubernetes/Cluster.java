@@ -2,7 +2,7 @@ package io.onlink.kubernetes;
 
 import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.Messenger;
 import io.onlink.inet.Ipv4;
@@ -111,9 +111,9 @@ public final class Cluster implements Subsystem {
     /**
      * For an agent in a pod. Sends no request yet.
      *
-     * @throws StartupException if the process has no service account
+     * @throws ExitException if the process has no service account
      */
-    public static Cluster ofPod(Config config, Loop loop, History history) throws StartupException {
+    public static Cluster ofPod(Config config, Loop loop, History history) throws ExitException {
         return new Cluster(config, Api.ofPod(System.getenv()), loop, history, System::nanoTime, new SplittableRandom());
     }
 

@@ -3,11 +3,11 @@ package io.onlink.kubernetes;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.http.Json;
 import io.onlink.inet.Family;
 import io.onlink.inet.Prefix;
@@ -96,9 +96,9 @@ public final class Preparation {
      * Tries until it succeeds, and prints what it waits for.
      *
      * @param environment the variables of the pod, with the agent's settings
-     * @throws StartupException outside a pod, or if the file cannot be written
+     * @throws ExitException outside a pod, or if the file cannot be written
      */
-    public static void run(Map<String, String> environment, PrintStream out) throws ConfigException, StartupException {
+    public static void run(Map<String, String> environment, PrintStream out) throws ConfigException, ExitException {
         Api api = Api.ofPod(environment);
         Preparation preparation = new Preparation(environment, api, out);
         Backoff backoff = new Backoff(new SplittableRandom());
@@ -108,14 +108,14 @@ public final class Preparation {
     }
 
     /** Returns whether the agent can start. */
-    boolean attempt() throws StartupException {
+    boolean attempt() throws ExitException {
         try {
             return attemptOrReuse();
         } catch (NotYet e) {
             out.println(e.getMessage());
             return false;
         } catch (IOException e) {
-            throw StartupException.unavailable("kubernetes: " + IoErrors.text(e) + "; check the volumes of the pod");
+            throw ExitException.unavailable("kubernetes: " + IoErrors.text(e) + "; check the volumes of the pod");
         }
     }
 
@@ -185,7 +185,7 @@ public final class Preparation {
         shared.add(
                 secret,
                 needsKey
-                        ? Map.of("subnets", subnets, "key", Key.newText(new SecureRandom()) + "\n")
+                        ? Map.of("subnets", subnets, "key", MeshKey.newText(new SecureRandom()) + "\n")
                         : Map.of("subnets", subnets));
         if (needsKey) {
             out.println("created the mesh key in the Secret " + ClusterSecret.NAME);

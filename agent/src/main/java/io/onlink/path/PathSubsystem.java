@@ -5,7 +5,7 @@ import io.onlink.agent.PassReport;
 import io.onlink.crypto.Keyring;
 import io.onlink.fallback.FallbackChannel;
 import io.onlink.fallback.Fallbacks;
-import io.onlink.fallback.Message;
+import io.onlink.fallback.PathMessage;
 import io.onlink.fallback.Relay;
 import io.onlink.gossip.FrameType;
 import io.onlink.gossip.Membership;
@@ -243,7 +243,7 @@ public final class PathSubsystem implements Subsystem, TunnelQuestions {
         }
 
         @Override
-        public void send(Advertisement to, Message message, Attempt attempt) {
+        public void send(Advertisement to, PathMessage message, Attempt attempt) {
             slow.execute(() -> started().channel.send(to, message, attempt));
         }
 

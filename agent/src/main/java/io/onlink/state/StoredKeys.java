@@ -1,7 +1,7 @@
 package io.onlink.state;
 
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param replaced fingerprints, the oldest first. Such a key in the key file stands for {@code keys}
  * @param rotation the step that this host has last taken, as one line; empty for none
  */
-public record StoredKeys(List<Key> keys, List<String> replaced, String rotation) {
+public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotation) {
     public static final StoredKeys NONE = new StoredKeys(List.of(), List.of(), "");
 
     private static final int MAX_REPLACED = 256;
@@ -43,7 +43,7 @@ public record StoredKeys(List<Key> keys, List<String> replaced, String rotation)
     }
 
     /** After which exactly these keys count. Further keys of the file that are among them can still be deleted by hand. */
-    public StoredKeys with(List<Key> next, Keyring file) {
+    public StoredKeys with(List<MeshKey> next, Keyring file) {
         Set<String> all = new LinkedHashSet<>(replaced);
         Stream.concat(keys.stream(), file.keys().stream())
                 .filter(key -> !next.contains(key))
@@ -76,7 +76,7 @@ public record StoredKeys(List<Key> keys, List<String> replaced, String rotation)
     private static StoredKeys decode(byte[] bytes) {
         List<String> lines = ListFile.decode(StateFile.KEYS.fileName(), bytes, line -> line);
         return new StoredKeys(
-                values(lines, "key ").map(Key::parse).toList(),
+                values(lines, "key ").map(MeshKey::parse).toList(),
                 values(lines, "replaced ").toList(),
                 values(lines, "rotation ").findFirst().orElse(""));
     }

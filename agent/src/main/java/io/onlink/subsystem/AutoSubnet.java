@@ -2,7 +2,7 @@ package io.onlink.subsystem;
 
 import io.onlink.agent.SubnetSearch;
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.gossip.Membership;
 import io.onlink.inet.Prefix;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -69,7 +69,7 @@ public final class AutoSubnet implements Subsystem {
     }
 
     /** The subnets that this host has, or would have if it were alone. */
-    public static List<Prefix> resolve(Config config, LinuxKernel linux) throws StartupException, KernelException {
+    public static List<Prefix> resolve(Config config, LinuxKernel linux) throws ExitException, KernelException {
         if (config.autoSubnet().isEmpty()) {
             return config.subnets();
         }
@@ -102,7 +102,7 @@ public final class AutoSubnet implements Subsystem {
     }
 
     /** The subnet that this host has, or the one that it wants first. */
-    public Prefix first() throws StartupException, KernelException {
+    public Prefix first() throws ExitException, KernelException {
         Set<Prefix> used = usedHere();
         Optional<Prefix> first = inUse.or(() -> former).or(() -> pool.find(new NodeName(config.nodeName()), used));
         if (first.isPresent()) {
@@ -113,7 +113,7 @@ public final class AutoSubnet implements Subsystem {
                 .sorted()
                 .limit(3)
                 .toList();
-        throw StartupException.config(
+        throw ExitException.config(
                 inside.isEmpty()
                         ? "subnet: the grant of this host has no room for a /" + pool.length() + " in overlay-cidr "
                                 + config.overlay() + "; sign another one, or use smaller subnets, such as "

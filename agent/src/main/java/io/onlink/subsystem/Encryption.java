@@ -3,7 +3,7 @@ package io.onlink.subsystem;
 import io.onlink.agent.PassReport;
 import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.crypto.EphemeralKey;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.Messenger;
@@ -96,14 +96,14 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
         /**
          * The same for a host whose carriers have these features. They lack WireGuard if the guard has fallen back to tc.
          *
-         * @throws StartupException if encryption is required, and nothing can do it
+         * @throws ExitException if encryption is required, and nothing can do it
          */
-        public Support with(Set<Feature> carriers) throws StartupException {
+        public Support with(Set<Feature> carriers) throws ExitException {
             if (!wireGuard || carriers.contains(Feature.WIREGUARD)) {
                 return this;
             }
             if (features.contains(Feature.ENCRYPT_REQUIRED)) {
-                throw StartupException.unavailable("encrypt: " + obstacle);
+                throw ExitException.unavailable("encrypt: " + obstacle);
             }
             return new Support(features, obstacle, false);
         }
@@ -158,10 +158,9 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
     /**
      * Finds out what this node can advertise.
      *
-     * @throws StartupException if encryption is required and Java or the kernel cannot do it
+     * @throws ExitException if encryption is required and Java or the kernel cannot do it
      */
-    public static Support check(Config config, LinuxKernel kernel, Ipv4 nodeIp)
-            throws StartupException, KernelException {
+    public static Support check(Config config, LinuxKernel kernel, Ipv4 nodeIp) throws ExitException, KernelException {
         boolean vti = config.carriers().mode() == CarrierSettings.Mode.VTI;
         Optional<KernelException> obstacle = obstacle(config);
         boolean wireGuard = obstacle.isPresent() && wireGuardSuffices(config, kernel);
@@ -170,7 +169,7 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
             fatal = XfrmSwitches.problem(kernel.dump(), nodeIp).map(text -> new KernelException(text, ""));
         }
         if (fatal.isPresent()) {
-            throw StartupException.of(
+            throw ExitException.of(
                     fatal.get().errno(), "encrypt: " + fatal.get().text());
         }
         Set<Feature> features = EnumSet.noneOf(Feature.class);

@@ -4,10 +4,10 @@ import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipSockets;
 import io.onlink.gossip.Messenger;
 import io.onlink.inet.Ipv4;
+import io.onlink.ipsec.EspMessage;
 import io.onlink.ipsec.EspProtection;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
-import io.onlink.ipsec.KeyMessage;
 import io.onlink.linux.xfrm.Segmentation;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.linux.xfrm.XfrmEvents;
@@ -116,13 +116,13 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     /** Returns false if the message is malformed or forged. Static, so that its test needs no kernel. */
     static boolean receive(
             EspProtection protection, long ownBoot, Runnable wake, Ipv4 from, long boot, byte[] payload) {
-        Optional<KeyMessage> message = KeyMessage.decode(payload);
+        Optional<EspMessage> message = EspMessage.decode(payload);
         // The peer repeats a message that comes before its claim.
         Advertisement sender = protection.agentAt(from, boot).orElse(null);
         if (sender == null) {
             return message.isPresent();
         }
-        message = message.filter(any -> KeyMessage.isFrom(sender, ownBoot, payload));
+        message = message.filter(any -> EspMessage.isFrom(sender, ownBoot, payload));
         if (message.isPresent()
                 && protection.receive(sender.nodeIp(), new EspReconciler.Received(boot, message.get()))) {
             wake.run();
@@ -177,7 +177,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     }
 
     @Override
-    public void send(Advertisement to, KeyMessage message) {
+    public void send(Advertisement to, EspMessage message) {
         Messenger messenger = gossip;
         if (messenger != null) {
             // Always signed: a member could have shown this host the peer's claim without its key.

@@ -3,7 +3,7 @@ package io.onlink.subsystem;
 import io.onlink.agent.PassReport;
 import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.gossip.Membership;
 import io.onlink.gossip.Messenger;
 import io.onlink.guard.DroppedSource;
@@ -71,14 +71,14 @@ public final class PacketGuard implements Subsystem, GuardReadings {
     /**
      * Chooses the back end. Writes nothing yet.
      *
-     * @throws StartupException if the kernel does not support the configured back end
+     * @throws ExitException if the kernel does not support the configured back end
      */
-    public static PacketGuard choose(Config config, List<Prefix> subnets, History history) throws StartupException {
+    public static PacketGuard choose(Config config, List<Prefix> subnets, History history) throws ExitException {
         return choose(config, subnets, GuardBackend.ALL, history);
     }
 
     static PacketGuard choose(Config config, List<Prefix> subnets, List<GuardBackend> backEnds, History history)
-            throws StartupException {
+            throws ExitException {
         if (config.guard() == Config.PacketGuard.OFF) {
             LOG.warn(
                     "the packet guard is off: any host that can reach this one can send IPIP packets into the overlay");
@@ -107,7 +107,7 @@ public final class PacketGuard implements Subsystem, GuardReadings {
         history.add(HistoryEvent.What.GUARD_REPAIRED, "", text, Map.of("backend", backend));
     }
 
-    private static Guard open(String setting, String tunnel, List<GuardBackend> backEnds) throws StartupException {
+    private static Guard open(String setting, String tunnel, List<GuardBackend> backEnds) throws ExitException {
         List<String> problems = new ArrayList<>();
         for (GuardBackend backEnd : backEnds) {
             if (!setting.equals("auto") && !setting.equals(backEnd.name())) {
@@ -116,15 +116,15 @@ public final class PacketGuard implements Subsystem, GuardReadings {
             try {
                 return backEnd.probed(tunnel);
             } catch (KernelException e) {
-                if (StartupException.statusOf(e.errno()) == StartupException.NO_PERMISSION) {
-                    throw new StartupException(
-                            StartupException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + e.text());
+                if (ExitException.statusOf(e.errno()) == ExitException.NO_PERMISSION) {
+                    throw new ExitException(
+                            ExitException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + e.text());
                 }
                 problems.add(backEnd.name() + ": " + e.text());
             }
         }
         String modules = setting.equals("tc") ? "-a sch_ingress cls_u32 act_gact" : "nf_tables";
-        throw StartupException.unavailable(
+        throw ExitException.unavailable(
                 "guard: this kernel cannot filter tunnel packets (" + String.join("; ", problems) + "); run 'modprobe "
                         + modules
                         + "' and load any module named above, or use --guard off if your own firewall filters IPIP");

@@ -9,7 +9,7 @@ import io.onlink.mesh.Departure;
 import io.onlink.mesh.PeerView;
 import io.onlink.mesh.Site;
 import io.onlink.state.ListFile;
-import io.onlink.status.Member;
+import io.onlink.status.MemberStatus;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -37,7 +37,7 @@ public final class Roster implements Subsystem {
     private static final int MAX_NETWORKS = 16;
 
     private final Advertisement claim;
-    private final Member self;
+    private final MemberStatus self;
     private final ListFile<DeadHost> file;
     private final InstantSource clock;
     private volatile Known known;
@@ -47,7 +47,7 @@ public final class Roster implements Subsystem {
     private record Known(PassReport.News news, Status status, List<DeadHost> dead) {}
 
     public Roster(Advertisement self, ListFile<DeadHost> file, InstantSource clock) {
-        this.self = Member.of(self, Member.Kind.SELF);
+        this.self = MemberStatus.of(self, MemberStatus.Kind.SELF);
         this.claim = self;
         this.file = file;
         this.clock = clock;
@@ -76,7 +76,7 @@ public final class Roster implements Subsystem {
                 .map(node -> new DeadHost(
                         node.name(),
                         node.nodeIp(),
-                        Member.of(node, Member.Kind.DEAD).httpPort(),
+                        MemberStatus.of(node, MemberStatus.Kind.DEAD).httpPort(),
                         now));
         List<DeadHost> dead = Stream.concat(
                         died,
@@ -96,19 +96,21 @@ public final class Roster implements Subsystem {
     }
 
     /** Ordered by name. Two hosts can have the same one. Any thread. */
-    public List<Member> members() {
+    public List<MemberStatus> members() {
         Known now = known;
-        Map<List<?>, Member> hosts = new HashMap<>();
-        Consumer<Member> add = member -> hosts.putIfAbsent(List.of(member.name(), member.nodeIp()), member);
+        Map<List<?>, MemberStatus> hosts = new HashMap<>();
+        Consumer<MemberStatus> add = member -> hosts.putIfAbsent(List.of(member.name(), member.nodeIp()), member);
         add.accept(self);
         for (Advertisement node : now.news.known()) {
             boolean silent = now.status.lost().containsKey(node.name());
             if (!silent || !leftUnseen.contains(node.boot())) {
-                add.accept(Member.of(
+                add.accept(MemberStatus.of(
                         node,
                         silent
-                                ? Member.Kind.SILENT
-                                : node.reservations().wanted().isPresent() ? Member.Kind.CHOOSING : Member.Kind.ALIVE));
+                                ? MemberStatus.Kind.SILENT
+                                : node.reservations().wanted().isPresent()
+                                        ? MemberStatus.Kind.CHOOSING
+                                        : MemberStatus.Kind.ALIVE));
             }
         }
         // The latest run first.
@@ -116,12 +118,12 @@ public final class Roster implements Subsystem {
                 .filter(node -> !hosts.containsKey(List.of(node.name(), node.nodeIp())))
                 .sorted(Comparator.comparingLong(Advertisement::generation).reversed())
                 .toList()
-                .forEach(node -> add.accept(Member.of(node, Member.Kind.REFUSED)));
-        now.dead.forEach(host -> add.accept(Member.of(host)));
+                .forEach(node -> add.accept(MemberStatus.of(node, MemberStatus.Kind.REFUSED)));
+        now.dead.forEach(host -> add.accept(MemberStatus.of(host)));
         return hosts.values().stream()
-                .sorted(Comparator.comparing(Member::name)
-                        .thenComparing(Member::kind)
-                        .thenComparing(Member::nodeIp))
+                .sorted(Comparator.comparing(MemberStatus::name)
+                        .thenComparing(MemberStatus::kind)
+                        .thenComparing(MemberStatus::nodeIp))
                 .toList();
     }
 

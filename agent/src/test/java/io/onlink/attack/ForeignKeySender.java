@@ -1,7 +1,7 @@
 package io.onlink.attack;
 
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.crypto.PacketSink;
 import io.onlink.crypto.RejectReason;
 import io.onlink.crypto.Session;
@@ -25,7 +25,7 @@ final class ForeignKeySender {
 
     /** Takes the boot ids to use for sender and receiver. Opens a session with a simulated receiver. */
     ForeignKeySender(long from, long to) {
-        Keyring keys = Keyring.of(List.of(Key.parse(Key.newText(new SecureRandom()))));
+        Keyring keys = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(new SecureRandom()))));
         ArrayDeque<Runnable> inFlight = new ArrayDeque<>();
         Sessions[] both = new Sessions[2];
         both[0] = sessions(keys, from, SENDER, packet -> {

@@ -3,7 +3,7 @@ package io.onlink.attack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.lab.Netns;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -127,7 +127,7 @@ class ReplayIT {
         long shown = metrics.lines()
                 .filter(line -> line.startsWith("onlink_gossip_key_info{"))
                 .count();
-        String first = Key.parse(keys.lines().findFirst().orElse("")).fingerprint();
+        String first = MeshKey.parse(keys.lines().findFirst().orElse("")).fingerprint();
         return shown == keys.lines().count()
                 && metrics.contains("onlink_gossip_key_info{fingerprint=\"" + first + "\",index=\"0\"}");
     }

@@ -3,9 +3,9 @@ package io.onlink.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.Removal;
@@ -261,7 +261,7 @@ class NewHostTest {
     @Test
     void refusalChangesNothing() {
         Preflight refusing = (config, starts) -> {
-            throw StartupException.config("no");
+            throw ExitException.config("no");
         };
         String[] words = {
             "init",
@@ -356,7 +356,7 @@ class NewHostTest {
 
     private void rotate(String host) throws Exception {
         StoredKeys.NONE
-                .with(List.of(Key.parse(OTHER_KEY)), HostKeys.parse(KEY, ""))
+                .with(List.of(MeshKey.parse(OTHER_KEY)), HostKeys.parse(KEY, ""))
                 .write(file(host + "/state"));
     }
 

@@ -14,8 +14,8 @@ import io.onlink.inet.Prefix;
 import io.onlink.mesh.DeadHost;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.NodeName;
-import io.onlink.status.Member;
-import io.onlink.status.Member.Kind;
+import io.onlink.status.MemberStatus;
+import io.onlink.status.MemberStatus.Kind;
 import io.onlink.status.PathVerdict;
 import io.onlink.status.Report;
 import io.onlink.status.Report.PeerPath;
@@ -35,8 +35,8 @@ class MeshPagesTest {
     private static final Map<String, String> USUAL = Map.of("mesh keys", "aa");
 
     /** The host "h" and a number. */
-    private static Member member(int number, Kind kind, Set<Feature> features, int httpPort) {
-        return new Member(
+    private static MemberStatus member(int number, Kind kind, Set<Feature> features, int httpPort) {
+        return new MemberStatus(
                 new NodeName("h" + number),
                 Ipv4.parse("192.0.2." + number),
                 kind,
@@ -48,8 +48,8 @@ class MeshPagesTest {
                 Optional.empty());
     }
 
-    private static Member dead(int number) {
-        return Member.of(new DeadHost(
+    private static MemberStatus dead(int number) {
+        return MemberStatus.of(new DeadHost(
                 new NodeName("h" + number),
                 Ipv4.parse("192.0.2." + number),
                 5115,
@@ -68,7 +68,7 @@ class MeshPagesTest {
         return Host.reporting(member(number, Kind.ALIVE, features, 5115), report);
     }
 
-    private static Host missing(Member member) {
+    private static Host missing(MemberStatus member) {
         return Host.missing(member, Optional.empty(), "no reply");
     }
 
@@ -198,7 +198,7 @@ class MeshPagesTest {
 
     @Test
     void targetsAreTheHostsThatServeMetrics() {
-        List<Member> members = List.of(
+        List<MemberStatus> members = List.of(
                 member(1, Kind.SELF, PREFER, 9115),
                 member(2, Kind.ALIVE, PREFER, 0),
                 member(3, Kind.SILENT, Set.of(), -1),

@@ -86,7 +86,7 @@ class AllocationTest {
 
     @Test
     void corruptedPacketsAllocateNothing() {
-        Key key = Key.ofText("key");
+        MeshKey key = MeshKey.ofText("key");
         SealedPacket.Header header = new SealedPacket.Header(SealedPacket.Type.HELLO, key, 1, 0, 1);
         byte[] good = new SealedPacket().seal(header, key.packetKey(1, 0), new byte[200]);
         byte[] packet = new byte[good.length];
@@ -107,7 +107,7 @@ class AllocationTest {
 
     @Test
     void replayedPacketsForOthersAllocateNothing() {
-        Key key = Key.ofText("key");
+        MeshKey key = MeshKey.ofText("key");
         SealedPacket.Header header = new SealedPacket.Header(SealedPacket.Type.MESSAGE, key, 1, 3, 1);
         byte[] captured = new SealedPacket().seal(header, key.packetKey(1, 3), new byte[200]);
         byte[] packet = new byte[captured.length];

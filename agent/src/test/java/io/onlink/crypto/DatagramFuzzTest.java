@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * the test encrypts, to reach the code behind decryption.
  */
 class DatagramFuzzTest {
-    private static final Key KEY = Key.ofText("key");
+    private static final MeshKey KEY = MeshKey.ofText("key");
     private static final long BOOT = 2;
     private static final int WITH_MAC = 1;
     private static final int MAX_LENGTH = 1400;

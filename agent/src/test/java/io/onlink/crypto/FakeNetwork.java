@@ -38,7 +38,7 @@ final class FakeNetwork {
     }
 
     static Keyring keys(String... names) {
-        return Keyring.of(List.of(names).stream().map(Key::ofText).toList());
+        return Keyring.of(List.of(names).stream().map(MeshKey::ofText).toList());
     }
 
     /**

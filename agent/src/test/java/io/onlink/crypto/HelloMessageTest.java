@@ -71,7 +71,7 @@ class HelloMessageTest {
     /** A HELLO from 10.0.0.1 to 10.0.0.{@code to}. */
     private static byte[] hello(boolean anyAddress, int to) {
         byte[] text = HelloMessage.of(new Sessions.Self(101, FakeNetwork.at(1), anyAddress), FakeNetwork.at(to));
-        Key key = Key.ofText("key");
+        MeshKey key = MeshKey.ofText("key");
         return new SealedPacket()
                 .seal(new SealedPacket.Header(SealedPacket.Type.HELLO, key, 101, 0, 1), key.packetKey(101, 0), text);
     }

@@ -45,9 +45,9 @@ class KeyFileTest {
     void firstKeyEncryptsAndCommentsAreIgnored() throws Exception {
         Keyring keyring =
                 keyFile("# new\n" + ONE + "\n\n  " + TWO + "  \r\n# old\n").read();
-        assertThat(keyring.keys()).containsExactly(Key.parse(ONE), Key.parse(TWO));
-        assertThat(keyring.sealing()).isEqualTo(Key.parse(ONE));
-        assertThat(keyring.find(Key.parse(TWO).id())).isEqualTo(Key.parse(TWO));
+        assertThat(keyring.keys()).containsExactly(MeshKey.parse(ONE), MeshKey.parse(TWO));
+        assertThat(keyring.sealing()).isEqualTo(MeshKey.parse(ONE));
+        assertThat(keyring.find(MeshKey.parse(TWO).id())).isEqualTo(MeshKey.parse(TWO));
         assertThat(keyring.find(1)).isNull();
         assertThat(keyring.secret()).isTrue();
     }
@@ -60,23 +60,23 @@ class KeyFileTest {
             Files.write(
                     directory.resolve("key"),
                     ("\ufeff" + ONE + "\u00a0\r\n\u201c" + TWO + "\u201d\r\n").getBytes(charset));
-            assertThat(file.read().keys()).containsExactly(Key.parse(ONE), Key.parse(TWO));
+            assertThat(file.read().keys()).containsExactly(MeshKey.parse(ONE), MeshKey.parse(TWO));
         }
     }
 
     @Test
     void newKeysAreOneLineAndUnique() throws Exception {
-        String text = Key.newText(new SecureRandom());
-        assertThat(text).hasSize(44).isNotEqualTo(Key.newText(new SecureRandom()));
-        assertThat(keyFile(text + "\n").read().keys()).containsExactly(Key.parse(text));
+        String text = MeshKey.newText(new SecureRandom());
+        assertThat(text).hasSize(44).isNotEqualTo(MeshKey.newText(new SecureRandom()));
+        assertThat(keyFile(text + "\n").read().keys()).containsExactly(MeshKey.parse(text));
     }
 
     /** The first eight digits of {@code printf %s 0123456789abcdef0123456789abcdef | sha256sum}. */
     @Test
     void printsOnlyFingerprints() throws Exception {
-        assertThat(Key.parse(ONE)).hasToString("3eb1bd43");
+        assertThat(MeshKey.parse(ONE)).hasToString("3eb1bd43");
         assertThat(keyFile(ONE + "\n" + TWO).read())
-                .hasToString("[3eb1bd43, " + Key.parse(TWO).fingerprint() + "]");
+                .hasToString("[3eb1bd43, " + MeshKey.parse(TWO).fingerprint() + "]");
         assertThat(Keyring.INSECURE.secret()).isFalse();
     }
 
@@ -151,7 +151,7 @@ class KeyFileTest {
         assertThatThrownBy(twice::read).hasMessageContaining("holds the same key twice");
         StringBuilder many = new StringBuilder();
         for (int i = 0; i < 9; i++) {
-            many.append(Key.newText(new SecureRandom())).append('\n');
+            many.append(MeshKey.newText(new SecureRandom())).append('\n');
         }
         KeyFile nine = keyFile(many.toString());
         assertThatThrownBy(nine::read).hasMessageContaining("holds 9 keys, not 1 to 8");
@@ -167,7 +167,7 @@ class KeyFileTest {
         assertThat(file.changed()).isFalse();
         file(TWO, "rw-------");
         assertThat(file.changed()).isTrue();
-        assertThat(file.read().keys()).containsExactly(Key.parse(TWO));
+        assertThat(file.read().keys()).containsExactly(MeshKey.parse(TWO));
         file("nonsense", "rw-------");
         assertThat(file.changed()).isTrue();
         assertThatThrownBy(file::read).isInstanceOf(BadKeyFile.class);
@@ -203,6 +203,6 @@ class KeyFileTest {
         Files.delete(mount);
         Files.move(aside, mount);
         assertThat(file.changed()).isTrue();
-        assertThat(file.read().keys()).containsExactly(Key.parse(ONE));
+        assertThat(file.read().keys()).containsExactly(MeshKey.parse(ONE));
     }
 }

@@ -10,7 +10,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 
 class SealedPacketTest {
-    private static final Key KEY = Key.ofText("a");
+    private static final MeshKey KEY = MeshKey.ofText("a");
     private static final SecretKeySpec PACKET_KEY = KEY.packetKey(7, 9);
 
     private final SealedPacket packets = new SealedPacket();
@@ -95,7 +95,7 @@ class SealedPacketTest {
             KEY.packetKey(9, 7),
             KEY.packetKey(7, 0),
             KEY.packetKey(7, 10),
-            Key.ofText("b").packetKey(7, 9)
+            MeshKey.ofText("b").packetKey(7, 9)
         };
         for (SecretKeySpec other : others) {
             assertThat(packets.open(other, packet, packet.length)).isNull();

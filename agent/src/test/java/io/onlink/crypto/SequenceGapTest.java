@@ -159,7 +159,7 @@ class SequenceGapTest {
         network.deliverAll();
         assertConnected();
         clearRecords();
-        Key key = Key.ofText("key");
+        MeshKey key = MeshKey.ofText("key");
         for (long answered : new long[] {1, ReplayWindow.MAX_STEP + 20, 1L << 40}) {
             byte[] text = SealedPacket.challengeText(answered, 7);
             SealedPacket.Header header = new SealedPacket.Header(

@@ -326,7 +326,7 @@ class SessionsTest {
 
     /** A packet that another holder of the mesh key makes in the name of {@code from}. */
     private FakeNetwork.Datagram forged(FakeNetwork.Agent from, FakeNetwork.Agent to, long sequence) {
-        Key key = Key.ofText("key");
+        MeshKey key = MeshKey.ofText("key");
         SealedPacket.Header header =
                 new SealedPacket.Header(SealedPacket.Type.MESSAGE, key, from.boot, to.boot, sequence);
         byte[] packet = new SealedPacket()

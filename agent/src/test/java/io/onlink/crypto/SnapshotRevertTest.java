@@ -198,7 +198,7 @@ class SnapshotRevertTest {
         a.send(b, "hello");
         network.deliverAll();
         b.received.clear();
-        Key key = Key.ofText("key");
+        MeshKey key = MeshKey.ofText("key");
         long sequence = 1000;
         for (long highest :
                 new long[] {Long.MIN_VALUE, 1, 1L << 50, SequenceReset.LIMIT - 1, SequenceReset.LIMIT, Long.MAX_VALUE

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.key.NodeKey;
 import io.onlink.mesh.key.NodeKeyPair;
@@ -46,7 +46,7 @@ class HostMemoryTest {
     }
 
     private static Keyring key(int seed) {
-        return Keyring.of(List.of(Key.parse(Key.newText(new SplittableRandom(seed)))));
+        return Keyring.of(List.of(MeshKey.parse(MeshKey.newText(new SplittableRandom(seed)))));
     }
 
     @Test

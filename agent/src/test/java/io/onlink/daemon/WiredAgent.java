@@ -9,7 +9,7 @@ import io.onlink.agent.EventQueue;
 import io.onlink.agent.LoopSettings;
 import io.onlink.agent.PassReport;
 import io.onlink.config.Config;
-import io.onlink.control.MeshPage;
+import io.onlink.control.InvitationPage;
 import io.onlink.control.StatusJson;
 import io.onlink.control.Statuses;
 import io.onlink.gossip.AdvertisementCodec;
@@ -18,10 +18,10 @@ import io.onlink.host.HostWatch;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.ipsec.EspMessage;
 import io.onlink.ipsec.EspProtection;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
-import io.onlink.ipsec.KeyMessage;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.xfrm.Xfrm;
 import io.onlink.mesh.Advertisement;
@@ -218,7 +218,7 @@ final class WiredAgent implements AutoCloseable {
         assertThat(List.of(
                         StatusJson.status(status),
                         StatusJson.paths(status),
-                        MeshPage.text(config, status, Map.of()),
+                        InvitationPage.text(config, status, Map.of()),
                         history.json(),
                         metrics.scrape("")))
                 .noneMatch(String::isEmpty);
@@ -268,7 +268,7 @@ final class WiredAgent implements AutoCloseable {
 
     private static final class NoNetwork implements EspReconciler.Network {
         @Override
-        public void send(Advertisement to, KeyMessage message) {}
+        public void send(Advertisement to, EspMessage message) {}
 
         @Override
         public void test(Advertisement to) {}

@@ -54,7 +54,7 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
     private final class Host {
         final NodeName name;
         final Ipv4 address;
-        final List<Message> inbox = new ArrayList<>();
+        final List<PathMessage> inbox = new ArrayList<>();
         NodeKeyPair keys = NodeKeyPair.generate(random);
         Set<Feature> features = ALL;
         Trial path = Trial.PASSES;
@@ -88,12 +88,12 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
             return new UdpEndpoint(address, 20_000);
         }
 
-        void sends(Message message) {
+        void sends(PathMessage message) {
             arrives(message);
             fallbacks.tick(FallbackTrustTest.this, now);
         }
 
-        void arrives(Message message) {
+        void arrives(PathMessage message) {
             channel.receive(
                             boot,
                             MessageCodec.encode(message, keys, boot, a.boot),
@@ -108,7 +108,7 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         }
 
         void offers(Offer offer) {
-            sends(new Message.Tell(++sequence, 0, true, offer));
+            sends(new PathMessage.Tell(++sequence, 0, true, offer));
         }
     }
 
@@ -188,12 +188,12 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
 
     @Test
     void hostGetsARelayOnlyForItsAddress() {
-        b.sends(new Message.Request(d.address, c.address));
+        b.sends(new PathMessage.Request(d.address, c.address));
         assertThat(forwarded).isEmpty();
 
-        b.sends(new Message.Request(b.address, c.address));
+        b.sends(new PathMessage.Request(b.address, c.address));
         assertThat(forwarded).containsExactly(new RelayedPair(b.address, c.address, 20_000));
-        assertThat(b.inbox).containsExactly(new Message.Answer(c.address, a.port()));
+        assertThat(b.inbox).containsExactly(new PathMessage.Answer(c.address, a.port()));
     }
 
     @Test
@@ -201,11 +201,11 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         c.features = Set.of(Feature.WIREGUARD);
         pass();
 
-        b.sends(new Message.Request(b.address, c.address));
-        c.sends(new Message.Request(c.address, b.address));
+        b.sends(new PathMessage.Request(b.address, c.address));
+        c.sends(new PathMessage.Request(c.address, b.address));
         assertThat(forwarded).isEmpty();
 
-        b.sends(new Message.Request(b.address, d.address));
+        b.sends(new PathMessage.Request(b.address, d.address));
         assertThat(forwarded).hasSize(1);
     }
 
@@ -213,25 +213,25 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
     void relayForwardsOnlyBetweenTwoReachablePeers() {
         c.path = Trial.FAILS;
 
-        b.sends(new Message.Request(b.address, b.address));
-        b.sends(new Message.Request(b.address, Ipv4.parse("10.42.9.0")));
-        b.sends(new Message.Request(b.address, c.address));
-        c.sends(new Message.Request(c.address, b.address));
+        b.sends(new PathMessage.Request(b.address, b.address));
+        b.sends(new PathMessage.Request(b.address, Ipv4.parse("10.42.9.0")));
+        b.sends(new PathMessage.Request(b.address, c.address));
+        c.sends(new PathMessage.Request(c.address, b.address));
         assertThat(forwarded).isEmpty();
 
-        b.sends(new Message.Request(b.address, d.address));
+        b.sends(new PathMessage.Request(b.address, d.address));
         assertThat(forwarded).hasSize(1);
     }
 
     @Test
     void relayCannotSendThePairToAnotherHost() {
         b.offers(Need.RELAY, b.key());
-        assertThat(c.inbox).containsExactly(new Message.Request(a.address, b.address));
+        assertThat(c.inbox).containsExactly(new PathMessage.Request(a.address, b.address));
 
-        c.sends(new Message.Answer(b.address, d.port()));
+        c.sends(new PathMessage.Answer(b.address, d.port()));
         assertThat(relayTo(b)).isEmpty();
 
-        c.sends(new Message.Answer(b.address, c.port()));
+        c.sends(new PathMessage.Answer(b.address, c.port()));
         assertThat(relayTo(b)).contains(c.port());
     }
 
@@ -239,11 +239,11 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
     void unaskedHostDoesNotBecomeTheRelay() {
         d.features = Set.of();
         pass();
-        d.sends(new Message.Answer(b.address, d.port()));
-        d.sends(new Message.Answer(Ipv4.parse("10.42.9.0"), d.port()));
+        d.sends(new PathMessage.Answer(b.address, d.port()));
+        d.sends(new PathMessage.Answer(Ipv4.parse("10.42.9.0"), d.port()));
         b.offers(Need.RELAY, b.key());
 
-        d.sends(new Message.Answer(b.address, d.port()));
+        d.sends(new PathMessage.Answer(b.address, d.port()));
 
         assertThat(d.inbox).isEmpty();
         assertThat(relayTo(b)).isEmpty();
@@ -259,7 +259,7 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
 
         b.features = ALL;
         pass();
-        assertThat(c.inbox).containsExactly(new Message.Request(a.address, b.address));
+        assertThat(c.inbox).containsExactly(new PathMessage.Request(a.address, b.address));
     }
 
     @Test
@@ -381,8 +381,8 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         pass();
         assertThat(b.inbox).hasSize(1);
 
-        long number = ((Message.Tell) b.inbox.remove(0)).sequence();
-        b.sends(new Message.Tell(
+        long number = ((PathMessage.Tell) b.inbox.remove(0)).sequence();
+        b.sends(new PathMessage.Tell(
                 2, number, false, new Offer(Need.NONE, false, b.key(), Optional.empty(), Optional.empty())));
         now += 2 * FallbackTiming.LINGER;
         pass();
@@ -397,7 +397,7 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
     @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
     void waitingOfferDoesNotCountForAnotherOwnerOfTheBootId(boolean otherKey, boolean otherName) {
-        b.arrives(new Message.Tell(
+        b.arrives(new PathMessage.Tell(
                 1, 0, true, new Offer(Need.WIREGUARD, false, d.key(), Optional.empty(), Optional.empty())));
         Host owner = otherName ? c : b;
         long boot = b.boot++;

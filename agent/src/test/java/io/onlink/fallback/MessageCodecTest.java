@@ -26,7 +26,7 @@ class MessageCodecTest {
     private static final Advertisement SENDER = Advertisements.of(
                     new NodeName("a"), 1, 1, Ipv4.parse("192.0.2.1"), 5114, List.of(), 0, "")
             .identified(new Identity(KEYS.key(), 0, Ipv4.ANY));
-    private static final Message TELL = new Message.Tell(
+    private static final PathMessage TELL = new PathMessage.Tell(
             7,
             3,
             true,
@@ -34,8 +34,8 @@ class MessageCodecTest {
 
     @Test
     void everyMessageIsReadAsItWasSent() {
-        for (Message message :
-                List.of(TELL, new Message.Request(ADDRESS, PORT.address()), new Message.Answer(ADDRESS, PORT))) {
+        for (PathMessage message : List.of(
+                TELL, new PathMessage.Request(ADDRESS, PORT.address()), new PathMessage.Answer(ADDRESS, PORT))) {
             assertThat(MessageCodec.decode(MessageCodec.encode(message, KEYS, 1, 2), SENDER, 2))
                     .contains(message);
         }

@@ -85,7 +85,7 @@ class RelaySearchTest implements PathFacts {
         List<PeerEntry> asked = search.due(peers.all().iterator().next(), installed, peers, this, new Random(1), now);
         pairing.offer(OFFER, () -> ++numbers, now);
         if (pairing.due(now).isPresent() && agentOfZRuns) {
-            pairing.receive(new Message.Tell(1, numbers, false, OFFER), now);
+            pairing.receive(new PathMessage.Tell(1, numbers, false, OFFER), now);
         }
         return asked.stream().map(peer -> peer.name().text()).sorted().toList();
     }
@@ -201,7 +201,7 @@ class RelaySearchTest implements PathFacts {
         pairing.offer(OFFER, () -> 1, 0);
         List<Attempt> attempts = new ArrayList<>();
         for (long at = 0; at <= 2 * SECOND / 5; at += SECOND / 5) {
-            pairing.receive(new Message.Tell(1, 0, true, OFFER), at);
+            pairing.receive(new PathMessage.Tell(1, 0, true, OFFER), at);
             assertThat(pairing.due(at)).isPresent();
             attempts.add(pairing.attempt(at));
         }

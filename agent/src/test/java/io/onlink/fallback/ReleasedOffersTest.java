@@ -21,16 +21,16 @@ class ReleasedOffersTest {
                 Recorded.nodeKey().wireGuard().key(),
                 Optional.of(Recorded.nodeIp(1)),
                 Optional.of(RELAY));
-        assertBothWays("offer", new Message.Tell(7, 5, true, offer));
+        assertBothWays("offer", new PathMessage.Tell(7, 5, true, offer));
     }
 
     @Test
     void relayRequestAndAnswerAreUnchanged() throws IOException {
-        assertBothWays("relay-request", new Message.Request(Recorded.nodeIp(1), Recorded.nodeIp(2)));
-        assertBothWays("relay-answer", new Message.Answer(Recorded.nodeIp(2), RELAY));
+        assertBothWays("relay-request", new PathMessage.Request(Recorded.nodeIp(1), Recorded.nodeIp(2)));
+        assertBothWays("relay-answer", new PathMessage.Answer(Recorded.nodeIp(2), RELAY));
     }
 
-    private static void assertBothWays(String name, Message message) throws IOException {
+    private static void assertBothWays(String name, PathMessage message) throws IOException {
         byte[] bytes = Recorded.payload(name);
         assertThat(MessageCodec.decode(bytes, Recorded.h1(), Recorded.RECEIVER)).contains(message);
         assertThat(MessageCodec.encode(

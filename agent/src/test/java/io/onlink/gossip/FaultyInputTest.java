@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.gossip.swim.Contact;
-import io.onlink.ipsec.KeyMessage;
+import io.onlink.ipsec.EspMessage;
 import io.onlink.thread.InputFaults;
 import io.onlink.thread.Uncaught;
 import java.time.Duration;
@@ -17,21 +17,21 @@ class FaultyInputTest {
     @ParameterizedTest
     @ValueSource(ints = {100, 5000})
     void faultDropsOnlyThatMessage(int length) throws MembershipException {
-        KeyMessage.Side side = new KeyMessage.Side(1, "ab".repeat(32), 0, 0, true, false, false, false, false);
+        EspMessage.Side side = new EspMessage.Side(1, "ab".repeat(32), 0, 0, true, false, false, false, false);
         int port = Node.freePort();
         long before = InputFaults.GOSSIP.count();
         try (Uncaught uncaught = new Uncaught();
                 Node receiver = Node.started(Node.claim(1, 11, 1, port));
                 Node sender = Node.started(Node.claim(2, 12, 1, port))) {
             receiver.sockets.handle(FrameType.KEYS, (from, boot, payload) -> {
-                if (KeyMessage.decode(payload).orElseThrow().sequence() == 1) {
+                if (EspMessage.decode(payload).orElseThrow().sequence() == 1) {
                     throw new IllegalStateException("thrown by the test");
                 }
                 throw new StackOverflowError("thrown by the test");
             });
             Contact to = new Contact(receiver.self.nodeIp(), port, 11);
             for (int sequence = 1; sequence <= 3; sequence++) {
-                byte[] message = Arrays.copyOf(new KeyMessage(sequence, 0, true, side).encode(), length);
+                byte[] message = Arrays.copyOf(new EspMessage(sequence, 0, true, side).encode(), length);
                 sender.sockets.transport.send(to, Frame.oneWay(FrameType.KEYS, message), error -> {});
             }
             await().atMost(Duration.ofSeconds(30))

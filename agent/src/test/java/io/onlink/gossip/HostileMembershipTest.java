@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.crypto.RejectReason;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
@@ -93,10 +93,10 @@ class HostileMembershipTest extends LoopbackMesh {
     void keyRotationDoesNotDisturbMembers() throws MembershipException {
         threeNodes();
         eventually().until(() -> nodes.stream().allMatch(node -> node.gossip.complete()));
-        Key old = Node.KEYRING.keys().get(0);
-        Key fresh = Node.newKeyring().keys().get(0);
+        MeshKey old = Node.KEYRING.keys().get(0);
+        MeshKey fresh = Node.newKeyring().keys().get(0);
         nodes.forEach(node -> node.reports.clear());
-        for (List<Key> step : List.of(List.of(old, fresh), List.of(fresh, old), List.of(fresh))) {
+        for (List<MeshKey> step : List.of(List.of(old, fresh), List.of(fresh, old), List.of(fresh))) {
             for (Node node : nodes) {
                 long before = node.sockets.counters().datagramsReceived();
                 node.sockets.keyring(Keyring.of(step));
@@ -132,8 +132,8 @@ class HostileMembershipTest extends LoopbackMesh {
 
     @Test
     void memberKnownOnlyThroughOthersIsReported() throws MembershipException {
-        Key old = Node.KEYRING.keys().get(0);
-        Key fresh = Node.newKeyring().keys().get(0);
+        MeshKey old = Node.KEYRING.keys().get(0);
+        MeshKey fresh = Node.newKeyring().keys().get(0);
         start(Keyring.of(List.of(old, fresh)), 1);
         start(Keyring.of(List.of(fresh, old)), 3, Node.seed(1, port));
         Node restarted = start(Keyring.of(List.of(fresh)), 2, Node.seed(3, port));

@@ -2,9 +2,9 @@ package io.onlink.gossip;
 
 import io.onlink.config.Seed;
 import io.onlink.crypto.BadKeyFile;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.liveness.SignOfLife;
@@ -72,7 +72,7 @@ final class Node implements AutoCloseable, Membership.Listener {
     static Keyring newKeyring() {
         try {
             Path file = Files.createTempFile("onlink", ".key");
-            Files.writeString(file, Key.newText(new SecureRandom()) + "\n");
+            Files.writeString(file, MeshKey.newText(new SecureRandom()) + "\n");
             Keyring keyring = new KeyFile(file, null).read();
             Files.delete(file);
             return keyring;

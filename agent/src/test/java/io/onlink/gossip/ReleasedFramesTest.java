@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ipv4;
-import io.onlink.ipsec.KeyMessage;
+import io.onlink.ipsec.EspMessage;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.Site;
@@ -77,10 +77,10 @@ class ReleasedFramesTest {
     @Test
     void keyExchangeIsUnchanged() throws IOException {
         byte[] bytes = Recorded.payload("keys");
-        KeyMessage message = new KeyMessage(
-                7, 5, true, new KeyMessage.Side(3, "ab".repeat(32), 4097, 4098, true, false, true, false, true));
-        assertThat(KeyMessage.decode(bytes)).contains(message);
-        assertThat(KeyMessage.isFrom(Recorded.h1(), Recorded.RECEIVER, bytes)).isTrue();
+        EspMessage message = new EspMessage(
+                7, 5, true, new EspMessage.Side(3, "ab".repeat(32), 4097, 4098, true, false, true, false, true));
+        assertThat(EspMessage.decode(bytes)).contains(message);
+        assertThat(EspMessage.isFrom(Recorded.h1(), Recorded.RECEIVER, bytes)).isTrue();
         assertThat(message.signed(Recorded.nodeKey(), Recorded.h1().boot(), Recorded.RECEIVER))
                 .isEqualTo(bytes);
     }

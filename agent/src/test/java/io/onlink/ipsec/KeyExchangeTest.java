@@ -81,11 +81,11 @@ class KeyExchangeTest {
         start(1, REQUIRE, REQUIRE);
         List<Throwable> faults = new ArrayList<>();
         mesh.dropped = faults::add;
-        mesh.alter = message -> new KeyMessage(
+        mesh.alter = message -> new EspMessage(
                 message.sequence(),
                 0,
                 true,
-                new KeyMessage.Side(message.side().epoch() + 1, "no key", 0, 0, true, false, false, true, true));
+                new EspMessage.Side(message.side().epoch() + 1, "no key", 0, 0, true, false, false, true, true));
         a.rekey();
         mesh.run(5);
         assertThat(faults).isNotEmpty();

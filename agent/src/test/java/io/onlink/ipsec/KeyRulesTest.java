@@ -28,7 +28,7 @@ class KeyRulesTest implements EspReconciler.Network {
     private final Random random = new Random(1);
     private final FakeEspKernel kernel = new FakeEspKernel();
     private Pair pair;
-    private KeyMessage sent;
+    private EspMessage sent;
     private PairStatus status;
     private long sequence;
     private long now;
@@ -45,7 +45,7 @@ class KeyRulesTest implements EspReconciler.Network {
     private boolean committed;
 
     @Override
-    public void send(Advertisement to, KeyMessage message) {
+    public void send(Advertisement to, EspMessage message) {
         sent = message;
     }
 
@@ -71,7 +71,7 @@ class KeyRulesTest implements EspReconciler.Network {
         passAfter(0, null);
     }
 
-    private void passAfter(int seconds, KeyMessage message) throws KernelException {
+    private void passAfter(int seconds, EspMessage message) throws KernelException {
         now += TimeUnit.SECONDS.toNanos(seconds);
         Timers timers = new Timers(now, 0);
         pair.observe(new EspPeer(b, false, false, false), installed(), message);
@@ -80,16 +80,16 @@ class KeyRulesTest implements EspReconciler.Network {
         status = pair.conclude("");
     }
 
-    private KeyMessage message() {
+    private EspMessage message() {
         return message(key.publicKey(), sent.sequence());
     }
 
-    private KeyMessage message(String publicKey, long acknowledged) {
-        return new KeyMessage(
+    private EspMessage message(String publicKey, long acknowledged) {
+        return new EspMessage(
                 ++sequence,
                 acknowledged,
                 false,
-                new KeyMessage.Side(epoch, publicKey, active, candidate, willing, tunnel, tested, committed, false));
+                new EspMessage.Side(epoch, publicKey, active, candidate, willing, tunnel, tested, committed, false));
     }
 
     /** Both ends get new keys, and the test packet of b arrives. */
@@ -131,7 +131,7 @@ class KeyRulesTest implements EspReconciler.Network {
     @Test
     void recordedMessageDoesNotLetPlainTextIn() throws KernelException {
         start(TwoNodes.PREFER);
-        KeyMessage early = message();
+        EspMessage early = message();
         exchangeKeys();
         useKeys();
         passAfter(3, message());
@@ -305,9 +305,9 @@ class KeyRulesTest implements EspReconciler.Network {
     @Test
     void peerCannotUseUpTheEpochs() throws KernelException {
         start(TwoNodes.PREFER);
-        assertThat(KeyMessage.decode(message().encode())).isPresent();
+        assertThat(EspMessage.decode(message().encode())).isPresent();
 
         epoch = Long.MAX_VALUE;
-        assertThat(KeyMessage.decode(message().encode())).isEmpty();
+        assertThat(EspMessage.decode(message().encode())).isEmpty();
     }
 }

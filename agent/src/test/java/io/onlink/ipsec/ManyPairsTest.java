@@ -105,7 +105,7 @@ class ManyPairsTest implements EspReconciler.Network {
     }
 
     @Override
-    public void send(Advertisement to, KeyMessage message) {
+    public void send(Advertisement to, EspMessage message) {
         told.add(to.nodeIp());
     }
 

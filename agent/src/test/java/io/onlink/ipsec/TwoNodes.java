@@ -58,7 +58,7 @@ final class TwoNodes {
     Runnable newKey = () -> {};
 
     /** Changes each message on its way. */
-    UnaryOperator<KeyMessage> alter = message -> message;
+    UnaryOperator<EspMessage> alter = message -> message;
 
     int lost;
     int readable;
@@ -232,11 +232,11 @@ final class TwoNodes {
         }
 
         @Override
-        public void send(Advertisement to, KeyMessage message) {
+        public void send(Advertisement to, EspMessage message) {
             assertThat(to.features()).contains(Feature.KEY_EXCHANGE);
             messages++;
             var received = new EspReconciler.Received(
-                    self.boot(), alter.apply(KeyMessage.decode(message.encode()).orElseThrow()));
+                    self.boot(), alter.apply(EspMessage.decode(message.encode()).orElseThrow()));
             Runnable deliver = () -> {
                 if (to.equals(other().self)) {
                     other().inbox.put(nodeIp, received);

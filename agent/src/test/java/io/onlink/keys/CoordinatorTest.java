@@ -2,8 +2,8 @@ package io.onlink.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.gossip.FrameType;
 import io.onlink.mesh.grant.Grants;
 import io.onlink.mesh.key.Purpose;
@@ -45,8 +45,9 @@ class CoordinatorTest {
     }
 
     private static Order.Step step(byte[] frame) {
-        return Wire.parse(Signed.parser(), frame)
-                .flatMap(signed -> Wire.parse(Order.parser(), signed.getBody().toByteArray()))
+        return OrderCodec.parse(Signed.parser(), frame)
+                .flatMap(signed ->
+                        OrderCodec.parse(Order.parser(), signed.getBody().toByteArray()))
                 .orElseThrow()
                 .getStep();
     }
@@ -64,7 +65,7 @@ class CoordinatorTest {
                 3 of 3: retiring the old key
                 The mesh key is now KEY on 3 hosts. Invitations that you have stored no longer work.
                 """);
-        Key key = host('a').keyring().keys().get(0);
+        MeshKey key = host('a').keyring().keys().get(0);
         assertThat(mesh.hosts).allMatch(host -> host.keyring().keys().equals(List.of(key)));
         assertThat(mesh.firstKey.keys()).doesNotContain(key);
         String raw = new String(Base64.getDecoder().decode(key.text()), StandardCharsets.ISO_8859_1);
@@ -177,17 +178,17 @@ class CoordinatorTest {
     void onlyAPeerGivesOrders() {
         Order.Builder order = Order.newBuilder().setSender("a");
         assertThat(host('b')
-                        .handle(Wire.sign(order.build(), Purpose.ORDER, host('a').keys)
+                        .handle(OrderCodec.sign(order.build(), Purpose.ORDER, host('a').keys)
                                 .toByteArray()))
                 .isPresent();
         assertThat(host('b')
-                        .handle(Wire.sign(order.build(), Purpose.ORDER, host('c').keys)
+                        .handle(OrderCodec.sign(order.build(), Purpose.ORDER, host('c').keys)
                                 .toByteArray()))
                 .isEmpty();
         host('a').remove(host('c'), Coordinator.Then.KEEP);
         mesh.run(Duration.ofSeconds(1));
         assertThat(host('b')
-                        .handle(Wire.sign(order.setSender("c").build(), Purpose.ORDER, host('c').keys)
+                        .handle(OrderCodec.sign(order.setSender("c").build(), Purpose.ORDER, host('c').keys)
                                 .toByteArray()))
                 .isEmpty();
     }
@@ -206,7 +207,7 @@ class CoordinatorTest {
                 Order.newBuilder()
                         .setStep(Order.Step.REMOVE)
                         .setRemovals(removal + " " + Grants.of("theirs").approve("remove " + removal)))) {
-            byte[] frame = Wire.sign(order.setSender("c").build(), Purpose.ORDER, host('c').keys)
+            byte[] frame = OrderCodec.sign(order.setSender("c").build(), Purpose.ORDER, host('c').keys)
                     .toByteArray();
             assertThat(new String(host('b').handle(frame).orElseThrow(), StandardCharsets.ISO_8859_1))
                     .contains("needs the signature of its authority");
@@ -240,11 +241,12 @@ class CoordinatorTest {
                 .setBallot(ballot)
                 .build();
         assertThat(host('b')
-                        .handle(Wire.sign(order, Purpose.ORDER, host('c').keys).toByteArray()))
+                        .handle(OrderCodec.sign(order, Purpose.ORDER, host('c').keys)
+                                .toByteArray()))
                 .isPresent();
         assertThat(rotate(false)).contains("another rotation has begun");
 
-        Keyring byHand = Keyring.of(List.of(Key.parse(Key.newText(mesh.random))));
+        Keyring byHand = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(mesh.random))));
         mesh.hosts.forEach(host -> host.file = byHand);
         assertThat(rotate(false)).contains("on 3 hosts.");
     }

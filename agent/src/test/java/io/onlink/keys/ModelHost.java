@@ -89,7 +89,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
                                 Reservations.NONE),
                         new Capabilities(features, Attachment.NONE))
                 .identified(new Identity(keys.key(), 0, Ipv4.ANY));
-        Link link = link(boot);
+        RotationIo link = link(boot);
         Self self =
                 new Self(new Host(KnownNode.of(claim, 0), Host.State.ALIVE, boot), keys, acceptsKeys, mesh.authority);
         Exclusions exclusions = new Exclusions(removals, all -> removals = diskFull ? removals : all);
@@ -110,8 +110,8 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         return 1 + Duration.ofNanos(mesh.now()).toSeconds();
     }
 
-    private Link link(long boot) {
-        return new Link() {
+    private RotationIo link(long boot) {
+        return new RotationIo() {
             @Override
             public void send(long to, FrameType type, byte[] payload, Attempt attempt) {
                 mesh.send(ModelHost.this, to, type, payload);

@@ -1,7 +1,7 @@
 package io.onlink.keys;
 
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.gossip.FrameType;
 import io.onlink.mesh.grant.Authority;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class ModelMesh {
 
     ModelMesh(long seed, int size, Optional<Authority> authority) {
         this.random = new SplittableRandom(seed);
-        this.firstKey = Keyring.of(List.of(Key.parse(Key.newText(random))));
+        this.firstKey = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(random))));
         this.authority = authority;
         for (int i = 0; i < size; i++) {
             join(firstKey);
@@ -92,7 +92,7 @@ final class ModelMesh {
 
     void send(ModelHost from, long boot, FrameType type, byte[] payload) {
         wire.add(payload);
-        Key key = from.keyring().keys().get(0);
+        MeshKey key = from.keyring().keys().get(0);
         for (ModelHost to : hosts) {
             if (to.claim.boot() == boot
                     && to.side == from.side

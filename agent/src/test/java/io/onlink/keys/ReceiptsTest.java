@@ -26,7 +26,7 @@ class ReceiptsTest {
     void loseTheOrder() {
         mesh.drops = frame -> {
             boolean drop = frame.to().equals(b)
-                    && !Wire.parse(Signed.parser(), frame.payload())
+                    && !OrderCodec.parse(Signed.parser(), frame.payload())
                             .orElseThrow()
                             .getSealedKey()
                             .isEmpty();
@@ -38,12 +38,14 @@ class ReceiptsTest {
     }
 
     private String printedAfterReceipt(byte[] order, ModelHost signer, Purpose purpose) {
-        Receipt receipt =
-                Receipt.newBuilder().setSender("b").setOrder(Wire.hash(order)).build();
+        Receipt receipt = Receipt.newBuilder()
+                .setSender("b")
+                .setOrder(OrderCodec.hash(order))
+                .build();
         a.receive(
                 b.claim.boot(),
                 FrameType.RECEIPT,
-                Wire.sign(receipt, purpose, signer.keys).toByteArray());
+                OrderCodec.sign(receipt, purpose, signer.keys).toByteArray());
         mesh.run(Duration.ofSeconds(20));
         return a.printed();
     }

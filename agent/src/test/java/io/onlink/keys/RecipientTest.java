@@ -3,9 +3,9 @@ package io.onlink.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyBox;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.mesh.ClaimPolicies;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.mesh.KnownNode;
@@ -35,13 +35,13 @@ class RecipientTest {
     private final ModelHost a = mesh.hosts.get(0);
     private final ModelHost b = mesh.hosts.get(1);
     private final ModelHost c = mesh.hosts.get(2);
-    private final Key old = mesh.firstKey.keys().get(0);
-    private final Key fresh = newKey();
-    private Key sealed = fresh;
+    private final MeshKey old = mesh.firstKey.keys().get(0);
+    private final MeshKey fresh = newKey();
+    private MeshKey sealed = fresh;
     private ByteString box = ByteString.EMPTY;
 
-    private Key newKey() {
-        return Key.parse(Key.newText(mesh.random));
+    private MeshKey newKey() {
+        return MeshKey.parse(MeshKey.newText(mesh.random));
     }
 
     private Order.Builder order(Step step) {
@@ -52,19 +52,20 @@ class RecipientTest {
         return Order.newBuilder()
                 .setStep(step)
                 .setBallot(new Ballot(number, coordinator.keys.key(), old.fingerprint()).toString())
-                .setKeyHash(Wire.hash(fresh));
+                .setKeyHash(OrderCodec.hash(fresh));
     }
 
     private Optional<Receipt> send(ModelHost from, Order.Builder order) {
         Signed.Builder signed =
-                Wire.sign(order.setSender(from.name.text()).build(), Purpose.ORDER, from.keys).toBuilder();
+                OrderCodec.sign(order.setSender(from.name.text()).build(), Purpose.ORDER, from.keys).toBuilder();
         if (order.getStepValue() == Step.INSTALL_VALUE) {
             signed.setSealedKey(
                     ByteString.copyFrom(KeyBox.seal(sealed, box.toByteArray()).orElseThrow()));
         }
         return b.handle(signed.build().toByteArray())
-                .flatMap(frame -> Wire.parse(Signed.parser(), frame))
-                .flatMap(answer -> Wire.parse(Receipt.parser(), answer.getBody().toByteArray()));
+                .flatMap(frame -> OrderCodec.parse(Signed.parser(), frame))
+                .flatMap(answer ->
+                        OrderCodec.parse(Receipt.parser(), answer.getBody().toByteArray()));
     }
 
     /** Empty if b obeys. */
@@ -159,7 +160,7 @@ class RecipientTest {
         obeys(Step.PROMISE, Step.INSTALL);
 
         for (Step step : List.of(Step.INSTALL, Step.USE)) {
-            assertThat(refusal(order(step).setKeyHash(Wire.hash(newKey()))))
+            assertThat(refusal(order(step).setKeyHash(OrderCodec.hash(newKey()))))
                     .isEqualTo("its key file was changed meanwhile");
         }
     }
@@ -191,13 +192,13 @@ class RecipientTest {
 
     @Test
     void fullKeyringKeepsTheKeysInUse() {
-        List<Key> keys = Stream.concat(Stream.of(old), Stream.generate(this::newKey))
+        List<MeshKey> keys = Stream.concat(Stream.of(old), Stream.generate(this::newKey))
                 .limit(Keyring.MAX_KEYS)
                 .toList();
         b.file = Keyring.of(keys);
         obeys(Step.PROMISE);
 
-        assertThat(refusal(order(Step.INSTALL).setInUse(Wire.lines(b.file.fingerprints()))))
+        assertThat(refusal(order(Step.INSTALL).setInUse(OrderCodec.lines(b.file.fingerprints()))))
                 .isEqualTo("it has no room for another key");
         assertThat(refusal(order(Step.INSTALL).setInUse(keys.get(2).fingerprint())))
                 .isEmpty();
@@ -206,7 +207,7 @@ class RecipientTest {
 
     @Test
     void keyringWithRoomLosesNoKey() {
-        Key spare = newKey();
+        MeshKey spare = newKey();
         b.file = Keyring.of(List.of(old, spare));
 
         obeys(Step.PROMISE, Step.INSTALL);

@@ -31,8 +31,8 @@ class ReleasedOrdersTest {
         assertThat(Recorded.authority().approves(ballot.toString(), order.getApproval()))
                 .isTrue();
         assertThat(order.getKeyHash()).hasSize(32);
-        assertThat(Wire.fingerprints(order.getInUse())).containsExactly("a872632d");
-        assertThat(order.getRecipients()).isEqualTo(Wire.hash(Wire.names("h1\nh2\nh3\nh4")));
+        assertThat(OrderCodec.fingerprints(order.getInUse())).containsExactly("a872632d");
+        assertThat(order.getRecipients()).isEqualTo(OrderCodec.hash(OrderCodec.names("h1\nh2\nh3\nh4")));
         assertThat(signed("order-install").getSealedKey()).isNotEmpty();
     }
 
@@ -45,27 +45,29 @@ class ReleasedOrdersTest {
     @Test
     void receiptIsUnderstood() throws IOException {
         Signed signed = signed("receipt");
-        Receipt receipt =
-                Wire.parse(Receipt.parser(), signed.getBody().toByteArray()).orElseThrow();
+        Receipt receipt = OrderCodec.parse(Receipt.parser(), signed.getBody().toByteArray())
+                .orElseThrow();
         assertThat(receipt.getSender()).isEqualTo("h1");
         assertThat(receipt.getOrder()).hasSize(32);
         assertThat(receipt.getNumber()).isEqualTo(1);
-        assertThat(Wire.fingerprints(receipt.getKeys())).containsExactly("28b36092");
+        assertThat(OrderCodec.fingerprints(receipt.getKeys())).containsExactly("28b36092");
         assertThat(receipt.getAcceptsKeys()).isTrue();
         assertThat(receipt.getBox()).hasSize(32);
-        assertThat(Wire.sign(receipt, Purpose.RECEIPT, Recorded.nodeKey())).isEqualTo(signed);
+        assertThat(OrderCodec.sign(receipt, Purpose.RECEIPT, Recorded.nodeKey()))
+                .isEqualTo(signed);
     }
 
     /** Also checks that this version signs it alike. */
     private static Order order(String step) throws IOException {
         Signed signed = signed("order-" + step);
-        Order order = Wire.parse(Order.parser(), signed.getBody().toByteArray()).orElseThrow();
-        assertThat(Wire.sign(order, Purpose.ORDER, Recorded.nodeKey()))
+        Order order =
+                OrderCodec.parse(Order.parser(), signed.getBody().toByteArray()).orElseThrow();
+        assertThat(OrderCodec.sign(order, Purpose.ORDER, Recorded.nodeKey()))
                 .isEqualTo(signed.toBuilder().clearSealedKey().build());
         return order;
     }
 
     private static Signed signed(String name) throws IOException {
-        return Wire.parse(Signed.parser(), Recorded.payload(name)).orElseThrow();
+        return OrderCodec.parse(Signed.parser(), Recorded.payload(name)).orElseThrow();
     }
 }

@@ -2,7 +2,7 @@ package io.onlink.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -134,7 +134,7 @@ class RotationSimulationTest {
                 }
             }
             host.stored().retired(host.file).forEach(key -> retired.add(List.of(host, key)));
-            for (Key key : host.keyring().keys()) {
+            for (MeshKey key : host.keyring().keys()) {
                 assertThat(retired.contains(List.of(host, key.fingerprint())))
                         .as(this::story)
                         .isFalse();

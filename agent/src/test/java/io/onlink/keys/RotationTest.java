@@ -115,7 +115,7 @@ class RotationTest {
                 .setStep(Order.Step.PROMISE)
                 .setBallot(newer.toString())
                 .build();
-        host('b').handle(Wire.sign(promise, Purpose.ORDER, host('c').keys).toByteArray());
+        host('b').handle(OrderCodec.sign(promise, Purpose.ORDER, host('c').keys).toByteArray());
 
         assertThat(rotate(plan)).contains("another rotation has begun");
         assertThat(withANewKey()).isEmpty();

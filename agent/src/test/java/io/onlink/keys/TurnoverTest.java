@@ -169,7 +169,8 @@ class TurnoverTest {
                 .build();
         return new String(
                 host('b')
-                        .handle(Wire.sign(order, Purpose.ORDER, host('c').keys).toByteArray())
+                        .handle(OrderCodec.sign(order, Purpose.ORDER, host('c').keys)
+                                .toByteArray())
                         .orElseThrow(),
                 StandardCharsets.ISO_8859_1);
     }

@@ -8,7 +8,7 @@ import io.onlink.agent.Status;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.control.Statuses;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.gossip.Membership;
 import io.onlink.inet.Ipv4;
 import io.onlink.kubernetes.FakeApi.Reply;
@@ -401,7 +401,7 @@ class ClusterTest {
     }
 
     private static String newKey() {
-        return Key.newText(new SecureRandom()) + "\n";
+        return MeshKey.newText(new SecureRandom()) + "\n";
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
 import io.onlink.config.Setting;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.NodeName;
 import io.onlink.state.AtomicFiles;
@@ -91,7 +91,7 @@ class PreparationTest {
         String key = api.key;
         assertThat(settings("b")).isEqualTo("10.244.2.0/24 in 10.244.0.0/16");
 
-        assertThat(Key.parse(key.strip())).isNotNull();
+        assertThat(MeshKey.parse(key.strip())).isNotNull();
         assertThat(api.key).isEqualTo(key);
         assertThat(api.nodes.get("b").label).isEqualTo("pod-cidrs");
     }
@@ -107,7 +107,7 @@ class PreparationTest {
 
     @Test
     void newPodRestoresTheKeyOfThePodBefore() throws Exception {
-        String key = Key.newText(new SecureRandom()) + "\n";
+        String key = MeshKey.newText(new SecureRandom()) + "\n";
         AtomicFiles.replace(directory.resolve("cluster.key"), StandardCharsets.UTF_8.encode(key));
         api.nodes.get("a").label = "pod-cidrs";
 

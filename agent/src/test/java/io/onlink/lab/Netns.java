@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.Commands;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ public final class Netns implements AutoCloseable {
             Files.writeString(
                     Files.createFile(
                             key(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
-                    Key.newText(new SecureRandom()) + "\n");
+                    MeshKey.newText(new SecureRandom()) + "\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

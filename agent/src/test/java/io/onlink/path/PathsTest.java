@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.config.Config;
 import io.onlink.control.Statuses;
 import io.onlink.fallback.Fallbacks;
-import io.onlink.fallback.Message;
 import io.onlink.fallback.Offer;
+import io.onlink.fallback.PathMessage;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -111,7 +111,7 @@ class PathsTest implements ProbeIo {
 
         for (int copy = 0; copy < 2; copy++) {
             exchangeIs(new PairStatus(PairStatus.Kind.ENCRYPTED, "", 1, true, true));
-            paths.received(new Fallbacks.Received(RUN, new Message.Tell(1, 0, true, offer)), 0);
+            paths.received(new Fallbacks.Received(RUN, new PathMessage.Tell(1, 0, true, offer)), 0);
             paths.tick(0);
         }
 

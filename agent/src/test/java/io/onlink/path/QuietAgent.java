@@ -2,7 +2,7 @@ package io.onlink.path;
 
 import io.onlink.config.Config;
 import io.onlink.fallback.Fallbacks;
-import io.onlink.fallback.Message;
+import io.onlink.fallback.PathMessage;
 import io.onlink.gossip.Membership;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
@@ -63,7 +63,7 @@ class QuietAgent implements PathIo, Membership {
     }
 
     @Override
-    public void send(Advertisement to, Message message, Attempt attempt) {}
+    public void send(Advertisement to, PathMessage message, Attempt attempt) {}
 
     @Override
     public void tellHeard(Advertisement peer) {}

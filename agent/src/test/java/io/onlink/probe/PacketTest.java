@@ -2,8 +2,8 @@ package io.onlink.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.crypto.ProbeMac;
 import io.onlink.inet.Family;
 import io.onlink.inet.Ipv4;
@@ -18,12 +18,12 @@ class PacketTest {
     private static final Packet PROBE = new Packet(false, 1480, 17, 0x1122334455667788L, -2);
     private static final Packet REPLY = new Packet(true, 1480, Packet.NEVER, 0x1122334455667788L, -2);
 
-    private final Key oldKey = key();
-    private final Key newKey = key();
+    private final MeshKey oldKey = key();
+    private final MeshKey newKey = key();
     private final ProbeMac mac = new ProbeMac(Keyring.of(List.of(oldKey)), "probe");
 
-    private static Key key() {
-        return Key.parse(Key.newText(new SecureRandom()));
+    private static MeshKey key() {
+        return MeshKey.parse(MeshKey.newText(new SecureRandom()));
     }
 
     @Test

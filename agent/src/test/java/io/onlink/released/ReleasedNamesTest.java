@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.config.ConfigException;
 import io.onlink.config.ConfigReader;
+import io.onlink.config.ExitException;
 import io.onlink.config.Setting;
-import io.onlink.config.StartupException;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.MetricTable;
 import io.onlink.status.Code;
@@ -78,7 +78,7 @@ class ReleasedNamesTest {
                                     : directory.resolve("value").toString());
                 }
                 arguments.add("--never-released=1");
-                assertThat(run(arguments, StartupException.CONFIG)
+                assertThat(run(arguments, ExitException.CONFIG)
                                 .lines()
                                 .filter(error -> error.contains("no such setting")))
                         .as(line)

@@ -14,10 +14,10 @@ import io.onlink.gossip.swim.Message;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
+import io.onlink.ipsec.EspMessage;
 import io.onlink.ipsec.EspPeer;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
-import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Attachment;
 import io.onlink.mesh.Capabilities;
@@ -186,7 +186,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
             case MEMBERSHIP -> gossip(from, Frames.message(text));
             case KEYS ->
                 exchange(Optional.of(new EspReconciler.Received(
-                        from.boot(), KeyMessage.decode(Frames.payload(text)).orElseThrow())));
+                        from.boot(), EspMessage.decode(Frames.payload(text)).orElseThrow())));
             case REQUEST -> send(from, List.of(Frames.of(FrameType.REPLY, mesh.reply(Frames.payload(text)))));
             default -> {}
         }
@@ -245,7 +245,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
     }
 
     @Override
-    public void send(Advertisement to, KeyMessage message) {
+    public void send(Advertisement to, EspMessage message) {
         send(Frames.of(FrameType.KEYS, message.signed(run.node(), self.boot(), to.boot())));
     }
 

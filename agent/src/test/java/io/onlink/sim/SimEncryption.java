@@ -2,12 +2,12 @@ package io.onlink.sim;
 
 import io.onlink.agent.PassReport;
 import io.onlink.inet.Ipv4;
+import io.onlink.ipsec.EspMessage;
 import io.onlink.ipsec.EspPolicy;
 import io.onlink.ipsec.EspProtection;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.FakeEspKernel;
-import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
 import io.onlink.route.KernelException;
 import io.onlink.route.Outer;
@@ -112,10 +112,10 @@ final class SimEncryption implements EspReconciler.Network {
 
     /** The message is sealed for one run of the peer. */
     @Override
-    public void send(Advertisement to, KeyMessage message) {
+    public void send(Advertisement to, EspMessage message) {
         Ipv4 from = host.ip;
         EspReconciler.Received received = new EspReconciler.Received(
-                agent.boot(), KeyMessage.decode(message.encode()).orElseThrow());
+                agent.boot(), EspMessage.decode(message.encode()).orElseThrow());
         world.network().send(host, to.nodeIp(), target -> {
             SimAgent peer = target.agent;
             SimEncryption theirs = peer != null && peer.boot() == to.boot() ? peer.encryption() : null;

@@ -3,7 +3,7 @@ package io.onlink.sim;
 import io.onlink.agent.PassReport;
 import io.onlink.fallback.FallbackChannel;
 import io.onlink.fallback.Fallbacks;
-import io.onlink.fallback.Message;
+import io.onlink.fallback.PathMessage;
 import io.onlink.fallback.Relay;
 import io.onlink.gossip.FrameType;
 import io.onlink.gossip.GossipDriver;
@@ -191,7 +191,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
     }
 
     @Override
-    public void send(Advertisement to, Message message, Attempt attempt) {
+    public void send(Advertisement to, PathMessage message, Attempt attempt) {
         channel.send(to, message, attempt);
     }
 

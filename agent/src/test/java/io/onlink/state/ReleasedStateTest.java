@@ -2,8 +2,8 @@ package io.onlink.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.Advertisement;
@@ -72,8 +72,8 @@ class ReleasedStateTest {
 
     @Test
     void rotatedKeyReplacesThatOfTheKeyFile() throws IOException {
-        Keyring file = Keyring.of(
-                List.of(Key.parse(Files.readString(Recorded.WIRE.resolve("key")).strip())));
+        Keyring file = Keyring.of(List.of(
+                MeshKey.parse(Files.readString(Recorded.WIRE.resolve("key")).strip())));
         StoredKeys keys = StoredKeys.read(Recorded.STATE);
         assertThat(keys.over(file).fingerprints()).containsExactly("f3f67cb8");
         assertThat(keys.retired(file)).containsExactly("28b36092", "a872632d");

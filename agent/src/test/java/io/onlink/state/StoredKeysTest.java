@@ -3,8 +3,8 @@ package io.onlink.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.mesh.key.NodeKey;
 import io.onlink.mesh.key.NodeKeyPair;
 import java.io.IOException;
@@ -23,8 +23,8 @@ class StoredKeysTest {
     @TempDir
     private Path directory;
 
-    private static Key key(int number) {
-        return Key.parse(Key.newText(new SplittableRandom(number)));
+    private static MeshKey key(int number) {
+        return MeshKey.parse(MeshKey.newText(new SplittableRandom(number)));
     }
 
     private static Keyring ring(String digits) {

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.crypto.EphemeralKey;
 import io.onlink.inet.Ipv4;
+import io.onlink.ipsec.EspMessage;
 import io.onlink.ipsec.EspProtection;
 import io.onlink.ipsec.EspReconciler;
 import io.onlink.ipsec.EspSettings;
 import io.onlink.ipsec.FakeEspKernel;
-import io.onlink.ipsec.KeyMessage;
 import io.onlink.mesh.Advertisement;
 import io.onlink.mesh.Feature;
 import io.onlink.mesh.KeyedClaim;
@@ -34,11 +34,11 @@ class EncryptionMessagesTest implements EspReconciler.Network {
     private final NodeKeyPair keyOfB = NodeKeyPair.generate(random);
     private final Advertisement b =
             KeyedClaim.of("b 192.0.2.2 10.42.2.0/24", keyOfB).features(PREFER).signed();
-    private final KeyMessage offer = new KeyMessage(
+    private final EspMessage offer = new EspMessage(
             1,
             0,
             true,
-            new KeyMessage.Side(1, new EphemeralKey(random).publicKey(), 0, 0, true, false, false, false, false));
+            new EspMessage.Side(1, new EphemeralKey(random).publicKey(), 0, 0, true, false, false, false, false));
     private final EspSettings settings =
             new EspSettings(Ipv4.parse("192.0.2.1"), true, PREFER, 1, List.of(), List.of());
     private final EspProtection protection =
@@ -53,7 +53,7 @@ class EncryptionMessagesTest implements EspReconciler.Network {
     }
 
     @Override
-    public void send(Advertisement to, KeyMessage message) {}
+    public void send(Advertisement to, EspMessage message) {}
 
     @Override
     public void test(Advertisement to) {}

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.control.Statuses;
 import io.onlink.crypto.BadKeyFile;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.KeyFile;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.log.LogLines;
 import io.onlink.mesh.KeyProofs;
 import io.onlink.observe.history.ProblemLog;
@@ -53,7 +53,7 @@ class KeyReloaderTest {
     /** Reading /proc/self/mem from its start fails with an I/O error. */
     @Test
     void anUnreadableKeyFileIsLoggedOnce() throws Exception {
-        Path file = Files.writeString(directory.resolve("mem"), Key.newText(new SecureRandom()));
+        Path file = Files.writeString(directory.resolve("mem"), MeshKey.newText(new SecureRandom()));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         Path place = directory.resolve("place");
         link(place, directory);
@@ -64,7 +64,7 @@ class KeyReloaderTest {
             keys.check();
             assertThat(log.taken()).singleElement().asString().contains("cannot be read (Input/output error)");
             assertThat(Scrapes.lines(keys)).contains("onlink_gossip_key_file_bad 1.0");
-            Files.writeString(file, Key.newText(new SecureRandom()));
+            Files.writeString(file, MeshKey.newText(new SecureRandom()));
             link(place, directory);
             keys.check();
             assertThat(changes).containsExactly(keys.keyring());
@@ -75,8 +75,8 @@ class KeyReloaderTest {
     @Test
     void keysAreShownByFingerprint() throws Exception {
         SecureRandom random = new SecureRandom();
-        Path file =
-                Files.writeString(directory.resolve("keys"), Key.newText(random).strip() + "\n" + Key.newText(random));
+        Path file = Files.writeString(
+                directory.resolve("keys"), MeshKey.newText(random).strip() + "\n" + MeshKey.newText(random));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         try (KeyReloader keys = reloader(new KeyFile(file, null));
                 KeyReloader none = reloader(null)) {

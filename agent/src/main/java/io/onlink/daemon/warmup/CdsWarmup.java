@@ -2,7 +2,7 @@ package io.onlink.daemon.warmup;
 
 import io.onlink.cli.ControlClient;
 import io.onlink.cli.OnlinkCommand;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
 import io.onlink.daemon.Platform;
@@ -97,13 +97,13 @@ public final class CdsWarmup {
             first.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
             second.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
             clear(directory);
-            return joined && !first.isAlive() && !second.isAlive() ? 0 : StartupException.UNAVAILABLE;
+            return joined && !first.isAlive() && !second.isAlive() ? 0 : ExitException.UNAVAILABLE;
         } catch (IOException | ReflectiveOperationException | URISyntaxException e) {
             System.err.println("onlink: cannot prepare the class archive: " + e);
-            return StartupException.UNAVAILABLE;
+            return ExitException.UNAVAILABLE;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return StartupException.UNAVAILABLE;
+            return ExitException.UNAVAILABLE;
         }
     }
 

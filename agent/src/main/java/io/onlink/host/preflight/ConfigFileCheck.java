@@ -1,7 +1,7 @@
 package io.onlink.host.preflight;
 
 import io.onlink.config.Config;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.crypto.BadKeyFile;
 import io.onlink.crypto.KeyFile;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ public final class ConfigFileCheck {
         }
         try {
             GrantFiles.read(config, config.nodeIp());
-        } catch (StartupException e) {
+        } catch (ExitException e) {
             problems.add(e.text());
         }
         return problems;

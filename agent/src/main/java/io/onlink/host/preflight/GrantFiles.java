@@ -1,9 +1,9 @@
 package io.onlink.host.preflight;
 
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.InputText;
 import io.onlink.config.IoErrors;
-import io.onlink.config.StartupException;
 import io.onlink.inet.Ipv4;
 import io.onlink.mesh.grant.Authority;
 import io.onlink.mesh.grant.Grant;
@@ -32,15 +32,15 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
     /**
      * Reads both files.
      *
-     * @throws StartupException if one cannot be read, or if the grant does not cover this node
+     * @throws ExitException if one cannot be read, or if the grant does not cover this node
      */
-    public static GrantFiles read(Config config, Ipv4 nodeIp, NodeKey key) throws StartupException {
+    public static GrantFiles read(Config config, Ipv4 nodeIp, NodeKey key) throws ExitException {
         GrantFiles files = read(config, Optional.of(nodeIp));
         Optional<String> named = files.authority
                 .map(signer -> signer.verify(files.grant).grant())
                 .flatMap(Grant::nodeKey);
         if (named.filter(one -> !one.equals(key.fingerprint())).isPresent()) {
-            throw StartupException.config("grant: it is for the node key " + named.get() + ", but this host has "
+            throw ExitException.config("grant: it is for the node key " + named.get() + ", but this host has "
                     + key.fingerprint() + "; sign a new one: onlink authority sign --node-key " + key.fingerprint());
         }
         files.authority()
@@ -50,7 +50,7 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
     }
 
     /** The same without logging. Ignores the node IP if there is none. */
-    public static GrantFiles read(Config config, Optional<Ipv4> nodeIp) throws StartupException {
+    public static GrantFiles read(Config config, Optional<Ipv4> nodeIp) throws ExitException {
         Optional<Authority> authority = Optional.empty();
         if (config.authority().isPresent()) {
             Path file = config.authority().get();
@@ -67,7 +67,7 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
         return new GrantFiles(authority, grant);
     }
 
-    private static void check(Config config, Optional<Ipv4> nodeIp, Authority.Verdict verdict) throws StartupException {
+    private static void check(Config config, Optional<Ipv4> nodeIp, Authority.Verdict verdict) throws ExitException {
         Grant granted = verdict.grant();
         String problem = granted == null
                 ? verdict.problem()
@@ -77,7 +77,7 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
             problem = granted.excess(config.nodeName(), config.publicIp().get(), List.of());
         }
         if (!problem.isEmpty()) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "grant: " + config.grant().map(Path::toString).orElse("none") + ": " + problem
                             + "; create a grant for this node's name, node IP and subnets (onlink authority)");
         }
@@ -89,13 +89,12 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
     }
 
     /** A user who can replace the authority's public key could accept any claim. */
-    private static void refuseWritable(Path file) throws StartupException {
+    private static void refuseWritable(Path file) throws ExitException {
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
             if (permissions.contains(PosixFilePermission.GROUP_WRITE)
                     || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
-                throw StartupException.config(
-                        "authority: " + file + " is writable by other users; run chmod 644 " + file);
+                throw ExitException.config("authority: " + file + " is writable by other users; run chmod 644 " + file);
             }
         } catch (IOException e) {
             throw unreadable("authority", file, e);
@@ -103,17 +102,17 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
     }
 
     private static <T> T parse(String setting, Path file, int maxBytes, Function<String, T> parser)
-            throws StartupException {
+            throws ExitException {
         try {
             return parser.apply(InputText.read(file, maxBytes));
         } catch (IOException e) {
             throw unreadable(setting, file, e);
         } catch (IllegalArgumentException e) {
-            throw StartupException.config(setting + ": " + file + " " + e.getMessage());
+            throw ExitException.config(setting + ": " + file + " " + e.getMessage());
         }
     }
 
-    private static StartupException unreadable(String setting, Path file, IOException why) {
-        return StartupException.config(setting + ": " + file + " cannot be read: " + IoErrors.text(why));
+    private static ExitException unreadable(String setting, Path file, IOException why) {
+        return ExitException.config(setting + ": " + file + " cannot be read: " + IoErrors.text(why));
     }
 }

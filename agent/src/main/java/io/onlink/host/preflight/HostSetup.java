@@ -2,9 +2,9 @@ package io.onlink.host.preflight;
 
 import io.onlink.config.CarrierSettings;
 import io.onlink.config.Config;
+import io.onlink.config.ExitException;
 import io.onlink.config.IoErrors;
 import io.onlink.config.Seed;
-import io.onlink.config.StartupException;
 import io.onlink.gossip.swim.Contact;
 import io.onlink.host.NetworkdFiles;
 import io.onlink.host.restore.OriginalState;
@@ -94,7 +94,7 @@ public final class HostSetup {
     }
 
     /** The node IP that is set, or the one that fits the seeds. */
-    public Ipv4 nodeIp(List<Seed> seeds) throws StartupException, KernelException {
+    public Ipv4 nodeIp(List<Seed> seeds) throws ExitException, KernelException {
         return config.nodeIp().isPresent() ? config.nodeIp().get() : detectNodeIp(seeds);
     }
 
@@ -104,7 +104,7 @@ public final class HostSetup {
     }
 
     /** Checks the settings against this host's addresses. */
-    public TunnelSettings links(Ipv4 nodeIp, List<Prefix> subnets) throws StartupException, KernelException {
+    public TunnelSettings links(Ipv4 nodeIp, List<Prefix> subnets) throws ExitException, KernelException {
         TunnelSettings links = new TunnelSettings(
                 config.tunnel(),
                 subnets,
@@ -117,10 +117,10 @@ public final class HostSetup {
         Dump dump = kernel.dump();
         Optional<String> problem = LinkPlan.unusable(dump, links);
         if (problem.isPresent()) {
-            throw StartupException.config(problem.get());
+            throw ExitException.config(problem.get());
         }
         Link underlay = LinkPlan.underlay(dump, links)
-                .orElseThrow(() -> StartupException.unavailable("node-ip: " + nodeIp
+                .orElseThrow(() -> ExitException.unavailable("node-ip: " + nodeIp
                         + " is not an address of this host now; it has " + addresses(dump)
                         + (nodeIp.isPrivate() ? "" : ". If a 1:1 NAT translates it, set it as public-ip instead")));
         checkSubnets(subnets, nodeIp, underlay);
@@ -134,20 +134,20 @@ public final class HostSetup {
      * The carriers that the settings select.
      *
      * @param guarded whether the packet guard can check other carriers than the tunnel, or is off
-     * @throws StartupException if this host cannot have them
+     * @throws ExitException if this host cannot have them
      */
     public Carriers carriers(TunnelSettings links, boolean guarded, WireGuardKeyPair keys, Neighbours neighbours)
-            throws StartupException, KernelException {
+            throws ExitException, KernelException {
         CarrierSettings settings = config.carriers();
         boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;
         if (always && !linux.hasUdpPorts()) {
-            throw StartupException.unavailable("udp: always needs the kernel module fou; run 'modprobe fou'");
+            throw ExitException.unavailable("udp: always needs the kernel module fou; run 'modprobe fou'");
         }
         boolean wireGuardAlways = settings.wireGuard() == CarrierSettings.WireGuard.ALWAYS;
         boolean wireGuard =
                 Selection.usesModule(config, Device.WIREGUARD) && (guarded || wireGuardAlways) && linux.hasWireGuard();
         if (wireGuardAlways && !wireGuard) {
-            throw StartupException.unavailable(
+            throw ExitException.unavailable(
                     "wireguard: always needs the kernel module wireguard, which Linux has since 5.6; run 'modprobe wireguard'");
         }
         Carriers carriers = Selection.of(new LocalHost(
@@ -160,12 +160,12 @@ public final class HostSetup {
             return carriers;
         }
         if (!carriers.list().stream().allMatch(SharedIpip.class::isInstance)) {
-            throw StartupException.config(
+            throw ExitException.config(
                     "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always, wireguard: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
         }
         // Nothing would check the packets of links that an earlier run has left.
         for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
-            throw StartupException.of(failure.errno(), failure.toString());
+            throw ExitException.of(failure.errno(), failure.toString());
         }
         return carriers;
     }
@@ -176,10 +176,10 @@ public final class HostSetup {
     }
 
     /** Rejects an alternative name: the kernel would change the link that has it, such as the underlay. */
-    static void checkName(String setting, String name, Links links) throws StartupException, KernelException {
+    static void checkName(String setting, String name, Links links) throws ExitException, KernelException {
         Optional<String> real = name.isEmpty() ? Optional.empty() : links.realName(name);
         if (real.isPresent() && !real.get().equals(name)) {
-            throw StartupException.config(setting + ": " + name + " is an alternative name of the link " + real.get()
+            throw ExitException.config(setting + ": " + name + " is an alternative name of the link " + real.get()
                     + "; choose another name");
         }
     }
@@ -188,13 +188,13 @@ public final class HostSetup {
      * Rejects a subnet that overlaps a network of the underlay. A single address in the subnet, such as one that keepalived
      * moves between hosts, is no network, unless it is the node IP.
      */
-    static void checkSubnets(List<Prefix> subnets, Ipv4 nodeIp, Link underlay) throws StartupException {
+    static void checkSubnets(List<Prefix> subnets, Ipv4 nodeIp, Link underlay) throws ExitException {
         for (Prefix subnet : subnets) {
             for (Link.Address address : underlay.allAddresses().toList()) {
                 boolean network = address.length() < address.ip().family().bits()
                         || address.ip().equals(nodeIp);
                 if (network && address.prefix().overlaps(subnet)) {
-                    throw StartupException.config("subnet: " + subnet + " overlaps the underlay network "
+                    throw ExitException.config("subnet: " + subnet + " overlaps the underlay network "
                             + address.prefix() + " on " + underlay.name()
                             + "; choose a subnet outside it, and offer that network with the setting lan");
                 }
@@ -208,12 +208,12 @@ public final class HostSetup {
      * <p>The kernel can also change the address in place, except for tunl0. If other programs use the link, the error
      * message shows the operator how.
      */
-    static void deleteStale(Kernel kernel, Ipv4 nodeIp, StaleTunnel link) throws StartupException, KernelException {
+    static void deleteStale(Kernel kernel, Ipv4 nodeIp, StaleTunnel link) throws ExitException, KernelException {
         Link stale = link.link();
         String what = stale.name() + " has the node IP " + stale.local() + " instead of " + nodeIp;
         Optional<String> objection = link.objection(nodeIp);
         if (objection.isPresent()) {
-            throw StartupException.unavailable("tunnel: " + what + "; " + objection.get());
+            throw ExitException.unavailable("tunnel: " + what + "; " + objection.get());
         }
         delete(kernel, stale, what);
         LOG.info("{}; deleted it to create it again", what);
@@ -224,7 +224,7 @@ public final class HostSetup {
      * kernel allows both: packets to the peers still leave through the tunnel.
      */
     static void deleteDuplicate(Kernel kernel, TunnelSettings links, StaleTunnel link, boolean excluded)
-            throws StartupException, KernelException {
+            throws ExitException, KernelException {
         Link duplicate = link.link();
         String what = duplicate.name() + " has the node IP " + links.nodeIp() + " too, and "
                 + (excluded
@@ -235,20 +235,20 @@ public final class HostSetup {
             delete(kernel, duplicate, what);
             LOG.info("{}; deleted it", what);
         } else if (excluded) {
-            throw StartupException.unavailable("tunnel: " + what + "; " + objection.get());
+            throw ExitException.unavailable("tunnel: " + what + "; " + objection.get());
         } else if (duplicate.up()) {
             LOG.warn("{}; {}", what, objection.get());
         }
     }
 
-    private static void delete(Kernel kernel, Link link, String what) throws StartupException, KernelException {
+    private static void delete(Kernel kernel, Link link, String what) throws ExitException, KernelException {
         for (Failure failure : kernel.apply(List.of(new Change.DeleteLink(link.name())))) {
-            throw StartupException.of(failure.errno(), "tunnel: " + what + ": " + failure);
+            throw ExitException.of(failure.errno(), "tunnel: " + what + ": " + failure);
         }
     }
 
     /** Creates the directory of the control socket. */
-    public static void prepareRunDir(Path directory) throws StartupException {
+    public static void prepareRunDir(Path directory) throws ExitException {
         try {
             if (Files.isSymbolicLink(directory) && Files.notExists(directory)) {
                 // systemd leaves this link behind when the service stops.
@@ -258,7 +258,7 @@ public final class HostSetup {
         } catch (AccessDeniedException e) {
             throw noPermission(directory);
         } catch (IOException e) {
-            throw StartupException.unavailable(
+            throw ExitException.unavailable(
                     "run-dir: cannot create " + directory + ": " + IoErrors.text(e) + "; choose another --run-dir");
         }
         if (!Files.isWritable(directory)) {
@@ -266,13 +266,13 @@ public final class HostSetup {
         }
     }
 
-    private static StartupException noPermission(Path directory) {
-        return new StartupException(
-                StartupException.NO_PERMISSION, "permission denied for " + directory + "; run the agent as root");
+    private static ExitException noPermission(Path directory) {
+        return new ExitException(
+                ExitException.NO_PERMISSION, "permission denied for " + directory + "; run the agent as root");
     }
 
     /** Creates the tunnel. Without it the agent must not join, because peers would send it packets that it cannot receive. */
-    public void setUp(Reconciler reconciler, TunnelSettings links) throws StartupException, KernelException {
+    public void setUp(Reconciler reconciler, TunnelSettings links) throws ExitException, KernelException {
         if (duplicate.isPresent()) {
             deleteDuplicate(kernel, links, StaleTunnel.of(duplicate.get(), linux, before), excluded);
         }
@@ -309,9 +309,9 @@ public final class HostSetup {
                 .filter(failure -> !(failure.change() instanceof Change.EnableForwarding))
                 .findFirst()
                 .orElse(result.failures().get(0));
-        throw StartupException.statusOf(first.errno()) == StartupException.NO_PERMISSION
-                ? new StartupException(StartupException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + first)
-                : StartupException.unavailable("cannot create the tunnel: " + first);
+        throw ExitException.statusOf(first.errno()) == ExitException.NO_PERMISSION
+                ? new ExitException(ExitException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + first)
+                : ExitException.unavailable("cannot create the tunnel: " + first);
     }
 
     private static void warnOfNetworkd(TunnelSettings links) {
@@ -326,11 +326,11 @@ public final class HostSetup {
     }
 
     /** Tests the permission by deleting a route that does not exist. If the links are complete, nothing else has needed it. */
-    private void checkRights() throws StartupException, KernelException {
+    private void checkRights() throws ExitException, KernelException {
         Change nothing =
                 new Change.DeleteRoute(Route.plain(NOWHERE, NOWHERE.base().v4()));
         for (Failure failure : kernel.apply(List.of(nothing))) {
-            throw StartupException.of(
+            throw ExitException.of(
                     failure.errno(),
                     "this needs root or CAP_NET_ADMIN: cannot write routes: " + failure.errno() + ", "
                             + failure.reason());
@@ -376,7 +376,7 @@ public final class HostSetup {
     }
 
     /** Uses the source address of the route to the first seed that resolves, or else of those to peers of the previous run. */
-    private Ipv4 detectNodeIp(List<Seed> seeds) throws StartupException, KernelException {
+    private Ipv4 detectNodeIp(List<Seed> seeds) throws ExitException, KernelException {
         Optional<SeedLookup.Found> found = new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(seeds);
         if (found.isEmpty()) {
             return nodeIpByPreviousPeers();
@@ -386,7 +386,7 @@ public final class HostSetup {
         Dump dump = kernel.dump();
         boolean hidden = dump.table().unreachable().stream().anyMatch(dst -> dst.contains(seed));
         Ipv4 source = sourceFor(seed, dump, linux)
-                .orElseThrow(() -> StartupException.unavailable("node-ip: cannot be detected: the route to the seed "
+                .orElseThrow(() -> ExitException.unavailable("node-ip: cannot be detected: the route to the seed "
                         + found.get().seed()
                         + (hidden ? " is an unreachable route of the previous run" : " has no source address")
                         + "; set --node-ip"));
@@ -398,7 +398,7 @@ public final class HostSetup {
     }
 
     /** After a power failure of a whole site, name servers behind the mesh are unreachable until some host starts. */
-    private Ipv4 nodeIpByPreviousPeers() throws StartupException, KernelException {
+    private Ipv4 nodeIpByPreviousPeers() throws ExitException, KernelException {
         Map<Ipv4, Ipv4> sources = new LinkedHashMap<>();
         Dump dump = kernel.dump();
         for (Advertisement peer : PeerCacheFile.read(config.stateDir())) {
@@ -416,7 +416,7 @@ public final class HostSetup {
         String none = "none of the seeds " + config.seeds() + " resolves to an IPv4 address of another host";
         Map.Entry<Ipv4, Ipv4> route = mostFrequent(sources)
                 .orElseThrow(
-                        () -> StartupException.unavailable("node-ip: cannot be detected: " + none + "; set --node-ip"));
+                        () -> ExitException.unavailable("node-ip: cannot be detected: " + none + "; set --node-ip"));
         detectedBy = route.getKey();
         LOG.warn(
                 "{}; node IP {} detected by the route to {}, a peer of the previous run",
@@ -427,9 +427,9 @@ public final class HostSetup {
     }
 
     /** The first node of a mesh has no seed. */
-    private Ipv4 firstNodeIp(Ipv4 target, Dump dump) throws StartupException, KernelException {
+    private Ipv4 firstNodeIp(Ipv4 target, Dump dump) throws ExitException, KernelException {
         Ipv4 source = sourceFor(target, dump, linux)
-                .orElseThrow(() -> StartupException.config(
+                .orElseThrow(() -> ExitException.config(
                         "node-ip: cannot be detected without a seed or a default route; set --node-ip"));
         detectedBy = target;
         LOG.info(

@@ -1,8 +1,8 @@
 package io.onlink.host.restore;
 
 import io.onlink.config.AgentLocation;
+import io.onlink.config.ExitException;
 import io.onlink.config.IoErrors;
-import io.onlink.config.StartupException;
 import io.onlink.host.workload.NetworkFiles;
 import io.onlink.linux.GuardBackend;
 import io.onlink.linux.firewall.Firewall;
@@ -114,10 +114,10 @@ public class Cleanup {
                             + name + " down'"));
         }
         if (!failures.isEmpty()) {
-            return StartupException.statusOf(failures.get(0).errno());
+            return ExitException.statusOf(failures.get(0).errno());
         }
         if (!original.sysctls().isEmpty()) {
-            return StartupException.UNAVAILABLE;
+            return ExitException.UNAVAILABLE;
         }
         if (kept.isEmpty()) {
             original.forget();
@@ -242,7 +242,7 @@ public class Cleanup {
         } catch (IOException e) {
             System.err.println("onlink: cannot delete subnet.env or the CNI configuration: " + IoErrors.text(e)
                     + "; delete them by hand");
-            return StartupException.UNAVAILABLE;
+            return ExitException.UNAVAILABLE;
         }
     }
 }

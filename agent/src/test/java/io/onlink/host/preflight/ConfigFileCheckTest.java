@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
-import io.onlink.crypto.Key;
+import io.onlink.crypto.MeshKey;
 import io.onlink.inet.Ipv4;
 import io.onlink.inet.Prefix;
 import io.onlink.mesh.grant.AuthorityKey;
@@ -29,7 +29,7 @@ class ConfigFileCheckTest {
 
     @BeforeEach
     void goodFiles() throws IOException {
-        write("key", Key.newText(new SecureRandom()) + "\n", "rw-------");
+        write("key", MeshKey.newText(new SecureRandom()) + "\n", "rw-------");
         write("authority.pub", authority.publicPem(), "rw-r--r--");
         grantFor("b");
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.config.Config;
 import io.onlink.config.ConfigReader;
-import io.onlink.config.StartupException;
+import io.onlink.config.ExitException;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.inet.Ip;
 import io.onlink.inet.Ipv4;
@@ -161,7 +161,7 @@ class HostSetupTest {
         StaleTunnel former = tunnel(stale, true, route);
         assertThatThrownBy(() -> HostSetup.deleteStale(kernel, NOW, former))
                 .isInstanceOfSatisfying(
-                        StartupException.class,
+                        ExitException.class,
                         refusal -> assertThat(refusal.status()).isEqualTo(69))
                 .hasMessage("tunnel: onl0 has the node IP 172.31.7.1 instead of 172.31.7.9; " + message);
         assertThat(kernel.written()).isEmpty();
@@ -221,7 +221,7 @@ class HostSetupTest {
         FakeKernel kernel = new FakeKernel("172.31.7.9/24", true, "onl0");
         assertThatThrownBy(() -> HostSetup.deleteStale(kernel, NOW, tunnel(STALE, false, "")))
                 .isInstanceOfSatisfying(
-                        StartupException.class,
+                        ExitException.class,
                         refusal -> assertThat(refusal.status()).isEqualTo(69))
                 .hasMessage("tunnel: onl0 has the node IP 172.31.7.1 instead of 172.31.7.9; delete it with"
                         + " `ip link del onl0`, then the agent creates its own");
@@ -264,7 +264,7 @@ class HostSetupTest {
     void foreignTunnelWithOurNodeIpIsKept() throws Exception {
         assertThatThrownBy(() -> start("onl1", false))
                 .isInstanceOfSatisfying(
-                        StartupException.class,
+                        ExitException.class,
                         refusal -> assertThat(refusal.status()).isEqualTo(69))
                 .hasMessage(
                         "tunnel: onl0 has the node IP 172.31.7.9 too, and the kernel allows only one such ipip link;"

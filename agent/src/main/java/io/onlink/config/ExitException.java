@@ -1,7 +1,7 @@
 package io.onlink.config;
 
 /** A command cannot do its work: one line that names the cause and the next step, and an exit status of sysexits.h. */
-public final class StartupException extends Exception {
+public final class ExitException extends Exception {
     private static final long serialVersionUID = 1L;
 
     /** {@code EX_USAGE}: there is no such command. */
@@ -24,23 +24,23 @@ public final class StartupException extends Exception {
 
     private final int status;
 
-    public StartupException(int status, String text) {
+    public ExitException(int status, String text) {
         super(text);
 
         this.status = status;
     }
 
-    public static StartupException config(String text) {
-        return new StartupException(CONFIG, text);
+    public static ExitException config(String text) {
+        return new ExitException(CONFIG, text);
     }
 
-    public static StartupException unavailable(String text) {
-        return new StartupException(UNAVAILABLE, text);
+    public static ExitException unavailable(String text) {
+        return new ExitException(UNAVAILABLE, text);
     }
 
     /** For a kernel error; see {@link #statusOf}. */
-    public static StartupException of(String errno, String text) {
-        return new StartupException(statusOf(errno), text);
+    public static ExitException of(String errno, String text) {
+        return new ExitException(statusOf(errno), text);
     }
 
     /** The exit status for a kernel error, given by name such as {@code EPERM}. */

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class MeshPageTest {
+class InvitationPageTest {
     private static final Ipv4 SELF = Ipv4.parse("172.16.0.1");
 
     /** This node first, so that the mesh can be joined before others have. A silent peer is no seed. */
@@ -122,7 +122,7 @@ class MeshPageTest {
                 Map.of(new NodeName("h2"), PeerState.UNDERLAY));
         NodeStatus.Builder node = new NodeStatus.Builder(new NodeStatus.Self("a", SELF, List.of(), "", "off"), false);
         Statuses.loop(status, null).describe(node);
-        return MeshPage.text(
+        return InvitationPage.text(
                 new ConfigReader().read(flags, environment),
                 node.build(),
                 Map.of(Ipv4.parse("172.16.0.8"), Ipv4.parse("203.0.113.8")));

@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What {@code onlink invite} needs to know: the settings that all hosts of the mesh share, as {@code KEY=VALUE} lines. */
-public final class MeshPage {
+public final class InvitationPage {
     /** Enough to join while three of them are down. */
     private static final int MAX_SEEDS = 4;
 
     private static final int MAX_NAMED_SEEDS = 16;
 
-    private MeshPage() {}
+    private InvitationPage() {}
 
     /**
      * Without the contents of the files: the command reads them.

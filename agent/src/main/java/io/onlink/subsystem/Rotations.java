@@ -8,9 +8,9 @@ import io.onlink.keys.Coordinator;
 import io.onlink.keys.Forgettings;
 import io.onlink.keys.Hosts;
 import io.onlink.keys.KeyStore;
-import io.onlink.keys.Link;
 import io.onlink.keys.Orders;
 import io.onlink.keys.Recipient;
+import io.onlink.keys.RotationIo;
 import io.onlink.keys.Self;
 import io.onlink.keys.Stored;
 import io.onlink.keys.Transcript;
@@ -42,7 +42,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the rotation of the mesh key and the removal of hosts to the agent. They have a thread of their own. */
-public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
+public final class Rotations implements Subsystem, RotationIo, Recipient.Listener {
     private static final Set<Departure.Cause> FOR_GOOD =
             EnumSet.of(Departure.Cause.LEFT, Departure.Cause.DELETED, Departure.Cause.REMOVED);
 
@@ -77,7 +77,7 @@ public final class MeshKeys implements Subsystem, Link, Recipient.Listener {
     public record Loop(Runnable passSoon, Runnable leave, LongPredicate leftUnseen, boolean notesGone) {}
 
     /** Reads the state directory later, on its thread. */
-    public MeshKeys(
+    public Rotations(
             Self self, KeyStore store, Exclusions exclusions, StateDirectory directory, Loop loop, History history) {
         this.self = self;
         this.store = store;

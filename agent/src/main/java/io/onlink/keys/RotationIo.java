@@ -5,7 +5,7 @@ import io.onlink.message.Attempt;
 import java.time.Duration;
 
 /** The network and the thread of this package. */
-public interface Link {
+public interface RotationIo {
     /** Sends a frame to a run. It can be lost. */
     void send(long boot, FrameType type, byte[] payload, Attempt attempt);
 

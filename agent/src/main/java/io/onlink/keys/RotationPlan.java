@@ -10,7 +10,7 @@ import java.util.Map;
  * @param recipients the only hosts that get the new key, this one included
  * @param leftBehind the other hosts, each with the reason
  */
-record Plan(Ballot ballot, List<Host> recipients, Map<NodeName, String> leftBehind, Options options) {
+record RotationPlan(Ballot ballot, List<Host> recipients, Map<NodeName, String> leftBehind, Options options) {
     /**
      * Whom a rotation may leave behind.
      *

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ProblemsTest {
+class SettingErrorsTest {
     private static final String SUBNET = "--subnet 10.42.1.0/24 ";
 
     @TempDir

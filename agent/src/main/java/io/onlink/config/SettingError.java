@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  *     /etc/onlink/onlink.yaml line 7} or {@code default}
  * @param text the cause and what to do
  */
-public record Problem(String setting, String origin, String text) {
+public record SettingError(String setting, String origin, String text) {
     /** A longer part, in characters, loses its middle: the end says what is wrong. */
     private static final int MAX_LENGTH = 300;
 
@@ -19,7 +19,7 @@ public record Problem(String setting, String origin, String text) {
     /** Shown by number: many of them look like another character or like nothing. */
     private static final Pattern OTHER = Pattern.compile("[^\\x20-\\x7e]");
 
-    public Problem {
+    public SettingError {
         setting = printable(setting);
         origin = printable(origin);
         text = printable(text);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Logs and status pages show only its fingerprint, the first four bytes of its SHA-256 in hexadecimal.
  */
-public final class Key {
+public final class MeshKey {
     /** Length in bytes. In a key file a key is 44 characters of base64. */
     public static final int BYTES = 32;
 
@@ -33,7 +33,7 @@ public final class Key {
 
     final long mac1;
 
-    private Key(byte[] bytes) {
+    private MeshKey(byte[] bytes) {
         id = ByteBuffer.wrap(sha256(bytes)).getInt();
         secret = bytes.clone();
         extracted = Hkdf.extract(SALT, bytes);
@@ -55,7 +55,7 @@ public final class Key {
      *
      * @throws IllegalArgumentException if the text is not a key. The message does not repeat the text.
      */
-    public static Key parse(String text) {
+    public static MeshKey parse(String text) {
         byte[] bytes;
         try {
             bytes = Base64.getDecoder().decode(text);
@@ -66,15 +66,15 @@ public final class Key {
             if (bytes.length != BYTES) {
                 throw new IllegalArgumentException("is " + bytes.length + " bytes long, not " + BYTES);
             }
-            return new Key(bytes);
+            return new MeshKey(bytes);
         } finally {
             Arrays.fill(bytes, (byte) 0);
         }
     }
 
     /** A key that is not secret: the SHA-256 of a text. */
-    static Key ofText(String text) {
-        return new Key(sha256(ascii(text)));
+    static MeshKey ofText(String text) {
+        return new MeshKey(sha256(ascii(text)));
     }
 
     /** The key itself, in the format of a key file. */
@@ -123,7 +123,7 @@ public final class Key {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Key key && id == key.id && MessageDigest.isEqual(extracted, key.extracted);
+        return other instanceof MeshKey key && id == key.id && MessageDigest.isEqual(extracted, key.extracted);
     }
 
     @Override

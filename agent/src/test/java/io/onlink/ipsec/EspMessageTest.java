@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class KeyMessageTest {
+class EspMessageTest {
     private static final String KEY = "ab".repeat(32);
-    private static final KeyMessage MESSAGE =
-            new KeyMessage(1, 2, true, new KeyMessage.Side(3, KEY, 4, 5, true, false, true, false, true));
+    private static final EspMessage MESSAGE =
+            new EspMessage(1, 2, true, new EspMessage.Side(3, KEY, 4, 5, true, false, true, false, true));
 
     @Test
     void wireFormatIsFixed() {
@@ -26,16 +26,16 @@ class KeyMessageTest {
 
     @Test
     void laterVersionsMayAppendFields() {
-        assertThat(KeyMessage.decode(Arrays.copyOf(MESSAGE.encode(), 80))).contains(MESSAGE);
+        assertThat(EspMessage.decode(Arrays.copyOf(MESSAGE.encode(), 80))).contains(MESSAGE);
     }
 
     @Test
     void shortMessagesAndNegativeNumbersAreRejected() {
-        assertThat(KeyMessage.decode(Arrays.copyOf(MESSAGE.encode(), 64))).isEmpty();
+        assertThat(EspMessage.decode(Arrays.copyOf(MESSAGE.encode(), 64))).isEmpty();
         for (int offset : List.of(0, 8, 16)) {
             byte[] bytes = MESSAGE.encode();
             bytes[offset] = -1;
-            assertThat(KeyMessage.decode(bytes)).isEmpty();
+            assertThat(EspMessage.decode(bytes)).isEmpty();
         }
     }
 
@@ -47,16 +47,16 @@ class KeyMessageTest {
         Advertisement b = released.identified(new Identity(keys.key(), 0, Ipv4.ANY));
         byte[] signed = MESSAGE.signed(keys, b.boot(), 7);
 
-        assertThat(KeyMessage.isFrom(b, 7, signed)).isTrue();
-        assertThat(KeyMessage.decode(signed)).contains(MESSAGE);
-        assertThat(KeyMessage.isFrom(released, 7, MESSAGE.encode())).isTrue();
+        assertThat(EspMessage.isFrom(b, 7, signed)).isTrue();
+        assertThat(EspMessage.decode(signed)).contains(MESSAGE);
+        assertThat(EspMessage.isFrom(released, 7, MESSAGE.encode())).isTrue();
         assertThat(List.of(
                         MESSAGE.encode(),
                         MESSAGE.signed(NodeKeyPair.generate(random), b.boot(), 7),
                         MESSAGE.signed(keys, 5, 7),
                         MESSAGE.signed(keys, b.boot(), 9)))
-                .noneMatch(bytes -> KeyMessage.isFrom(b, 7, bytes));
+                .noneMatch(bytes -> EspMessage.isFrom(b, 7, bytes));
         signed[MESSAGE.encode().length - 1] ^= 16;
-        assertThat(KeyMessage.isFrom(b, 7, signed)).isFalse();
+        assertThat(EspMessage.isFrom(b, 7, signed)).isFalse();
     }
 }

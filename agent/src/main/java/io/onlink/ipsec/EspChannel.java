@@ -6,16 +6,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The messages between this agent and one run of a peer: keeps the peer's newest, repeats ours until acknowledged. */
-final class KeyChannel {
+final class EspChannel {
     private static final Retry RETRY = new Retry(Duration.ofSeconds(1), 15, Duration.ofSeconds(10));
 
     /** The peer's boot id. */
     final long boot;
 
-    private @Nullable KeyMessage received;
+    private @Nullable EspMessage received;
     private long newestSequence;
     private boolean owesReply;
-    private KeyMessage.@Nullable Side sent;
+    private EspMessage.@Nullable Side sent;
 
     /** The sequence number that the peer has to acknowledge. */
     private long awaited;
@@ -24,11 +24,11 @@ final class KeyChannel {
     private int retries;
     private int answeredPolls;
 
-    KeyChannel(long boot) {
+    EspChannel(long boot) {
         this.boot = boot;
     }
 
-    void receive(KeyMessage message) {
+    void receive(EspMessage message) {
         if (message.sequence() > newestSequence) {
             newestSequence = message.sequence();
             received = message;
@@ -44,12 +44,12 @@ final class KeyChannel {
     }
 
     /** The peer's state; null before its first message. */
-    KeyMessage.@Nullable Side theirs() {
+    EspMessage.@Nullable Side theirs() {
         return received == null ? null : received.side();
     }
 
     /** Whether the peer knew this state of ours when it sent {@link #theirs}. */
-    boolean knows(KeyMessage.Side ours) {
+    boolean knows(EspMessage.Side ours) {
         return ours.equals(sent) && received != null && received.acknowledged() >= awaited;
     }
 
@@ -63,7 +63,7 @@ final class KeyChannel {
      *
      * @param poll whether to keep asking for the peer's state even if it knows ours
      */
-    Optional<KeyMessage> next(KeyMessage.Side ours, boolean poll, long sequence, Timers timers) {
+    Optional<EspMessage> next(EspMessage.Side ours, boolean poll, long sequence, Timers timers) {
         boolean changed = !ours.equals(sent);
         boolean retry = !changed && (poll || !knows(ours)) && timers.reached(retryAt);
         if (changed) {
@@ -81,6 +81,6 @@ final class KeyChannel {
             return Optional.empty();
         }
         owesReply = false;
-        return Optional.of(new KeyMessage(sequence, received == null ? 0 : received.sequence(), !knows(ours), ours));
+        return Optional.of(new EspMessage(sequence, received == null ? 0 : received.sequence(), !knows(ours), ours));
     }
 }

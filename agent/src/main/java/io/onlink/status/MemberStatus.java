@@ -19,7 +19,7 @@ import java.util.Set;
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not, -1 if its agent does not tell
  * @param deadSince only for a dead host
  */
-public record Member(
+public record MemberStatus(
         NodeName name,
         Ipv4 nodeIp,
         Kind kind,
@@ -44,10 +44,10 @@ public record Member(
         DEAD
     }
 
-    public static Member of(Advertisement node, Kind kind) {
+    public static MemberStatus of(Advertisement node, Kind kind) {
         int httpPort =
                 node.features().contains(Feature.REPORTS) ? node.attachment().httpPort() : -1;
-        return new Member(
+        return new MemberStatus(
                 node.name(),
                 node.nodeIp(),
                 kind,
@@ -59,8 +59,8 @@ public record Member(
                 Optional.empty());
     }
 
-    public static Member of(DeadHost host) {
-        return new Member(
+    public static MemberStatus of(DeadHost host) {
+        return new MemberStatus(
                 host.name(),
                 host.nodeIp(),
                 Kind.DEAD,

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param acknowledged the newest sequence number of the receiver that the sender has acted on, or 0
  * @param wantsReply whether the sender waits for an acknowledgement
  */
-public record KeyMessage(long sequence, long acknowledged, boolean wantsReply, Side side) {
+public record EspMessage(long sequence, long acknowledged, boolean wantsReply, Side side) {
     /** In place of a public key. */
     static final String NO_KEY = "00".repeat(EphemeralKey.BYTES);
 
@@ -97,7 +97,7 @@ public record KeyMessage(long sequence, long acknowledged, boolean wantsReply, S
     }
 
     /** Empty if the message is too short or a number is out of range. Further bytes and flags are ignored. */
-    public static Optional<KeyMessage> decode(byte[] bytes) {
+    public static Optional<EspMessage> decode(byte[] bytes) {
         if (bytes.length < BYTES) {
             return Optional.empty();
         }
@@ -123,6 +123,6 @@ public record KeyMessage(long sequence, long acknowledged, boolean wantsReply, S
                 (flags & TESTED) != 0,
                 (flags & COMMITTED) != 0,
                 (flags & ENFORCING) != 0);
-        return Optional.of(new KeyMessage(sequence, acknowledged, (flags & WANTS_REPLY) != 0, side));
+        return Optional.of(new EspMessage(sequence, acknowledged, (flags & WANTS_REPLY) != 0, side));
     }
 }

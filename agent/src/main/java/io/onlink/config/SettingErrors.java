@@ -4,23 +4,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Collects problems. Not thread-safe. */
-final class Problems {
+final class SettingErrors {
     /** Problems reported at most; a binary file would have thousands. */
     static final int MAX = 100;
 
-    private final List<Problem> found = new ArrayList<>();
+    private final List<SettingError> found = new ArrayList<>();
 
     void add(String setting, String origin, String text) {
-        add(new Problem(setting, origin, text));
+        add(new SettingError(setting, origin, text));
     }
 
-    void add(Problem problem) {
+    void add(SettingError problem) {
         if (found.size() < MAX) {
             found.add(problem);
         }
     }
 
-    List<Problem> list() {
+    List<SettingError> list() {
         return List.copyOf(found);
     }
 

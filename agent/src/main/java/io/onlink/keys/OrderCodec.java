@@ -3,8 +3,8 @@ package io.onlink.keys;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.onlink.crypto.Key;
 import io.onlink.crypto.Keyring;
+import io.onlink.crypto.MeshKey;
 import io.onlink.gossip.Requests;
 import io.onlink.mesh.NodeName;
 import io.onlink.mesh.key.NodeKeyPair;
@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Helps with the messages of {@code onlink/v1/keys.proto}. */
-final class Wire {
-    private Wire() {}
+final class OrderCodec {
+    private OrderCodec() {}
 
     static Signed sign(MessageLite body, Purpose purpose, NodeKeyPair keys) {
         byte[] bytes = body.toByteArray();
@@ -53,7 +53,7 @@ final class Wire {
         return ByteString.copyFrom(Sha256.of(bytes));
     }
 
-    static ByteString hash(Key key) {
+    static ByteString hash(MeshKey key) {
         return hash(key.text().getBytes(StandardCharsets.US_ASCII));
     }
 
