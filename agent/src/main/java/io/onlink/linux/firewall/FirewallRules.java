@@ -4,10 +4,8 @@ import io.onlink.inet.Family;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkException;
-import io.onlink.linux.nft.NatTable;
-import io.onlink.linux.nft.NftGuard;
 import io.onlink.linux.nft.NftUapi;
-import io.onlink.linux.nft.RelayTable;
+import io.onlink.linux.nft.TableNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -97,7 +95,7 @@ final class FirewallRules {
     boolean translates() {
         return baseChains.stream()
                 .anyMatch(base -> base.hook() == NftUapi.NF_INET_POST_ROUTING
-                        && !base.name().table().name().equals(NatTable.NAME)
+                        && !base.name().table().name().equals(TableNames.NAT)
                         && (isTooLarge(base.name().table())
                                 || !rules(base.name()).isEmpty()));
     }
@@ -116,7 +114,7 @@ final class FirewallRules {
         Set<String> sentences = new TreeSet<>();
         for (BaseChain base : baseChains) {
             Table table = base.name().table();
-            if (isTooLarge(table) && !table.name().equals(NatTable.NAME)) {
+            if (isTooLarge(table) && !table.name().equals(TableNames.NAT)) {
                 sentences.add(String.format(
                         Locale.ROOT,
                         "the firewall table %s has more than %,d rules, so it was not judged",
@@ -125,7 +123,7 @@ final class FirewallRules {
             }
         }
         sets.forEach((name, set) -> {
-            if (set.isTooLarge() && !name.table().name().equals(NatTable.NAME)) {
+            if (set.isTooLarge() && !name.table().name().equals(TableNames.NAT)) {
                 sentences.add(String.format(
                         Locale.ROOT,
                         "the firewall set %s %s has more than %,d elements, so rules that use it were not judged",
@@ -168,7 +166,7 @@ final class FirewallRules {
         }
         Table table = new Table(message.u8(0), NftUapi.findName(attributes, NftUapi.NFTA_TABLE));
         // The guard has a chain for each peer, and the relay one for each pair.
-        if (table.name().equals(NftGuard.TABLE) || table.name().equals(RelayTable.NAME)) {
+        if (table.name().equals(TableNames.GUARD) || table.name().equals(TableNames.RELAY)) {
             return;
         }
         switch (message.type()) {

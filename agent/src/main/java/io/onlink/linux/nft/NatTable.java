@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class NatTable implements AutoCloseable {
-    public static final String NAME = "onlink-nat";
+    public static final String NAME = TableNames.NAT;
 
     /** Before {@code srcnat} (100), which runtimes and firewalls use: only the first translation counts. */
     private static final int PRIORITY = 90;

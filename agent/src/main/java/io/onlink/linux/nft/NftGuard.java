@@ -40,7 +40,7 @@ public final class NftGuard implements Guard {
     public static final String BACKEND = "nftables";
 
     /** Name of both tables. */
-    public static final String TABLE = "onlink";
+    public static final String TABLE = TableNames.GUARD;
 
     /** Table that {@link #probe} creates and deletes in one transaction. No packet ever passes it. */
     private static final String PROBE_TABLE = "onlink-trial";

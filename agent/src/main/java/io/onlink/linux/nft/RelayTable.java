@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * the chains are the record of the pairs.
  */
 public final class RelayTable implements RelayKernel {
-    public static final String NAME = "onlink-relay";
+    public static final String NAME = TableNames.RELAY;
 
     /** After the packet guard (-300), which accepts only packets for this node, and before connection tracking (-200). */
     private static final int PRIORITY = -250;

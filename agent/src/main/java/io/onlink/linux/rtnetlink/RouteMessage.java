@@ -13,7 +13,6 @@ import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.route.Route;
-import io.onlink.route.UnreachableRoutes;
 import io.onlink.route.Via;
 import java.util.HashSet;
 import java.util.Set;
@@ -314,7 +313,7 @@ public record RouteMessage(
         };
     }
 
-    /** Whether it has the form of the {@link UnreachableRoutes}. */
+    /** Whether it has the form of the unreachable routes. */
     boolean isUnreachableRoute() {
         return type == Uapi.RTN_UNREACHABLE
                 && metric == Route.UNREACHABLE_METRIC

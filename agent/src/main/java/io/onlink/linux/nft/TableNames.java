@@ -1,0 +1,10 @@
+package io.onlink.linux.nft;
+
+/** The names of the agent's tables in nf_tables. Later releases find the tables by them. */
+public final class TableNames {
+    public static final String GUARD = "onlink";
+    public static final String NAT = "onlink-nat";
+    public static final String RELAY = "onlink-relay";
+
+    private TableNames() {}
+}
