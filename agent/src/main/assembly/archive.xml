@@ -33,8 +33,6 @@
         <include>grafana/provisioning/**</include>
         <include>grafana/runbooks/*</include>
         <include>proto/src/**/*.proto</include>
-        <include>agent/src/main/java/io/onlink/ipsec/EspMessage.java</include>
-        <include>agent/src/main/java/io/onlink/route/Kernel.java</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -1,12 +1,12 @@
 package io.onlink;
 
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Version;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.log.Logging;
 import io.onlink.cli.OnlinkCommand;
-import io.onlink.config.Config;
-import io.onlink.config.ExitException;
-import io.onlink.config.Version;
 import io.onlink.daemon.Daemon;
 import io.onlink.daemon.warmup.CdsWarmup;
-import io.onlink.log.Logging;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;

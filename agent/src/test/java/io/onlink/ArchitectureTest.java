@@ -2,6 +2,7 @@ package io.onlink;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,35 +45,8 @@ class ArchitectureTest {
                     .replaceAll("desugared/$", "classes/"));
 
     /** From top to bottom, as in docs/internals/architecture.md. A package may use only packages after it in this list. */
-    private static final List<String> LAYERS = List.of(
-            "daemon",
-            "cli",
-            "control",
-            "kubernetes",
-            "path",
-            "subsystem",
-            "keys",
-            "observe",
-            "agent",
-            "probe",
-            "host",
-            "state",
-            "liveness",
-            "gossip",
-            "linux",
-            "fallback",
-            "ipsec",
-            "guard",
-            "route",
-            "status",
-            "mesh",
-            "crypto",
-            "message",
-            "config",
-            "http",
-            "thread",
-            "log",
-            "inet");
+    private static final List<String> LAYERS =
+            List.of("daemon", "cli", "control", "host", "feature", "observe", "core", "linux", "base");
 
     @Test
     void packagesUseOnlyPackagesBelowThem() {
@@ -122,7 +97,7 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"io.onlink.(*)..", "io.onlink.(**)"})
+    @ValueSource(strings = {"io.onlink.(*)..", "io.onlink.(*).(*)..", "io.onlink.(**)"})
     void packagesHaveNoCycles(String packages) {
         slices().matching(packages).should().beFreeOfCycles().check(MAIN);
     }
@@ -132,30 +107,86 @@ class ArchitectureTest {
     void consumersOfThePlanIgnoreNodeIps() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.onlink.guard", "io.onlink.ipsec", "io.onlink.probe", "io.onlink.host")
+                .resideInAnyPackage("..guard.rules", "..encryption.ipsec", "..path.probe", "..feature.hostcheck")
                 .or()
                 .haveNameMatching(".*\\.(DesiredTable|CarrierChoice).*")
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "Peer.nodeIp",
-                        access -> access.getTarget().getFullName().equals("io.onlink.mesh.Peer.nodeIp()")))
+                        access -> access.getTarget().getFullName().equals("io.onlink.core.mesh.Peer.nodeIp()")))
                 .check(MAIN);
     }
 
     @Test
-    void gossipDoesNotKnowWhatItCarries() {
+    void coreAndKernelKnowNoFeature() {
         noClasses()
                 .that()
-                .resideInAPackage("io.onlink.gossip..")
+                .resideInAnyPackage("io.onlink.core..", "io.onlink.linux..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.onlink.ipsec")
+                .resideInAPackage("io.onlink.feature..")
+                .check(MAIN);
+    }
+
+    @Test
+    void gossipKnowsNoTunnel() {
+        noMethods()
+                .that()
+                .areDeclaredInClassesThat()
+                .resideInAPackage("..core.gossip..")
+                .should()
+                .haveNameMatching("(?i).*tunnel.*")
+                .check(MAIN);
+    }
+
+    @Test
+    void eachFileHasANameOfItsOwn() {
+        assertThat(topLevel().map(JavaClass::getSimpleName)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void noFolderIsCrowded() {
+        assertThat(topLevel().collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
+                .allSatisfy((folder, files) -> assertThat(files).as(folder).isLessThan(25));
+    }
+
+    private static Stream<JavaClass> topLevel() {
+        return MAIN.stream()
+                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"));
+    }
+
+    /** The simulation runs these classes in virtual time. */
+    @Test
+    void pathsHaveNoSocketOrClock() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("..path.probe", "..path.fallback")
+                .or()
+                .haveNameMatching(".*\\.Path(s|Table|Problems)")
+                .should()
+                .accessTargetWhere(
+                        DescribedPredicate.describe(
+                                "a socket, file, thread or clock",
+                                access -> access.getTarget()
+                                        .getFullName()
+                                        .matches(
+                                                "java\\.(net|nio\\.file|nio\\.channels|lang\\.Thread|lang\\.System\\.nanoTime).*|io\\.onlink\\.linux\\.(?!model).*")))
                 .check(MAIN);
     }
 
     /** These packages read no files, open no sockets and start no threads. */
     @ParameterizedTest
-    @ValueSource(strings = {"inet", "status", "mesh", "mesh.grant", "route", "guard", "gossip.swim", "message"})
+    @ValueSource(
+            strings = {
+                "base.inet",
+                "base.message",
+                "linux.model",
+                "core.status",
+                "core.mesh..",
+                "core.route..",
+                "core.gossip.swim",
+                "feature.guard.rules"
+            })
     void pureCodeDoesNoInputOrOutput(String name) {
         classes()
                 .that()
@@ -170,13 +201,15 @@ class ArchitectureTest {
                         "java.nio",
                         "java.nio.charset",
                         "org.jspecify..",
-                        "io.onlink.inet",
-                        "io.onlink.mesh..",
-                        "io.onlink.route",
-                        "io.onlink.status",
-                        "io.onlink.guard",
-                        "io.onlink.message",
-                        "io.onlink.gossip.swim")
+                        "..base.inet",
+                        "..base.key",
+                        "..base.message",
+                        "..linux.model",
+                        "..core.mesh..",
+                        "..core.route..",
+                        "..core.status",
+                        "..core.gossip.swim",
+                        "..guard.rules")
                 .check(MAIN);
     }
 
@@ -184,7 +217,7 @@ class ArchitectureTest {
     void keyExchangeDoesNoInputOrOutput() {
         noClasses()
                 .that()
-                .resideInAPackage("io.onlink.ipsec")
+                .resideInAPackage("..encryption.ipsec")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.io..", "java.net..", "java.nio.file..", "java.nio.channels..", "org.slf4j..")
@@ -194,14 +227,14 @@ class ArchitectureTest {
     @ParameterizedTest
     @CsvSource({
         "jnr..,              io.onlink.linux..",
-        "io.atomix..,        io.onlink.gossip",
-        "io.onlink.proto..,  io.onlink.[gossip|keys|fallback]",
-        "org.bouncycastle.., io.onlink.[crypto|mesh.key]",
+        "io.atomix..,        io.onlink.core.gossip",
+        "io.onlink.proto..,  io.onlink.[core.gossip|feature.rotation.protocol|feature.path.fallback]..",
+        "org.bouncycastle.., io.onlink.[base.crypto|base.key|feature.encryption.ipsec]",
         "io.micrometer..,    io.onlink.observe.metrics",
         "io.prometheus..,    io.onlink.observe.metrics",
-        "com.fasterxml..,    io.onlink.[kubernetes|host.workload]",
+        "com.fasterxml..,    io.onlink.feature.[kubernetes|workload]",
         "picocli..,          io.onlink.cli",
-        "org.snakeyaml..,    io.onlink.config",
+        "org.snakeyaml..,    io.onlink.base.config",
     })
     void eachLibraryIsUsedInOnePackage(String library, String user) {
         noClasses()
@@ -219,7 +252,7 @@ class ArchitectureTest {
     void onlyGossipAndHttpUseNetty() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.onlink.gossip", "io.onlink.http", "io.onlink.thread")
+                .resideOutsideOfPackages("..core.gossip..", "..base.http", "..base.thread")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
@@ -349,7 +382,7 @@ class ArchitectureTest {
     void onlyOnePackageTalksToKubernetes() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.onlink.kubernetes")
+                .resideOutsideOfPackage("..feature.kubernetes")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.net.http..", "javax.net.ssl..")

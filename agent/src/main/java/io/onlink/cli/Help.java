@@ -1,8 +1,11 @@
 package io.onlink.cli;
 
-import io.onlink.config.ExitException;
-import io.onlink.config.Setting;
-import io.onlink.config.Version;
+import io.onlink.base.config.Setting;
+import io.onlink.base.config.Version;
+import io.onlink.base.error.ExitException;
+import io.onlink.cli.call.Command;
+import io.onlink.cli.call.Option;
+import io.onlink.cli.call.Streams;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,10 +1,13 @@
 package io.onlink.cli;
 
-import io.onlink.config.Config;
-import io.onlink.config.ConfigException;
-import io.onlink.config.ExitException;
-import io.onlink.config.InputText;
-import io.onlink.config.Suggestions;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.InputText;
+import io.onlink.base.config.Suggestions;
+import io.onlink.base.error.ExitException;
+import io.onlink.cli.call.Command;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Streams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

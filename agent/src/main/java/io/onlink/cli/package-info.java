@@ -3,7 +3,7 @@
  * {@link io.onlink.cli.OnlinkCommand} finds the command and runs it.
  *
  * <p>Results go to standard output, everything else to standard error. Exit statuses are in {@link
- * io.onlink.config.ExitException}. Runs on the main thread.
+ * io.onlink.base.error.ExitException}. Runs on the main thread.
  */
 @NullMarked
 package io.onlink.cli;

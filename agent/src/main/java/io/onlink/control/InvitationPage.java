@@ -1,15 +1,15 @@
 package io.onlink.control;
 
-import io.onlink.config.Config;
-import io.onlink.config.Config.Effective;
-import io.onlink.config.Scope;
-import io.onlink.config.Seed;
-import io.onlink.config.Setting;
-import io.onlink.inet.Ipv4;
-import io.onlink.mesh.Feature;
-import io.onlink.mesh.Peer;
-import io.onlink.status.NodeStatus;
-import io.onlink.status.PeerStatus;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Config.Effective;
+import io.onlink.base.config.Scope;
+import io.onlink.base.config.Seed;
+import io.onlink.base.config.Setting;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.PeerStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.onlink.control;
 
-import io.onlink.http.Endpoint;
-import io.onlink.http.Response;
-import io.onlink.keys.Coordinator;
-import io.onlink.keys.Transcript;
-import io.onlink.mesh.KnownNode;
-import io.onlink.mesh.NodeName;
-import io.onlink.subsystem.Rotations;
+import io.onlink.base.http.Endpoint;
+import io.onlink.base.http.Response;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.feature.rotation.Rotations;
+import io.onlink.feature.rotation.protocol.Coordinator;
+import io.onlink.feature.rotation.protocol.Transcript;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.onlink.control;
 
-import io.onlink.status.Code;
-import io.onlink.status.Problem;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

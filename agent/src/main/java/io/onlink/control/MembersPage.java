@@ -1,16 +1,16 @@
 package io.onlink.control;
 
-import io.onlink.config.Setting;
+import io.onlink.base.config.Setting;
+import io.onlink.base.http.Json;
+import io.onlink.base.http.Response;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
 import io.onlink.control.Survey.Host;
-import io.onlink.http.Json;
-import io.onlink.http.Response;
-import io.onlink.inet.Family;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.Feature;
-import io.onlink.status.MemberStatus;
-import io.onlink.status.NodeStatus.Line;
-import io.onlink.status.Problem;
-import io.onlink.status.Report;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.status.MemberStatus;
+import io.onlink.core.status.NodeStatus.Line;
+import io.onlink.core.status.Problem;
+import io.onlink.core.status.Report;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
 package io.onlink.control;
 
-import io.onlink.config.Config;
-import io.onlink.config.Scope;
-import io.onlink.config.Setting;
-import io.onlink.crypto.Keyring;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.grant.Authority;
-import io.onlink.status.Report;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Scope;
+import io.onlink.base.config.Setting;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.status.Report;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

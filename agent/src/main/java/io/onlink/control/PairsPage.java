@@ -1,12 +1,12 @@
 package io.onlink.control;
 
+import io.onlink.base.http.Json;
 import io.onlink.control.Survey.Host;
-import io.onlink.http.Json;
-import io.onlink.status.MemberStatus;
-import io.onlink.status.NodeStatus.Line;
-import io.onlink.status.Problem;
-import io.onlink.status.Report;
-import io.onlink.status.Report.PeerPath;
+import io.onlink.core.status.MemberStatus;
+import io.onlink.core.status.NodeStatus.Line;
+import io.onlink.core.status.Problem;
+import io.onlink.core.status.Report;
+import io.onlink.core.status.Report.PeerPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.onlink.control;
 
-import io.onlink.config.Seed;
-import io.onlink.inet.Prefix;
-import io.onlink.status.Code;
-import io.onlink.status.NodeStatus;
-import io.onlink.status.PeerStatus;
-import io.onlink.status.Problem;
-import io.onlink.status.Progress;
-import io.onlink.subsystem.SeedReport;
+import io.onlink.base.config.Seed;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.PeerStatus;
+import io.onlink.core.status.Problem;
+import io.onlink.core.status.Progress;
+import io.onlink.feature.report.SeedReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

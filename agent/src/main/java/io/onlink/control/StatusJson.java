@@ -1,13 +1,13 @@
 package io.onlink.control;
 
-import io.onlink.http.Json;
-import io.onlink.inet.Family;
-import io.onlink.mesh.Peer;
-import io.onlink.status.NodeStatus;
-import io.onlink.status.PathStatus;
-import io.onlink.status.PathVerdict;
-import io.onlink.status.PeerStatus;
-import io.onlink.status.Problem;
+import io.onlink.base.http.Json;
+import io.onlink.base.inet.Family;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.PathStatus;
+import io.onlink.core.status.PathVerdict;
+import io.onlink.core.status.PeerStatus;
+import io.onlink.core.status.Problem;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

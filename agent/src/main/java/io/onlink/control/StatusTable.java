@@ -1,11 +1,11 @@
 package io.onlink.control;
 
-import io.onlink.inet.Prefix;
-import io.onlink.status.NodeStatus;
-import io.onlink.status.NodeStatus.Line;
-import io.onlink.status.PathStatus;
-import io.onlink.status.PathVerdict;
-import io.onlink.status.PeerStatus;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.NodeStatus.Line;
+import io.onlink.core.status.PathStatus;
+import io.onlink.core.status.PathVerdict;
+import io.onlink.core.status.PeerStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.onlink.control;
 
-import io.onlink.inet.Family;
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.PeerStatus;
 import io.onlink.linux.rtnetlink.Ipv6Forwarding;
 import io.onlink.linux.rtnetlink.ProcFiles;
-import io.onlink.mesh.Feature;
-import io.onlink.status.Code;
-import io.onlink.status.NodeStatus;
-import io.onlink.status.PeerStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

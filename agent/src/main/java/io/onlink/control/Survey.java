@@ -1,10 +1,10 @@
 package io.onlink.control;
 
-import io.onlink.config.Setting;
-import io.onlink.status.MemberStatus;
-import io.onlink.status.NodeStatus.Line;
-import io.onlink.status.Problem;
-import io.onlink.status.Report;
+import io.onlink.base.config.Setting;
+import io.onlink.core.status.MemberStatus;
+import io.onlink.core.status.NodeStatus.Line;
+import io.onlink.core.status.Problem;
+import io.onlink.core.status.Report;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.onlink.control;
 
-import io.onlink.config.Listen;
-import io.onlink.http.Json;
-import io.onlink.http.Response;
-import io.onlink.mesh.Feature;
-import io.onlink.mesh.NodeName;
-import io.onlink.status.MemberStatus;
-import io.onlink.status.Problem;
+import io.onlink.base.config.Listen;
+import io.onlink.base.http.Json;
+import io.onlink.base.http.Response;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.status.MemberStatus;
+import io.onlink.core.status.Problem;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,13 @@
 package io.onlink.daemon;
 
-import io.onlink.agent.EventQueue;
-import io.onlink.gossip.Membership;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.loop.EventQueue;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.linux.rtnetlink.KernelMonitor;
-import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.KeyProofs;
-import io.onlink.mesh.MembershipSnapshot;
 import io.onlink.observe.ConvergenceTimer;
 import io.onlink.observe.history.ChangeAttribution;
 import org.jspecify.annotations.Nullable;

@@ -1,16 +1,16 @@
 package io.onlink.daemon;
 
-import io.onlink.config.Config;
-import io.onlink.config.IoErrors;
-import io.onlink.config.Seed;
-import io.onlink.crypto.Keyring;
-import io.onlink.inet.Ipv4;
-import io.onlink.mesh.key.NodeKey;
-import io.onlink.state.FactsFile;
-import io.onlink.state.FactsFile.Fact;
-import io.onlink.state.NodeKeyFile;
-import io.onlink.state.StateDirectory;
-import io.onlink.state.StateFile;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Seed;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKey;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.FactsFile.Fact;
+import io.onlink.core.state.NodeKeyFile;
+import io.onlink.core.state.StateDirectory;
+import io.onlink.core.state.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.onlink.linux;
 
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
-import io.onlink.route.Route;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

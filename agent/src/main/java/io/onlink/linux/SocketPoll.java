@@ -1,10 +1,10 @@
 package io.onlink.linux;
 
-import io.onlink.inet.Family;
+import io.onlink.base.inet.Family;
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

@@ -1,12 +1,12 @@
 package io.onlink.linux;
 
-import io.onlink.inet.Family;
-import io.onlink.inet.Ip;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 

@@ -1,5 +1,5 @@
 /**
- * The only code that talks to the Linux kernel: sockets here, netlink families in the packages below.
+ * The interfaces of the Linux kernel: sockets here, netlink in the packages below. They know no feature.
  *
  * <p>Every length received from the kernel is checked. A message is decoded completely or rejected with an exception.
  */

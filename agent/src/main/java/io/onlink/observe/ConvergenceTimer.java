@@ -1,11 +1,11 @@
 package io.onlink.observe;
 
-import io.onlink.agent.PassReport;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.Departure;
-import io.onlink.route.Change;
-import io.onlink.route.Failure;
-import io.onlink.route.ReconcileResult;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.member.Departure;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;

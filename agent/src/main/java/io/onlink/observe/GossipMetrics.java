@@ -1,8 +1,8 @@
 package io.onlink.observe;
 
-import io.onlink.gossip.GossipCounters;
-import io.onlink.gossip.swim.Counts;
-import io.onlink.gossip.swim.SuspicionStats;
+import io.onlink.core.gossip.swim.Counts;
+import io.onlink.core.gossip.swim.SuspicionStats;
+import io.onlink.core.gossip.transport.GossipCounters;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import io.onlink.observe.metrics.Source;

@@ -1,17 +1,17 @@
 package io.onlink.observe;
 
-import io.onlink.agent.PassReport;
-import io.onlink.agent.Status;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Peer;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.Link;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import io.onlink.observe.metrics.Source;
-import io.onlink.route.Change;
-import io.onlink.route.Failure;
-import io.onlink.route.Link;
-import io.onlink.route.ReconcileResult;
 import java.time.InstantSource;
 import java.util.Set;
 import java.util.function.Supplier;

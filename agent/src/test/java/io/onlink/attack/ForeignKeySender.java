@@ -1,12 +1,12 @@
 package io.onlink.attack;
 
-import io.onlink.crypto.Keyring;
-import io.onlink.crypto.MeshKey;
-import io.onlink.crypto.PacketSink;
-import io.onlink.crypto.RejectReason;
-import io.onlink.crypto.Session;
-import io.onlink.crypto.SessionCallback;
-import io.onlink.crypto.Sessions;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.crypto.MeshKey;
+import io.onlink.base.crypto.PacketSink;
+import io.onlink.base.crypto.RejectReason;
+import io.onlink.base.crypto.Session;
+import io.onlink.base.crypto.SessionCallback;
+import io.onlink.base.crypto.Sessions;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;

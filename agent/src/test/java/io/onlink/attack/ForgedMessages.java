@@ -1,11 +1,11 @@
 package io.onlink.attack;
 
 import com.google.protobuf.ByteString;
-import io.onlink.gossip.AdvertisementCodec;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.Advertisements;
-import io.onlink.mesh.NodeName;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.gossip.wire.AdvertisementCodec;
+import io.onlink.core.mesh.Advertisements;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.proto.v1.Contact;
 import io.onlink.proto.v1.Gossip;
 import io.onlink.proto.v1.Member;

@@ -2,7 +2,7 @@ package io.onlink.attack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.gossip.GarbageSender;
+import io.onlink.core.gossip.transport.GarbageSender;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

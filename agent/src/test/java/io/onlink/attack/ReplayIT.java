@@ -3,7 +3,7 @@ package io.onlink.attack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.crypto.MeshKey;
+import io.onlink.base.crypto.MeshKey;
 import io.onlink.lab.Netns;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.onlink.bench;
 
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.Reconciler;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.PeerView;
-import io.onlink.route.KernelException;
-import io.onlink.route.ReconcileResult;
-import io.onlink.route.Reconciler;
-import io.onlink.route.TunnelSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

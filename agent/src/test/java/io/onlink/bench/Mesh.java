@@ -1,13 +1,13 @@
 package io.onlink.bench;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.Advertisements;
-import io.onlink.mesh.ClaimPolicies;
-import io.onlink.mesh.LocalConstraints;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.PeerView;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Advertisements;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.ClaimPolicies;
+import io.onlink.core.mesh.claim.LocalConstraints;
+import io.onlink.core.mesh.claim.PeerView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

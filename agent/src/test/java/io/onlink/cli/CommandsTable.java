@@ -2,6 +2,8 @@ package io.onlink.cli;
 
 import static java.util.stream.Collectors.joining;
 
+import io.onlink.cli.call.Command;
+
 /** Generates the table in docs/reference/commands.md. */
 public final class CommandsTable {
     private CommandsTable() {}

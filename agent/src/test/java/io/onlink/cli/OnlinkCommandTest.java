@@ -2,11 +2,15 @@ package io.onlink.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.config.AgentLocation;
-import io.onlink.config.Config;
-import io.onlink.config.ConfigReader;
-import io.onlink.config.Setting;
-import io.onlink.config.Version;
+import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
+import io.onlink.base.config.Version;
+import io.onlink.cli.call.Command;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Streams;
+import io.onlink.cli.setup.OneAnswer;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -2,12 +2,16 @@ package io.onlink.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.config.Config;
-import io.onlink.config.ConfigReader;
-import io.onlink.config.Setting;
-import io.onlink.mesh.KnownNode;
-import io.onlink.state.ListFile;
-import io.onlink.state.StateDirectory;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
+import io.onlink.cli.call.Command;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Streams;
+import io.onlink.cli.setup.Rollout;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,15 +1,15 @@
 package io.onlink.control;
 
-import io.onlink.agent.PassReport;
-import io.onlink.agent.Reports;
-import io.onlink.agent.Status;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Reports;
+import io.onlink.core.loop.Status;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.feature.Subsystem;
+import io.onlink.feature.report.LoopStatus;
 import io.onlink.observe.history.History;
-import io.onlink.route.ReconcileResult;
-import io.onlink.status.NodeStatus;
-import io.onlink.subsystem.LoopStatus;
-import io.onlink.subsystem.Subsystem;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,15 +2,15 @@ package io.onlink.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Family;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.Feature;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Peer;
-import io.onlink.mesh.PeerState;
-import io.onlink.mesh.PeerView;
-import io.onlink.status.NodeStatus;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.onlink.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.agent.DrivenAgent;
-import io.onlink.inet.Ipv4;
-import io.onlink.mesh.Claims;
-import io.onlink.mesh.Rejection;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.loop.DrivenAgent;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.claim.Rejection;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

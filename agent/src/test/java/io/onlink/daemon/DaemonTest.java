@@ -2,10 +2,10 @@ package io.onlink.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.config.Config;
-import io.onlink.config.ConfigReader;
-import io.onlink.config.Version;
-import io.onlink.http.Response;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Version;
+import io.onlink.base.http.Response;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -2,15 +2,15 @@ package io.onlink.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.config.Config;
-import io.onlink.config.ConfigReader;
-import io.onlink.crypto.Keyring;
-import io.onlink.crypto.MeshKey;
-import io.onlink.inet.Ipv4;
-import io.onlink.mesh.key.NodeKey;
-import io.onlink.mesh.key.NodeKeyPair;
-import io.onlink.state.FactsFile;
-import io.onlink.state.StateDirectory;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.crypto.MeshKey;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKey;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.StateDirectory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -144,7 +144,7 @@ class LauncherIT {
                 .filter(line -> !line.contains("source: shared objects file"))
                 .filter(line -> !HIDDEN.matcher(line).find())
                 .toList();
-        assertThat(classes).hasSizeGreaterThan(2000).anyMatch(line -> line.contains("io.onlink.agent.Agent "));
+        assertThat(classes).hasSizeGreaterThan(2000).anyMatch(line -> line.contains("io.onlink.core.loop.Agent "));
         assertThat(elsewhere).hasSizeLessThan(classes.size() / 50);
         assertThat(elsewhere).noneMatch(line -> line.contains("/lib/onlink.jar"));
     }

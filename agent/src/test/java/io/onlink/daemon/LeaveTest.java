@@ -2,15 +2,15 @@ package io.onlink.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.http.Response;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.Claims;
-import io.onlink.mesh.PeerView;
-import io.onlink.route.FakeKernel;
-import io.onlink.route.KernelException;
-import io.onlink.route.Reconciler;
-import io.onlink.route.TunnelSettings;
+import io.onlink.base.http.Response;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.route.FakeKernel;
+import io.onlink.core.route.Reconciler;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.linux.model.KernelException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

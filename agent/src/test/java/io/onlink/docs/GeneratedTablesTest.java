@@ -2,13 +2,13 @@ package io.onlink.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.config.SettingsTable;
 import io.onlink.cli.CommandsTable;
-import io.onlink.config.SettingsTable;
+import io.onlink.core.state.StateFile;
+import io.onlink.core.status.Code;
+import io.onlink.linux.model.Outer;
 import io.onlink.monitoring.AlertTable;
 import io.onlink.observe.metrics.MetricTable;
-import io.onlink.route.Outer;
-import io.onlink.state.StateFile;
-import io.onlink.status.Code;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.onlink.docs;
 
-import io.onlink.config.Listen;
-import io.onlink.config.Seed;
-import io.onlink.probe.Probes;
-import io.onlink.route.Outer;
-import io.onlink.route.carrier.CarrierKind;
-import io.onlink.route.carrier.Selection;
+import io.onlink.base.config.Listen;
+import io.onlink.base.config.Seed;
+import io.onlink.feature.carrier.CarrierKind;
+import io.onlink.feature.carrier.Selection;
+import io.onlink.feature.path.probe.Probes;
+import io.onlink.linux.model.Outer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

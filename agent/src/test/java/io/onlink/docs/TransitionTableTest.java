@@ -12,12 +12,13 @@ import org.junit.jupiter.api.Test;
 class TransitionTableTest {
     @Test
     void failuresPageHasTheTableOfTheCode() throws IOException {
-        List<String> table = Files.readAllLines(Path.of("src/main/java/io/onlink/mesh/PeerState.java")).stream()
-                .dropWhile(line -> !line.contains("<pre>"))
-                .skip(1)
-                .takeWhile(line -> !line.contains("</pre>"))
-                .map(line -> line.replaceFirst(" \\* ", ""))
-                .toList();
+        List<String> table =
+                Files.readAllLines(Path.of("src/main/java/io/onlink/core/mesh/member/PeerState.java")).stream()
+                        .dropWhile(line -> !line.contains("<pre>"))
+                        .skip(1)
+                        .takeWhile(line -> !line.contains("</pre>"))
+                        .map(line -> line.replaceFirst(" \\* ", ""))
+                        .toList();
         assertThat(table).hasSizeGreaterThan(8);
         assertThat(Files.readString(Path.of("../docs/internals/failures.md")))
                 .contains("```\n" + String.join("\n", table) + "\n```");

@@ -4,10 +4,10 @@ import static io.onlink.linux.Namespace.inside;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.mesh.Feature;
-import io.onlink.route.CarrierHost;
-import io.onlink.route.Change;
-import io.onlink.route.Trial;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.route.plan.CarrierHost;
+import io.onlink.core.route.plan.Trial;
+import io.onlink.linux.model.Change;
 
 /** The links and routes of each carrier on a kernel that has them. {@code lab/scenarios/packets} sends the packets. */
 public final class CarriersOnIpip {

@@ -3,11 +3,11 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.guard.GuardChange;
-import io.onlink.guard.GuardDiff;
-import io.onlink.guard.GuardTable;
-import io.onlink.guard.InstalledGuard;
-import io.onlink.linux.tc.TcGuard;
+import io.onlink.feature.guard.rules.GuardChange;
+import io.onlink.feature.guard.rules.GuardDiff;
+import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.InstalledGuard;
+import io.onlink.feature.guard.tc.TcGuard;
 import java.io.BufferedReader;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;

@@ -2,9 +2,9 @@ package io.onlink.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Prefix;
-import io.onlink.state.ListFile;
-import io.onlink.state.StateDirectory;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,17 +3,17 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.guard.AllowedSource;
-import io.onlink.guard.DropReason;
-import io.onlink.guard.Guard;
-import io.onlink.guard.GuardChange;
-import io.onlink.guard.GuardDiff;
-import io.onlink.guard.GuardTable;
-import io.onlink.guard.InstalledGuard;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.linux.nft.NftGuard;
-import io.onlink.linux.tc.TcGuard;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.status.DropReason;
+import io.onlink.feature.guard.nft.NftGuard;
+import io.onlink.feature.guard.rules.AllowedSource;
+import io.onlink.feature.guard.rules.Guard;
+import io.onlink.feature.guard.rules.GuardChange;
+import io.onlink.feature.guard.rules.GuardDiff;
+import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.InstalledGuard;
+import io.onlink.feature.guard.tc.TcGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -372,7 +372,7 @@ final class GuardOnIpip {
             try {
                 guard.apply(new GuardChange.Rewrite(table(0)));
                 throw new AssertionError("applied");
-            } catch (io.onlink.route.KernelException e) {
+            } catch (io.onlink.linux.model.KernelException e) {
                 return e.text();
             } finally {
                 hosts.on("a", "ip link del other0");

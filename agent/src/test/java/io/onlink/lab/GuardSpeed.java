@@ -1,12 +1,12 @@
 package io.onlink.lab;
 
-import io.onlink.guard.AllowedSource;
-import io.onlink.guard.Guard;
-import io.onlink.guard.GuardChange;
-import io.onlink.guard.GuardTable;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.linux.GuardBackend;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.feature.guard.GuardBackend;
+import io.onlink.feature.guard.rules.AllowedSource;
+import io.onlink.feature.guard.rules.Guard;
+import io.onlink.feature.guard.rules.GuardChange;
+import io.onlink.feature.guard.rules.GuardTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -5,7 +5,7 @@ import static io.onlink.lab.Packets.inFragments;
 import static io.onlink.lab.Packets.inWithOptions;
 import static io.onlink.lab.Packets.udp;
 
-import io.onlink.guard.DropReason;
+import io.onlink.core.status.DropReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -2,7 +2,7 @@ package io.onlink.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.state.PeerCacheFile;
+import io.onlink.core.state.PeerCacheFile;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.onlink.lab;
 
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.state.PeerCacheFile;
+import io.onlink.core.state.PeerCacheFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

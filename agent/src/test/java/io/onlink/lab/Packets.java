@@ -1,6 +1,6 @@
 package io.onlink.lab;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ipv4;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.onlink.lab;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ipv4;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;

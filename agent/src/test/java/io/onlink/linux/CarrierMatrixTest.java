@@ -1,21 +1,21 @@
 package io.onlink.linux;
 
-import static io.onlink.guard.Tables.table;
+import static io.onlink.feature.guard.rules.Tables.table;
 import static io.onlink.linux.Packets.IPIP;
 import static io.onlink.linux.Packets.UDP;
 import static io.onlink.linux.Packets.packet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.guard.CarrierTable;
-import io.onlink.guard.DropReason;
-import io.onlink.guard.GuardCounts;
-import io.onlink.guard.GuardTable;
-import io.onlink.inet.Family;
-import io.onlink.inet.Ip;
-import io.onlink.inet.Ipv4;
-import io.onlink.linux.nft.NftGuard;
-import io.onlink.route.GuardRule;
-import io.onlink.route.Outer;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.route.plan.GuardRule;
+import io.onlink.core.status.DropReason;
+import io.onlink.feature.guard.nft.NftGuard;
+import io.onlink.feature.guard.rules.CarrierTable;
+import io.onlink.feature.guard.rules.GuardCounts;
+import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.linux.model.Outer;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HexFormat;

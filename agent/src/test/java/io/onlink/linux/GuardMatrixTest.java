@@ -1,21 +1,21 @@
 package io.onlink.linux;
 
-import static io.onlink.guard.Tables.table;
+import static io.onlink.feature.guard.rules.Tables.table;
 import static io.onlink.linux.Packets.IPIP;
 import static io.onlink.linux.Packets.UDP;
 import static io.onlink.linux.Packets.packet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.guard.DropReason;
-import io.onlink.guard.DroppedSource;
-import io.onlink.guard.GuardChange;
-import io.onlink.guard.GuardCounts;
-import io.onlink.guard.GuardDiff;
-import io.onlink.guard.GuardTable;
-import io.onlink.guard.InstalledGuard;
-import io.onlink.inet.Ipv4;
-import io.onlink.linux.nft.NftGuard;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.status.DropReason;
+import io.onlink.feature.guard.nft.NftGuard;
+import io.onlink.feature.guard.rules.DroppedSource;
+import io.onlink.feature.guard.rules.GuardChange;
+import io.onlink.feature.guard.rules.GuardCounts;
+import io.onlink.feature.guard.rules.GuardDiff;
+import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.InstalledGuard;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;

@@ -4,7 +4,7 @@ import static io.onlink.linux.Namespace.inside;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.onlink.route.KernelException;
+import io.onlink.linux.model.KernelException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.onlink.linux;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.Uapi;
 import java.nio.ByteBuffer;

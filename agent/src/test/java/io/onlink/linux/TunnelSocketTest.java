@@ -3,8 +3,8 @@ package io.onlink.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.inet.Ip;
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,7 +2,7 @@ package io.onlink.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.config.Setting;
+import io.onlink.base.config.Setting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

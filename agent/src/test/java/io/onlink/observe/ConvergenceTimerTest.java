@@ -2,17 +2,17 @@ package io.onlink.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.agent.DrivenAgent;
-import io.onlink.agent.PassReport;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.Claims;
-import io.onlink.mesh.MembershipSnapshot;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Reachability;
-import io.onlink.route.Change;
-import io.onlink.route.Failure;
-import io.onlink.route.PeerIndex;
-import io.onlink.route.ReconcileResult;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.loop.DrivenAgent;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Reachability;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -2,12 +2,12 @@ package io.onlink.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.agent.DrivenAgent;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.Claims;
-import io.onlink.mesh.MembershipSnapshot;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Reachability;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.loop.DrivenAgent;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Reachability;
 import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;

@@ -1,11 +1,11 @@
 package io.onlink.released;
 
-import io.onlink.gossip.AdvertisementCodec;
-import io.onlink.inet.Ipv4;
-import io.onlink.mesh.Advertisement;
-import io.onlink.mesh.grant.Authority;
-import io.onlink.mesh.key.NodeKeyPair;
-import io.onlink.state.NodeKeyFile;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.gossip.wire.AdvertisementCodec;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.state.NodeKeyFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.onlink.scale;
 
-import io.onlink.ipsec.EspPolicy;
-import io.onlink.ipsec.EspState;
-import io.onlink.ipsec.FakeEspKernel;
-import io.onlink.route.Outer;
+import io.onlink.feature.encryption.ipsec.EspPolicy;
+import io.onlink.feature.encryption.ipsec.EspState;
+import io.onlink.feature.encryption.ipsec.FakeEspKernel;
+import io.onlink.linux.model.Outer;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.onlink.sim;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.onlink.gossip.AdvertisementCodec;
-import io.onlink.mesh.Advertisement;
+import io.onlink.core.gossip.wire.AdvertisementCodec;
+import io.onlink.core.mesh.Advertisement;
 import java.io.ByteArrayOutputStream;
 import java.util.SplittableRandom;
 

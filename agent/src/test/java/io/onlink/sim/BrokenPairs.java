@@ -1,9 +1,9 @@
 package io.onlink.sim;
 
-import io.onlink.config.CarrierSettings;
-import io.onlink.route.Device;
-import io.onlink.route.Outer;
-import io.onlink.route.Route;
+import io.onlink.base.config.CarrierSettings;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Outer;
+import io.onlink.linux.model.Route;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,17 +1,17 @@
 package io.onlink.sim;
 
-import io.onlink.config.CarrierSettings;
-import io.onlink.config.CarrierSettings.Direct;
-import io.onlink.config.CarrierSettings.Links;
-import io.onlink.config.CarrierSettings.Mode;
-import io.onlink.config.CarrierSettings.Udp;
-import io.onlink.inet.Prefix;
-import io.onlink.ipsec.FakeEspKernel;
-import io.onlink.route.Device;
-import io.onlink.route.Dump;
-import io.onlink.route.Outer;
-import io.onlink.route.PeerLinks;
-import io.onlink.route.Route;
+import io.onlink.base.config.CarrierSettings;
+import io.onlink.base.config.CarrierSettings.Direct;
+import io.onlink.base.config.CarrierSettings.Links;
+import io.onlink.base.config.CarrierSettings.Mode;
+import io.onlink.base.config.CarrierSettings.Udp;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.route.plan.PeerLinks;
+import io.onlink.feature.encryption.ipsec.FakeEspKernel;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Outer;
+import io.onlink.linux.model.Route;
 import java.util.List;
 
 /** Checks invariant I16: at the end each pair is on its best carrier, is encrypted if it can be, and has traffic. */

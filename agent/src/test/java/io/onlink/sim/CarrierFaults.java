@@ -1,8 +1,8 @@
 package io.onlink.sim;
 
-import io.onlink.ipsec.FakeEspKernel;
-import io.onlink.route.Device;
-import io.onlink.route.Outer;
+import io.onlink.feature.encryption.ipsec.FakeEspKernel;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Outer;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.onlink.sim;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.route.Route;
-import io.onlink.route.Table;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.Route;
+import io.onlink.linux.model.Table;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

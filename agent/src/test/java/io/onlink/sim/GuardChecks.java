@@ -1,16 +1,16 @@
 package io.onlink.sim;
 
-import io.onlink.guard.AllowedSource;
-import io.onlink.guard.CarrierTable;
-import io.onlink.guard.GuardTable;
-import io.onlink.guard.InstalledGuard;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.route.Change;
-import io.onlink.route.Device;
-import io.onlink.route.Dump;
-import io.onlink.route.Outer;
-import io.onlink.route.Route;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.feature.guard.rules.AllowedSource;
+import io.onlink.feature.guard.rules.CarrierTable;
+import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.InstalledGuard;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Outer;
+import io.onlink.linux.model.Route;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

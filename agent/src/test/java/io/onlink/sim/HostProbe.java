@@ -1,7 +1,7 @@
 package io.onlink.sim;
 
-import io.onlink.gossip.GossipIo.Answer;
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.GossipIo.Answer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;

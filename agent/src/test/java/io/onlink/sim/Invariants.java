@@ -1,10 +1,10 @@
 package io.onlink.sim;
 
-import io.onlink.guard.InstalledGuard;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.NodeName;
-import io.onlink.route.Change;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.feature.guard.rules.InstalledGuard;
+import io.onlink.linux.model.Change;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * <p>"Healthy" means: an agent that runs and is not paused; a path that is open both ways; a kernel that only the agent
  * has changed; a network that loses at most a fifth of the packets and delays them by at most 300 ms.
  *
- * <p>I2, I8 and I13 check the table of {@link io.onlink.mesh.PeerState}: I2 the removals, I8 the routes that stay.
+ * <p>I2, I8 and I13 check the table of {@link io.onlink.core.mesh.member.PeerState}: I2 the removals, I8 the routes that stay.
  *
  * <ul>
  *   <li>I1: two hosts have exactly the routes to one another after they have been healthy, and connected with one
@@ -79,7 +79,7 @@ final class Invariants {
     private static final long CONNECTED = 10 * SECOND;
     private static final long DETECTION = 15 * SECOND;
     static final long KERNEL_RECOVERY = 35 * SECOND;
-    static final long HOLD = io.onlink.agent.BareAgent.HOLD.toNanos();
+    static final long HOLD = io.onlink.core.loop.BareAgent.HOLD.toNanos();
     private static final long SETTLING_LIMIT = HOLD + 45 * SECOND;
     private static final Prefix UNDERLAY = Prefix.parse("172.16.0.0/16");
 

@@ -1,6 +1,6 @@
 package io.onlink.sim;
 
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Prefix;
 import java.util.List;
 import java.util.SplittableRandom;
 

@@ -1,14 +1,14 @@
 package io.onlink.sim;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.route.Change;
-import io.onlink.route.Dump;
-import io.onlink.route.Failure;
-import io.onlink.route.FakeKernel;
-import io.onlink.route.Kernel;
-import io.onlink.route.KernelException;
-import io.onlink.route.Route;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.route.FakeKernel;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.Kernel;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Route;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.onlink.sim;
 
-import io.onlink.fallback.RelayKernel;
-import io.onlink.fallback.RelayedPair;
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.feature.path.fallback.RelayKernel;
+import io.onlink.feature.path.fallback.RelayedPair;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;

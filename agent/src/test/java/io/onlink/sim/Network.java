@@ -1,12 +1,12 @@
 package io.onlink.sim;
 
-import io.onlink.gossip.GossipIo.Answer;
-import io.onlink.gossip.swim.Contact;
-import io.onlink.gossip.swim.Member;
-import io.onlink.gossip.swim.Message;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.route.Outer;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.gossip.GossipIo.Answer;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.swim.Member;
+import io.onlink.core.gossip.swim.Message;
+import io.onlink.linux.model.Outer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

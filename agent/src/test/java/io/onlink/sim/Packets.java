@@ -1,13 +1,13 @@
 package io.onlink.sim;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.ipsec.EspPolicy;
-import io.onlink.ipsec.FakeEspKernel.Packet;
-import io.onlink.route.Device;
-import io.onlink.route.Dump;
-import io.onlink.route.Link;
-import io.onlink.route.Outer;
-import io.onlink.route.Route;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.feature.encryption.ipsec.EspPolicy;
+import io.onlink.feature.encryption.ipsec.FakeEspKernel.Packet;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Outer;
+import io.onlink.linux.model.Route;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.onlink.sim;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ipv4;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;

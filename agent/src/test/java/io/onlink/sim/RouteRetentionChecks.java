@@ -1,7 +1,7 @@
 package io.onlink.sim;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
 import java.util.Map;
 import java.util.Objects;
 

@@ -1,16 +1,16 @@
 package io.onlink.sim;
 
-import io.onlink.config.CarrierSettings;
-import io.onlink.config.CarrierSettings.Direct;
-import io.onlink.config.CarrierSettings.Links;
-import io.onlink.config.CarrierSettings.Mode;
-import io.onlink.config.CarrierSettings.Udp;
-import io.onlink.config.Config;
-import io.onlink.config.Config.Encrypt;
-import io.onlink.config.ConfigException;
-import io.onlink.config.ConfigReader;
-import io.onlink.fallback.Relay;
-import io.onlink.mesh.Feature;
+import io.onlink.base.config.CarrierSettings;
+import io.onlink.base.config.CarrierSettings.Direct;
+import io.onlink.base.config.CarrierSettings.Links;
+import io.onlink.base.config.CarrierSettings.Mode;
+import io.onlink.base.config.CarrierSettings.Udp;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Config.Encrypt;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.core.mesh.Feature;
+import io.onlink.feature.path.fallback.Relay;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;

@@ -1,13 +1,13 @@
 package io.onlink.sim;
 
-import io.onlink.inet.Ip;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.PeerView;
-import io.onlink.route.Dump;
-import io.onlink.route.Kernel;
-import io.onlink.route.KernelException;
-import io.onlink.route.KnownSubnets;
-import io.onlink.route.UnreachableRoutes;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.route.UnreachableRoutes;
+import io.onlink.feature.unreachable.KnownSubnets;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Kernel;
+import io.onlink.linux.model.KernelException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;

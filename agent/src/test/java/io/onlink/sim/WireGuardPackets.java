@@ -1,15 +1,15 @@
 package io.onlink.sim;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.route.Change;
-import io.onlink.route.Device;
-import io.onlink.route.Link;
-import io.onlink.route.Outer;
-import io.onlink.route.Route;
-import io.onlink.route.UdpEndpoint;
-import io.onlink.route.WireGuardPeer;
-import io.onlink.route.WireGuardState;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Outer;
+import io.onlink.linux.model.Route;
+import io.onlink.linux.model.UdpEndpoint;
+import io.onlink.linux.model.WireGuardPeer;
+import io.onlink.linux.model.WireGuardState;
 import java.util.Optional;
 
 /** Follows a packet through a WireGuard link, and through a relay. It reports packets that loop. Handshakes take no time. */

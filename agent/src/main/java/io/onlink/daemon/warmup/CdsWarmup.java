@@ -1,19 +1,19 @@
 package io.onlink.daemon.warmup;
 
-import io.onlink.cli.ControlClient;
+import io.onlink.base.config.Version;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.thread.Worker;
 import io.onlink.cli.OnlinkCommand;
-import io.onlink.config.ExitException;
-import io.onlink.config.Version;
+import io.onlink.cli.call.ControlClient;
 import io.onlink.daemon.Daemon;
 import io.onlink.daemon.Platform;
 import io.onlink.daemon.Startup;
 import io.onlink.host.restore.OriginalState;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
+import io.onlink.linux.model.Kernel;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import io.onlink.route.Kernel;
-import io.onlink.thread.Worker;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

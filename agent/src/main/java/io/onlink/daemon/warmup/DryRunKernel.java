@@ -1,16 +1,16 @@
 package io.onlink.daemon.warmup;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.route.Change;
-import io.onlink.route.Dump;
-import io.onlink.route.Failure;
-import io.onlink.route.Kernel;
-import io.onlink.route.KernelException;
-import io.onlink.route.Link;
-import io.onlink.route.Nexthop;
-import io.onlink.route.Route;
-import io.onlink.route.Table;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.Kernel;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Nexthop;
+import io.onlink.linux.model.Route;
+import io.onlink.linux.model.Table;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,11 +1,11 @@
 package io.onlink.host.preflight;
 
-import io.onlink.config.Config;
-import io.onlink.inet.Prefix;
-import io.onlink.route.Dump;
-import io.onlink.route.KernelException;
-import io.onlink.route.Link;
-import io.onlink.route.Links;
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Links;
 import java.util.Optional;
 
 /** Finds what an agent would break on a host that uses the same links or addresses for something else. Changes nothing. */

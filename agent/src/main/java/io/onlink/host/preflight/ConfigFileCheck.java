@@ -1,9 +1,9 @@
 package io.onlink.host.preflight;
 
-import io.onlink.config.Config;
-import io.onlink.config.ExitException;
-import io.onlink.crypto.BadKeyFile;
-import io.onlink.crypto.KeyFile;
+import io.onlink.base.config.Config;
+import io.onlink.base.crypto.BadKeyFile;
+import io.onlink.base.crypto.KeyFile;
+import io.onlink.base.error.ExitException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.onlink.host.preflight;
 
-import io.onlink.config.Config;
-import io.onlink.config.ExitException;
-import io.onlink.config.InputText;
-import io.onlink.config.IoErrors;
-import io.onlink.inet.Ipv4;
-import io.onlink.mesh.grant.Authority;
-import io.onlink.mesh.grant.Grant;
-import io.onlink.mesh.grant.GrantToken;
-import io.onlink.mesh.key.NodeKey;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.InputText;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKey;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.mesh.grant.Grant;
+import io.onlink.core.mesh.grant.GrantToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.onlink.host.preflight;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.route.Dump;
-import io.onlink.route.KernelException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.KernelException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,9 +1,9 @@
 package io.onlink.host.preflight;
 
-import io.onlink.config.Seed;
-import io.onlink.inet.Ip;
-import io.onlink.inet.Ipv4;
-import io.onlink.thread.Worker;
+import io.onlink.base.config.Seed;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.thread.Worker;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

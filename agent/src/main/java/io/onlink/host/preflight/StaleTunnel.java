@@ -1,10 +1,10 @@
 package io.onlink.host.preflight;
 
+import io.onlink.base.inet.Ipv4;
 import io.onlink.host.restore.OriginalState;
-import io.onlink.inet.Ipv4;
-import io.onlink.route.KernelException;
-import io.onlink.route.Link;
-import io.onlink.route.Links;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Links;
 import java.util.List;
 import java.util.Optional;
 

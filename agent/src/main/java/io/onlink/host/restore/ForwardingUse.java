@@ -1,8 +1,8 @@
 package io.onlink.host.restore;
 
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.Ipv6Forwarding;
-import io.onlink.route.Dump;
-import io.onlink.route.Link;
 import java.util.Optional;
 import java.util.Set;
 

@@ -1,11 +1,11 @@
 package io.onlink.host.restore;
 
-import io.onlink.config.IoErrors;
-import io.onlink.host.workload.Notes;
+import io.onlink.base.error.IoErrors;
+import io.onlink.core.state.NotesFile;
+import io.onlink.core.state.StateDirectory;
+import io.onlink.feature.workload.Notes;
+import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.ProcFiles;
-import io.onlink.route.Link;
-import io.onlink.state.NotesFile;
-import io.onlink.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;

@@ -1,15 +1,15 @@
 package io.onlink.host.restore;
 
-import io.onlink.config.IoErrors;
+import io.onlink.base.error.IoErrors;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.Kernel;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Links;
 import io.onlink.linux.rtnetlink.Ipv6Forwarding;
 import io.onlink.linux.rtnetlink.ProcFiles;
-import io.onlink.route.Change;
-import io.onlink.route.Device;
-import io.onlink.route.Dump;
-import io.onlink.route.Failure;
-import io.onlink.route.Kernel;
-import io.onlink.route.KernelException;
-import io.onlink.route.Links;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;

@@ -1,8 +1,8 @@
 package io.onlink.linux.netlink;
 
-import io.onlink.inet.Family;
-import io.onlink.inet.Ip;
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

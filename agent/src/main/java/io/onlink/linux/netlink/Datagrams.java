@@ -1,6 +1,6 @@
 package io.onlink.linux.netlink;
 
-import io.onlink.route.KernelException;
+import io.onlink.linux.model.KernelException;
 
 /** Sends datagrams to the kernel and receives its answers. Tests replace it with a scripted kernel. */
 public interface Datagrams extends AutoCloseable {

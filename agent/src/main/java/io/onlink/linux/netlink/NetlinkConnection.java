@@ -1,6 +1,6 @@
 package io.onlink.linux.netlink;
 
-import io.onlink.route.KernelException;
+import io.onlink.linux.model.KernelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.onlink.linux.netlink;
 
-import io.onlink.route.Change;
-import io.onlink.route.Failure;
-import io.onlink.route.KernelException;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.KernelException;
 
 /**
  * The kernel's error for one request.

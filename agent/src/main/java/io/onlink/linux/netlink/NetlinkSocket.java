@@ -1,6 +1,6 @@
 package io.onlink.linux.netlink;
 
-import io.onlink.route.KernelException;
+import io.onlink.linux.model.KernelException;
 import java.nio.ByteOrder;
 
 /** A netlink socket with a port ID assigned by the kernel. Not thread-safe, except {@link #port()}. */

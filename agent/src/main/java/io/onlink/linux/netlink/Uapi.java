@@ -1,6 +1,6 @@
 package io.onlink.linux.netlink;
 
-import io.onlink.inet.Family;
+import io.onlink.base.inet.Family;
 
 /** Constants of the kernel's user-space API. Each group names its header below {@code include/uapi/linux}. */
 public final class Uapi {

@@ -1,11 +1,11 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -17,12 +17,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Writes one nf_tables transaction. The kernel applies all of it or nothing. */
-final class NftBatch {
+public final class NftBatch {
     /** Elements per message. An attribute, such as the list of elements, can have at most 64 KiB. */
     private static final int ELEMENTS_PER_MESSAGE = 500;
 
     /** Bytes for the parts of a table that do not grow with the mesh. */
-    static final int FIXED_BYTES = 16 * 1024;
+    public static final int FIXED_BYTES = 16 * 1024;
 
     /** Bytes for a chain, a set element, or a rule without its expressions. */
     private static final int OBJECT_BYTES = 80;
@@ -38,7 +38,7 @@ final class NftBatch {
     private int setId;
 
     /** Starts a transaction for one table. {@code family} is its {@code NFPROTO_*}. */
-    NftBatch(MessageWriter writer, int family, String table) {
+    public NftBatch(MessageWriter writer, int family, String table) {
         this.family = family;
         this.writer = writer;
         this.table = table;
@@ -46,10 +46,10 @@ final class NftBatch {
     }
 
     /** Why the kernel rejected a transaction, and the type of the first message that it rejected. */
-    record Refusal(int type, NetlinkError error) {}
+    public record Refusal(int type, NetlinkError error) {}
 
     /** Writes and sends a transaction of at most {@code bytes} bytes. Returns empty if the kernel applied it. */
-    static Optional<Refusal> transact(
+    public static Optional<Refusal> transact(
             NetlinkConnection connection, long bytes, int family, String table, Consumer<NftBatch> content)
             throws KernelException {
         MessageWriter writer = connection.request((int) bytes);
@@ -71,7 +71,7 @@ final class NftBatch {
     }
 
     /** Upper limit for the length of a table's content, in bytes. */
-    static long estimateBytes(NftTable content) {
+    public static long estimateBytes(NftTable content) {
         long elements = content.sets().values().stream().mapToLong(List::size).sum();
         long expressions =
                 content.rules().stream().mapToLong(rule -> rule.steps().size()).sum();
@@ -95,7 +95,7 @@ final class NftBatch {
     /**
      * Ends the transaction. Returns the sequence number of the message that the kernel acknowledges after the commit.
      */
-    int end() {
+    public int end() {
         int fence = writer.sequence();
         writer.acknowledge();
         header(NftUapi.NFNL_MSG_BATCH_END, 0, 0, NftUapi.NFNL_SUBSYS_NFTABLES);
@@ -103,7 +103,7 @@ final class NftBatch {
     }
 
     /** Starts a message about the table. */
-    MessageWriter start(int type, int flags) {
+    public MessageWriter start(int type, int flags) {
         header(type, flags, family, 0);
         return writer.text(NftUapi.NFTA_TABLE, table);
     }
@@ -114,13 +114,13 @@ final class NftBatch {
     }
 
     /** Deletes the table. Creates it before, so that the deletion succeeds in any case. */
-    void delete() {
+    public void delete() {
         start(NftUapi.NFT_MSG_NEWTABLE, Uapi.NLM_F_CREATE);
         start(NftUapi.NFT_MSG_DELTABLE, 0);
     }
 
     /** Writes the complete table. Replaces an existing one. */
-    void rewrite(NftTable content) {
+    public void rewrite(NftTable content) {
         recreate(content.sets().keySet(), content.counters());
         addChains(content, Set.of());
         content.rules().forEach(this::rule);
@@ -128,7 +128,7 @@ final class NftBatch {
     }
 
     /** Replaces the table with one that has only counters and empty sets. */
-    void recreate(Collection<NftSet> sets, Map<String, Long> counters) {
+    public void recreate(Collection<NftSet> sets, Map<String, Long> counters) {
         delete();
         start(NftUapi.NFT_MSG_NEWTABLE, Uapi.NLM_F_CREATE);
         for (Map.Entry<String, Long> counter : counters.entrySet()) {
@@ -200,19 +200,19 @@ final class NftBatch {
     }
 
     /** Writes a set that belongs to one rule, and returns its ID. */
-    int addAnonymousSet(List<Prefix> prefixes) {
+    public int addAnonymousSet(List<Prefix> prefixes) {
         setId++;
         NftSet.writeAnonymous(start(NftUapi.NFT_MSG_NEWSET, Uapi.NLM_F_CREATE), setId);
         elements(NftUapi.NFT_MSG_NEWSETELEM, NftSet.ANONYMOUS, setId, prefixes, NftElement::writePrefix);
         return setId;
     }
 
-    void rule(NftRule rule) {
+    public void rule(NftRule rule) {
         rule.write(start(NftUapi.NFT_MSG_NEWRULE, Uapi.NLM_F_CREATE | Uapi.NLM_F_APPEND)
                 .text(NftUapi.NFTA_RULE_CHAIN, rule.chain()));
     }
 
-    <T> void elements(int type, NftSet set, Collection<T> all, BiConsumer<MessageWriter, T> write) {
+    public <T> void elements(int type, NftSet set, Collection<T> all, BiConsumer<MessageWriter, T> write) {
         elements(type, set.name(), 0, all, write);
     }
 

@@ -11,12 +11,12 @@ import io.onlink.linux.netlink.NetlinkException;
  * @param hook {@code NF_INET_*}
  * @param priority order among the chains of the hook, lowest first
  */
-record NftChain(String name, String type, int hook, int priority) {
-    NftChain(String name, int hook, int priority) {
+public record NftChain(String name, String type, int hook, int priority) {
+    public NftChain(String name, int hook, int priority) {
         this(name, "filter", hook, priority);
     }
 
-    void write(MessageWriter message) {
+    public void write(MessageWriter message) {
         message.text(NftUapi.NFTA_CHAIN_NAME, name)
                 .nest(
                         NftUapi.NFTA_CHAIN_HOOK,

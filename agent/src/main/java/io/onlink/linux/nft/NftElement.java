@@ -1,8 +1,8 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Ip;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
@@ -23,23 +23,23 @@ import org.jspecify.annotations.Nullable;
  * @param packets packets counted by the element, 0 if the set does not count
  * @param bytes bytes counted by the element, 0 if the set does not count
  */
-record NftElement(String key, String jump, boolean end, long packets, long bytes) {
+public record NftElement(String key, String jump, boolean end, long packets, long bytes) {
     /** Longest encoding of a prefix, in bytes. */
-    static final int PREFIX_BYTES = 40;
+    public static final int PREFIX_BYTES = 40;
 
     private static final int IPV4_DIGITS = 8;
     private static final String NO_KEY = "0".repeat(IPV4_DIGITS);
 
-    static NftElement of(byte[] key, String jump) {
+    public static NftElement of(byte[] key, String jump) {
         return new NftElement(HexFormat.of().formatHex(key), jump, false, 0, 0);
     }
 
-    static NftElement ofLink(String name, String jump) {
+    public static NftElement ofLink(String name, String jump) {
         return of(Arrays.copyOf(name.getBytes(StandardCharsets.UTF_8), Uapi.IFNAMSIZ), jump);
     }
 
     /** The first address of a prefix and the first address after it, unless the prefix ends at the highest address. */
-    static List<NftElement> interval(Prefix prefix) {
+    public static List<NftElement> interval(Prefix prefix) {
         NftElement first = of(prefix.base().bytes(), "");
         Ip after = prefix.last().next();
         return after.compareTo(prefix.last()) < 0
@@ -47,22 +47,22 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
                 : List.of(first, new NftElement(HexFormat.of().formatHex(after.bytes()), "", true, 0, 0));
     }
 
-    NftElement withCounter(long newPackets, long newBytes) {
+    public NftElement withCounter(long newPackets, long newBytes) {
         return new NftElement(key, jump, end, newPackets, newBytes);
     }
 
     /** The outer source of a pair. */
-    Ipv4 outer() {
+    public Ipv4 outer() {
         return addressAt(0);
     }
 
     /** The inner source of a pair. */
-    Ipv4 inner() {
+    public Ipv4 inner() {
         return address();
     }
 
     /** The address, in a set of single addresses. */
-    Ipv4 address() {
+    public Ipv4 address() {
         return addressAt(Math.max(0, key.length() - IPV4_DIGITS));
     }
 
@@ -75,22 +75,22 @@ record NftElement(String key, String jump, boolean end, long packets, long bytes
     /**
      * The prefix that covers exactly the addresses from {@code lowest} to {@code highest}, or null if there is none.
      */
-    static @Nullable Prefix prefix(Ipv4 lowest, Ipv4 highest) {
+    public static @Nullable Prefix prefix(Ipv4 lowest, Ipv4 highest) {
         int differ = lowest.bits() ^ highest.bits();
         int length = Integer.numberOfLeadingZeros(differ);
         Prefix prefix = Prefix.of(lowest, length);
         return prefix.base().equals(lowest) && prefix.last().equals(highest) ? prefix : null;
     }
 
-    static void writeAddress(MessageWriter list, Ipv4 address) {
+    public static void writeAddress(MessageWriter list, Ipv4 address) {
         write(list, of(address.bytes(), ""));
     }
 
-    static void writePrefix(MessageWriter list, Prefix prefix) {
+    public static void writePrefix(MessageWriter list, Prefix prefix) {
         interval(prefix).forEach(element -> write(list, element));
     }
 
-    static void write(MessageWriter list, NftElement element) {
+    public static void write(MessageWriter list, NftElement element) {
         list.nest(NftUapi.NFTA_LIST_ELEM, element::writeAttributes);
     }
 

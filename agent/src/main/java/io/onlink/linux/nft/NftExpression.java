@@ -1,6 +1,6 @@
 package io.onlink.linux.nft;
 
-import io.onlink.inet.Ip;
+import io.onlink.base.inet.Ip;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.Uapi;
 import java.nio.ByteBuffer;
@@ -16,12 +16,12 @@ import java.util.function.Consumer;
  * @param name the kernel's name for this type of expression (NFTA_EXPR_NAME)
  * @param attributes writes the content of NFTA_EXPR_DATA
  */
-record NftExpression(String name, Consumer<MessageWriter> attributes) {
+public record NftExpression(String name, Consumer<MessageWriter> attributes) {
     // Two fields of the IPv4 header, and the two final verdicts.
-    static final NftExpression PROTOCOL = load(9, 1);
-    static final NftExpression SOURCE = load(12, 4);
-    static final NftExpression ACCEPT = verdict(NftUapi.NF_ACCEPT, "");
-    static final NftExpression DROP = verdict(NftUapi.NF_DROP, "");
+    public static final NftExpression PROTOCOL = load(9, 1);
+    public static final NftExpression SOURCE = load(12, 4);
+    public static final NftExpression ACCEPT = verdict(NftUapi.NF_ACCEPT, "");
+    public static final NftExpression DROP = verdict(NftUapi.NF_DROP, "");
 
     private static final int IPV4_CHECKSUM_AT = 10;
     private static final int UDP_CHECKSUM_AT = 6;
@@ -34,7 +34,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Properties of a link that a rule can compare. */
-    enum LinkProperty {
+    public enum LinkProperty {
         NAME(NftUapi.NFT_META_IIFNAME),
         /** The hardware type ({@code ARPHRD_*}), 16 bits in host byte order. */
         TYPE(NftUapi.NFT_META_IIFTYPE),
@@ -51,22 +51,22 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Loads a property of the link on which the packet arrived. */
-    static NftExpression inputLink(LinkProperty property) {
+    public static NftExpression inputLink(LinkProperty property) {
         return loadMeta(property.key);
     }
 
     /** Loads bytes into the first register. The offset counts from the start of the IP header and can point behind it. */
-    static NftExpression load(int offset, int length) {
+    public static NftExpression load(int offset, int length) {
         return payload(NftUapi.NFT_PAYLOAD_NETWORK_HEADER, offset, length);
     }
 
     /** Loads the destination port into the first register. */
-    static NftExpression loadPort() {
+    public static NftExpression loadPort() {
         return loadTransport(Short.BYTES, Short.BYTES);
     }
 
     /** Loads bytes of the TCP or UDP header into the first register. */
-    static NftExpression loadTransport(int offset, int length) {
+    public static NftExpression loadTransport(int offset, int length) {
         return payload(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, offset, length);
     }
 
@@ -80,7 +80,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Writes the first register to an address of the IPv4 header, and corrects the checksums of IPv4 and UDP. */
-    static NftExpression storeAddress(int offset) {
+    public static NftExpression storeAddress(int offset) {
         return store(
                 NftUapi.NFT_PAYLOAD_NETWORK_HEADER,
                 offset,
@@ -90,7 +90,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Writes the first register to a port of the UDP header, and corrects its checksum. */
-    static NftExpression storePort(int offset) {
+    public static NftExpression storePort(int offset) {
         return store(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, offset, Short.BYTES, UDP_CHECKSUM_AT, 0);
     }
 
@@ -107,16 +107,16 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Exempts the packet from connection tracking. */
-    static NftExpression noTrack() {
+    public static NftExpression noTrack() {
         return new NftExpression("notrack", message -> {});
     }
 
     /** Loads a number into the first register, in host byte order. */
-    static NftExpression constant(int value) {
+    public static NftExpression constant(int value) {
         return constant(inHostOrder(value));
     }
 
-    static NftExpression constant(byte[] value) {
+    public static NftExpression constant(byte[] value) {
         return new NftExpression(
                 "immediate",
                 message -> message.be32(NftUapi.NFTA_IMMEDIATE_DREG, NftUapi.NFT_REG_1)
@@ -124,7 +124,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Loads the type of the packet's source address ({@code RTN_*}) into the first register. */
-    static NftExpression loadSourceType() {
+    public static NftExpression loadSourceType() {
         return new NftExpression(
                 "fib",
                 message -> message.be32(NftUapi.NFTA_FIB_DREG, NftUapi.NFT_REG_1)
@@ -133,7 +133,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Applies a mask, given in hexadecimal, to the first register. */
-    static NftExpression mask(String bytes) {
+    public static NftExpression mask(String bytes) {
         byte[] bits = HexFormat.of().parseHex(bytes);
         return new NftExpression(
                 "bitwise",
@@ -152,7 +152,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Comparison operators ({@code enum nft_cmp_ops}). */
-    enum Comparison {
+    public enum Comparison {
         EQ(0),
         NEQ(1),
         LTE(3),
@@ -166,7 +166,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Continues with the rule only if the first register matches the bytes, given in hexadecimal. */
-    static NftExpression compare(Comparison how, String bytes) {
+    public static NftExpression compare(Comparison how, String bytes) {
         byte[] value = HexFormat.of().parseHex(bytes);
         return new NftExpression(
                 "cmp",
@@ -175,21 +175,21 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
                         .nest(NftUapi.NFTA_CMP_DATA, data -> data.bytes(NftUapi.NFTA_DATA_VALUE, value)));
     }
 
-    static NftExpression compareU8(Comparison how, int value) {
+    public static NftExpression compareU8(Comparison how, int value) {
         return compare(how, HexFormat.of().toHexDigits((byte) value));
     }
 
     /** Compares a number in host byte order. */
-    static NftExpression compareU32(Comparison how, int value) {
+    public static NftExpression compareU32(Comparison how, int value) {
         return compare(how, HexFormat.of().formatHex(inHostOrder(value)));
     }
 
-    static NftExpression compareAddress(Comparison how, Ip address) {
+    public static NftExpression compareAddress(Comparison how, Ip address) {
         return compare(how, HexFormat.of().formatHex(address.bytes()));
     }
 
     /** Compares the hardware type of a link. */
-    static NftExpression compareType(Comparison how, int type) {
+    public static NftExpression compareType(Comparison how, int type) {
         byte[] bytes = ByteBuffer.allocate(Short.BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putShort((short) type)
@@ -198,13 +198,13 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Compares the name or kind of a link, padded with zeros to IFNAMSIZ. */
-    static NftExpression compareLink(Comparison how, String name) {
+    public static NftExpression compareLink(Comparison how, String name) {
         byte[] padded = Arrays.copyOf(name.getBytes(StandardCharsets.UTF_8), Uapi.IFNAMSIZ);
         return compare(how, HexFormat.of().formatHex(padded));
     }
 
     /** Continues with the rule only if the set contains the key in the first registers. */
-    static NftExpression lookup(String set) {
+    public static NftExpression lookup(String set) {
         return new NftExpression(
                 "lookup",
                 message ->
@@ -212,7 +212,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Continues with the rule only if an anonymous set of the same transaction contains the key in the first register. */
-    static NftExpression lookupAnonymous(int setId) {
+    public static NftExpression lookupAnonymous(int setId) {
         return new NftExpression(
                 "lookup",
                 message -> message.text(NftUapi.NFTA_LOOKUP_SET, NftSet.ANONYMOUS)
@@ -220,17 +220,17 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
                         .be32(NftUapi.NFTA_LOOKUP_SET_ID, setId));
     }
 
-    static NftExpression jump(String chain) {
+    public static NftExpression jump(String chain) {
         return verdict(NftUapi.NFT_JUMP, chain);
     }
 
     /** A jump without return. */
-    static NftExpression goTo(String chain) {
+    public static NftExpression goTo(String chain) {
         return verdict(NftUapi.NFT_GOTO, chain);
     }
 
     /** Jumps to the chain that the map has for the key in the first register, if any. */
-    static NftExpression jumpByMap(String map) {
+    public static NftExpression jumpByMap(String map) {
         return new NftExpression(
                 "lookup",
                 message -> message.text(NftUapi.NFTA_LOOKUP_SET, map)
@@ -239,25 +239,25 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Sets a property of the packet ({@code NFT_META_*}) to the first register. */
-    static NftExpression setMeta(int key) {
+    public static NftExpression setMeta(int key) {
         return new NftExpression(
                 "meta",
                 message -> message.be32(NftUapi.NFTA_META_KEY, key).be32(NftUapi.NFTA_META_SREG, NftUapi.NFT_REG_1));
     }
 
     /** Loads a property of the packet ({@code NFT_META_*}) into the first register. */
-    static NftExpression loadMeta(int key) {
+    public static NftExpression loadMeta(int key) {
         return loadMeta(key, NftUapi.NFT_REG_1);
     }
 
     /** The same, into any register. */
-    static NftExpression loadMeta(int key, int register) {
+    public static NftExpression loadMeta(int key, int register) {
         return new NftExpression(
                 "meta", message -> message.be32(NftUapi.NFTA_META_KEY, key).be32(NftUapi.NFTA_META_DREG, register));
     }
 
     /** Adds the key in the first registers to a set, or renews its timeout. If the set is full, the rule ends here. */
-    static NftExpression addToSet(String set) {
+    public static NftExpression addToSet(String set) {
         return new NftExpression(
                 "dynset",
                 message -> message.text(NftUapi.NFTA_DYNSET_SET_NAME, set)
@@ -266,7 +266,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Increments a named counter. */
-    static NftExpression count(String counter) {
+    public static NftExpression count(String counter) {
         return new NftExpression(
                 "objref",
                 message -> message.be32(NftUapi.NFTA_OBJREF_IMM_TYPE, NftUapi.NFT_OBJECT_COUNTER)
@@ -280,7 +280,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Translates the source to the address in the first register. {@code family} is its {@code NFPROTO_*}. */
-    static NftExpression sourceNat(int family) {
+    public static NftExpression sourceNat(int family) {
         // The kernel would add the last two attributes, and its rule would then differ from this one.
         return new NftExpression(
                 "nat",
@@ -292,7 +292,7 @@ record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Translates the source to an address of the outgoing link. */
-    static NftExpression masquerade() {
+    public static NftExpression masquerade() {
         return new NftExpression("masq", message -> {});
     }
 

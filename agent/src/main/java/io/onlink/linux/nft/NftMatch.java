@@ -11,30 +11,30 @@ import static io.onlink.linux.nft.NftExpression.loadMeta;
 import static io.onlink.linux.nft.NftExpression.loadPort;
 import static io.onlink.linux.nft.NftExpression.lookup;
 
-import io.onlink.inet.Family;
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.Outer;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
-import io.onlink.route.Outer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
 /** The expressions of a rule in a table of the family inet, built from left to right. Immutable. */
-record NftMatch(List<NftExpression> steps) {
-    static final NftMatch ANY = new NftMatch(List.of());
+public record NftMatch(List<NftExpression> steps) {
+    public static final NftMatch ANY = new NftMatch(List.of());
 
-    static NftMatch family(Family family) {
+    public static NftMatch family(Family family) {
         return ANY.of(family);
     }
 
     /** The {@code NFPROTO_*} of an IP version. */
-    static int protocol(Family family) {
+    public static int protocol(Family family) {
         return family == Family.IPV4 ? NftUapi.NFPROTO_IPV4 : NftUapi.NFPROTO_IPV6;
     }
 
-    static NftMatch outer(Outer outer) {
+    public static NftMatch outer(Outer outer) {
         NftMatch protocol =
                 family(Family.IPV4).then(NftExpression.PROTOCOL, compareU8(Comparison.EQ, outer.protocol()));
         String port = HexFormat.of().toHexDigits((short) outer.port());
@@ -42,7 +42,7 @@ record NftMatch(List<NftExpression> steps) {
     }
 
     /** Packets that arrive on a link with this name or kind. */
-    static NftMatch link(LinkProperty property, String value) {
+    public static NftMatch link(LinkProperty property, String value) {
         return ANY.then(inputLink(property), compareLink(Comparison.EQ, value));
     }
 
@@ -52,7 +52,7 @@ record NftMatch(List<NftExpression> steps) {
      * @param key {@code NFT_META_IIFNAME} or {@code NFT_META_OIFNAME}
      * @param name a final {@code +} stands for any ending
      */
-    NftMatch named(int key, String name) {
+    public NftMatch named(int key, String name) {
         String bytes = name.endsWith("+") ? name.substring(0, name.length() - 1) : name + "\0";
         return then(
                 loadMeta(key),
@@ -60,26 +60,26 @@ record NftMatch(List<NftExpression> steps) {
     }
 
     /** Loads the source address of an IP header that starts {@code offset} bytes after the first one. */
-    static NftExpression source(Family family, int offset) {
+    public static NftExpression source(Family family, int offset) {
         int bytes = family.bits() / Byte.SIZE;
         // In both families, the header ends with the two addresses.
         return load(offset + family.headerBytes() - 2 * bytes, bytes);
     }
 
-    static NftExpression destination(Family family) {
+    public static NftExpression destination(Family family) {
         int bytes = family.bits() / Byte.SIZE;
         return load(family.headerBytes() - bytes, bytes);
     }
 
-    NftMatch of(Family family) {
+    public NftMatch of(Family family) {
         return then(loadMeta(NftUapi.NFT_META_NFPROTO), compareU8(Comparison.EQ, protocol(family)));
     }
 
-    NftMatch in(NftExpression key, NftSet set) {
+    public NftMatch in(NftExpression key, NftSet set) {
         return then(key, lookup(set.name()));
     }
 
-    NftMatch in(NftExpression address, Prefix prefix) {
+    public NftMatch in(NftExpression address, Prefix prefix) {
         // nft rejects a range of one value.
         return prefix.base().equals(prefix.last())
                 ? then(address, compareAddress(Comparison.EQ, prefix.base()))
@@ -90,7 +90,7 @@ record NftMatch(List<NftExpression> steps) {
     }
 
     /** Compares with a netmask, which nft and iptables print as a prefix. nft would print {@link #in} as a range. */
-    NftMatch within(NftExpression address, Prefix prefix) {
+    public NftMatch within(NftExpression address, Prefix prefix) {
         byte[] netmask = prefix.base().highest(0).lowest(prefix.length()).bytes();
         return then(
                 address,
@@ -99,23 +99,23 @@ record NftMatch(List<NftExpression> steps) {
     }
 
     /** Packets whose connection has one of these bits in its state or status ({@code NFT_CT_*}). */
-    NftMatch tracked(int key, int bits) {
+    public NftMatch tracked(int key, int bits) {
         return then(
                 NftExpression.loadTracking(key),
                 NftExpression.maskU32(bits),
                 NftExpression.compareU32(Comparison.NEQ, 0));
     }
 
-    NftMatch accept() {
+    public NftMatch accept() {
         return then(NftExpression.ACCEPT);
     }
 
     /** Drops the packet, and counts it in the named counter. */
-    NftMatch drop(String counter) {
+    public NftMatch drop(String counter) {
         return then(count(counter), NftExpression.DROP);
     }
 
-    NftMatch then(NftExpression... more) {
+    public NftMatch then(NftExpression... more) {
         List<NftExpression> all = new ArrayList<>(steps);
         all.addAll(List.of(more));
         return new NftMatch(all);

@@ -1,12 +1,12 @@
 package io.onlink.linux.nft;
 
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one of Onlink's tables: its layout, elements and counters. */
-final class NftReader {
+public final class NftReader {
 
     private final NetlinkConnection connection;
     private final int family;
@@ -31,7 +31,7 @@ final class NftReader {
      * @param retryInterrupted whether to repeat a dump if any table changed meanwhile. If false, the caller must check
      *     whether this table changed
      */
-    NftReader(NetlinkConnection connection, int family, String table, boolean retryInterrupted) {
+    public NftReader(NetlinkConnection connection, int family, String table, boolean retryInterrupted) {
         this.family = family;
         this.connection = connection;
         this.table = table;
@@ -39,7 +39,7 @@ final class NftReader {
     }
 
     /** Whether the kernel has no nf_tables, or this process could not have written any rules. */
-    static boolean isUnavailable(KernelException e) {
+    public static boolean isUnavailable(KernelException e) {
         return Set.of("EPROTONOSUPPORT", "EINVAL", "EOPNOTSUPP", "EPERM").contains(e.errno());
     }
 
@@ -63,7 +63,7 @@ final class NftReader {
     }
 
     /** The generation ID of nf_tables, which grows by one with each transaction in this network namespace. */
-    int generation() throws KernelException {
+    public int generation() throws KernelException {
         connection.request().start(NftUapi.NFT_MSG_GETGEN, 0).bytes(family, 0, 0, 0);
         return connection
                 .ask(message -> message.attributes(NftUapi.NFGENMSG_BYTES).findBe32(NftUapi.NFTA_GEN_ID, 0))
@@ -73,12 +73,12 @@ final class NftReader {
                 .orElse(0);
     }
 
-    boolean exists() throws KernelException {
+    public boolean exists() throws KernelException {
         return objects() != null;
     }
 
     /** Whether the table is active and has exactly this content, apart from the values of counters. */
-    boolean has(NftTable content) throws KernelException {
+    public boolean has(NftTable content) throws KernelException {
         Integer objects = objects();
         int expected = content.baseChains().size()
                 + content.chains().size()
@@ -103,7 +103,7 @@ final class NftReader {
         return hasRules(content.rules());
     }
 
-    NftTable.Installed installed() throws KernelException {
+    public NftTable.Installed installed() throws KernelException {
         Map<String, Set<NftElement>> sets = new HashMap<>();
         for (String set : names(NftUapi.NFT_MSG_GETSET, NftUapi.NFT_MSG_NEWSET, NftUapi.NFTA_SET_NAME)) {
             sets.put(set, withoutCounters(set));
@@ -143,8 +143,7 @@ final class NftReader {
     }
 
     /** Number of chains, sets and counters. -1 if the table is inactive, null if there is none. */
-    @Nullable
-    Integer objects() throws KernelException {
+    public @Nullable Integer objects() throws KernelException {
         request(NftUapi.NFT_MSG_GETTABLE, 0);
         return get(message -> {
                     AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
@@ -154,7 +153,7 @@ final class NftReader {
                 .orElse(null);
     }
 
-    boolean hasSetsAndCounters(Iterable<NftSet> sets, Set<String> counters) throws KernelException {
+    public boolean hasSetsAndCounters(Iterable<NftSet> sets, Set<String> counters) throws KernelException {
         for (NftSet set : sets) {
             request(NftUapi.NFT_MSG_GETSET, 0).text(NftUapi.NFTA_SET_NAME, set.name());
             if (!get(message -> set.matches(message.attributes(NftUapi.NFGENMSG_BYTES)))
@@ -165,7 +164,7 @@ final class NftReader {
         return counters().keySet().containsAll(counters);
     }
 
-    boolean hasChain(NftChain chain) throws KernelException {
+    public boolean hasChain(NftChain chain) throws KernelException {
         request(NftUapi.NFT_MSG_GETCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, chain.name());
         return get(message -> chain.matches(message.attributes(NftUapi.NFGENMSG_BYTES)))
                 .orElse(false);
@@ -176,7 +175,7 @@ final class NftReader {
      *
      * @param chain the only chain to read, or empty for all
      */
-    Map<String, List<byte[]>> rules(String chain) throws KernelException {
+    public Map<String, List<byte[]>> rules(String chain) throws KernelException {
         Map<String, List<byte[]>> rules = new HashMap<>();
         MessageWriter request = request(NftUapi.NFT_MSG_GETRULE, Uapi.NLM_F_DUMP);
         if (!chain.isEmpty()) {
@@ -194,20 +193,20 @@ final class NftReader {
     }
 
     /** Whether the table has a chain of this name. */
-    boolean hasChain(String name) throws KernelException {
+    public boolean hasChain(String name) throws KernelException {
         request(NftUapi.NFT_MSG_GETCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, name);
         return get(message -> true).isPresent();
     }
 
     /** Whether a base chain has the counters that iptables gives it from version 1.8.9 on. nft never does. */
-    boolean hasChainCounters(String chain) throws KernelException {
+    public boolean hasChainCounters(String chain) throws KernelException {
         request(NftUapi.NFT_MSG_GETCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, chain);
         return get(message -> message.attributes(NftUapi.NFGENMSG_BYTES).find(NftUapi.NFTA_CHAIN_COUNTERS))
                 .orElse(false);
     }
 
     /** Whether a rule outside this chain has a match or target of iptables. */
-    boolean hasExtensionOutside(String chain) throws KernelException {
+    public boolean hasExtensionOutside(String chain) throws KernelException {
         request(NftUapi.NFT_MSG_GETRULE, Uapi.NLM_F_DUMP);
         return !dump(NftUapi.NFT_MSG_NEWRULE, message -> {
                     AttributeReader rule = message.attributes(NftUapi.NFGENMSG_BYTES);
@@ -226,7 +225,7 @@ final class NftReader {
     }
 
     /** Whether a base chain has the policy drop, or more rules after one that ends with these expressions. */
-    boolean mayDropAfter(NftRule ending) throws KernelException {
+    public boolean mayDropAfter(NftRule ending) throws KernelException {
         request(NftUapi.NFT_MSG_GETCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, ending.chain());
         int policy = get(message -> message.attributes(NftUapi.NFGENMSG_BYTES)
                         .findBe32(NftUapi.NFTA_CHAIN_POLICY, NftUapi.NF_ACCEPT))
@@ -240,7 +239,7 @@ final class NftReader {
     }
 
     /** Whether a chain has exactly these rules. */
-    boolean hasRules(String chain, List<NftRule> wanted) throws KernelException {
+    public boolean hasRules(String chain, List<NftRule> wanted) throws KernelException {
         return rules(chain).getOrDefault(chain, List.of()).stream()
                 .map(NftReader::canonical)
                 .toList()
@@ -248,7 +247,7 @@ final class NftReader {
     }
 
     /** The handles of the rules in the chain of {@code ending} that end with its expressions. */
-    List<byte[]> handles(NftRule ending) throws KernelException {
+    public List<byte[]> handles(NftRule ending) throws KernelException {
         String wanted = ending.canonical();
         request(NftUapi.NFT_MSG_GETRULE, Uapi.NLM_F_DUMP).text(NftUapi.NFTA_RULE_CHAIN, ending.chain());
         return dump(NftUapi.NFT_MSG_NEWRULE, message -> {
@@ -260,7 +259,7 @@ final class NftReader {
     }
 
     /** The rule in the form of {@link NftRule#canonical}. */
-    static String canonical(byte[] rule) {
+    public static String canonical(byte[] rule) {
         try {
             return NftRule.canonical(new AttributeReader(rule));
         } catch (NetlinkException e) {
@@ -269,7 +268,7 @@ final class NftReader {
     }
 
     /** The elements of a set. Empty if the set does not exist. */
-    List<NftElement> elements(String set) throws KernelException {
+    public List<NftElement> elements(String set) throws KernelException {
         request(NftUapi.NFT_MSG_GETSETELEM, Uapi.NLM_F_DUMP).text(NftUapi.NFTA_SET_ELEM_LIST_SET, set);
         List<List<NftElement>> parts = dump(NftUapi.NFT_MSG_NEWSETELEM, message -> {
             List<NftElement> part = new ArrayList<>();
@@ -284,7 +283,7 @@ final class NftReader {
     }
 
     /** The packets of the named counters. */
-    Map<String, Long> counters() throws KernelException {
+    public Map<String, Long> counters() throws KernelException {
         Map<String, Long> found = new HashMap<>();
         request(NftUapi.NFT_MSG_GETOBJ, Uapi.NLM_F_DUMP).be32(NftUapi.NFTA_OBJ_TYPE, NftUapi.NFT_OBJECT_COUNTER);
         dump(NftUapi.NFT_MSG_NEWOBJ, message -> {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param chain name of its chain
  * @param steps its expressions, in order
  */
-record NftRule(String chain, List<NftExpression> steps) {
+public record NftRule(String chain, List<NftExpression> steps) {
     /** Room for the longest rule, in bytes. */
     private static final int MAX_RULE_BYTES = 1024;
 
@@ -25,7 +25,7 @@ record NftRule(String chain, List<NftExpression> steps) {
     private static final List<String> NESTED_ATTRIBUTES =
             List.of("bitwise.4", "bitwise.5", "cmp.3", "immediate.2", "immediate.2.2", "range.3", "range.4");
 
-    NftRule {
+    public NftRule {
         steps = List.copyOf(steps);
     }
 
@@ -40,7 +40,7 @@ record NftRule(String chain, List<NftExpression> steps) {
     }
 
     /** This rule in the form of {@link #canonical(AttributeReader)}, for comparison with the kernel's rule. */
-    String canonical() {
+    public String canonical() {
         ByteBuffer buffer = ByteBuffer.allocate(MAX_RULE_BYTES).order(ByteOrder.nativeOrder());
         MessageWriter writer = new MessageWriter(buffer).start(0, 0);
         write(writer);

@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param kind what its elements are
  * @param key the type of its keys
  */
-record NftSet(String name, Kind kind, Key key) {
+public record NftSet(String name, Kind kind, Key key) {
     /** Lifetime of an element that a rule added. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -27,12 +27,12 @@ record NftSet(String name, Kind kind, Key key) {
 
     private static final int ADDRESS_BYTES = 4;
 
-    NftSet(String name, Kind kind) {
+    public NftSet(String name, Kind kind) {
         this(name, kind, Key.IPV4);
     }
 
     /** Types of keys. */
-    enum Key {
+    public enum Key {
         IPV4(NftUapi.TYPE_IPADDR, ADDRESS_BYTES),
         IPV4_AND_MARK(NftUapi.TYPE_IPADDR_MARK, ADDRESS_BYTES + Integer.BYTES),
         IPV6(NftUapi.TYPE_IP6ADDR, 16),
@@ -49,7 +49,7 @@ record NftSet(String name, Kind kind, Key key) {
     }
 
     /** What the elements of a set are. */
-    enum Kind {
+    public enum Kind {
         PLAIN(0),
         /** Addresses that each count the packets that match them. */
         COUNTERS(0),

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param rules the rules of all chains, in order
  * @param counters the named counters, with the packets at which they begin
  */
-record NftTable(
+public record NftTable(
         List<NftChain> baseChains,
         List<String> chains,
         Map<NftSet, List<NftElement>> sets,
@@ -25,5 +25,5 @@ record NftTable(
      * @param chains names of all chains
      * @param sets the elements by the name of their set
      */
-    record Installed(Set<String> chains, Map<String, Set<NftElement>> sets) {}
+    public record Installed(Set<String> chains, Map<String, Set<NftElement>> sets) {}
 }

@@ -1,44 +1,45 @@
 package io.onlink.linux.nft;
 
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A table of the family {@code inet} whose whole content belongs to the agent. The table stays when the agent ends. Not thread-safe. */
-final class OwnedTable {
+public final class OwnedTable {
     private final NftReader reader;
     private final Transactions transactions;
 
     /** Sends a transaction for this table, of at most {@code bytes} bytes. Throws if the kernel refuses it. */
-    interface Transactions {
+    public interface Transactions {
         void send(long bytes, Consumer<NftBatch> change) throws KernelException;
     }
 
     /** Gives the content of a table that replaces the present one. It can continue the counters. */
-    interface Replacement {
+    public interface Replacement {
         NftTable get() throws KernelException;
     }
 
-    OwnedTable(NftReader reader, Transactions transactions) {
+    public OwnedTable(NftReader reader, Transactions transactions) {
         this.reader = reader;
         this.transactions = transactions;
     }
 
     /** A table whose transactions fit into the socket's usual buffer. */
-    static OwnedTable of(NetlinkConnection connection, String name) {
+    public static OwnedTable of(NetlinkConnection connection, String name) {
         return new OwnedTable(
                 new NftReader(connection, NftUapi.NFPROTO_INET, name, true),
                 (bytes, change) -> transact(connection, name, "write", bytes, change));
     }
 
     /** Connects to nf_tables in the calling thread's network namespace. */
-    static NetlinkConnection connect() throws KernelException {
+    public static NetlinkConnection connect() throws KernelException {
         return new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
     }
 
-    static void transact(NetlinkConnection connection, String name, String verb, long bytes, Consumer<NftBatch> change)
+    public static void transact(
+            NetlinkConnection connection, String name, String verb, long bytes, Consumer<NftBatch> change)
             throws KernelException {
         Optional<NftBatch.Refusal> refusal = NftBatch.transact(connection, bytes, NftUapi.NFPROTO_INET, name, change);
         if (refusal.isPresent()) {
@@ -47,7 +48,7 @@ final class OwnedTable {
     }
 
     /** False also if the kernel refuses to tell. The write that may follow has the better error. */
-    boolean exists() throws KernelException {
+    public boolean exists() throws KernelException {
         try {
             return reader.exists();
         } catch (KernelException e) {
@@ -59,7 +60,7 @@ final class OwnedTable {
     }
 
     /** Writes the table unless the kernel has exactly this content. Returns whether it was written. */
-    boolean ensure(NftTable content) throws KernelException {
+    public boolean ensure(NftTable content) throws KernelException {
         if (exists() && reader.has(content)) {
             return false;
         }
@@ -72,7 +73,7 @@ final class OwnedTable {
      *
      * @param intact whether the table is known to be as an agent wrote it. It is then not read again
      */
-    void write(NftTable content, boolean intact, Replacement replacement) throws KernelException {
+    public void write(NftTable content, boolean intact, Replacement replacement) throws KernelException {
         if (!(exists() && changeInPlace(content) && (intact || reader.has(content)))) {
             NftTable whole = replacement.get();
             transactions.send(NftBatch.estimateBytes(content), batch -> batch.rewrite(whole));
@@ -91,7 +92,7 @@ final class OwnedTable {
     }
 
     /** Removes the table with this name; returns whether there was one. A kernel without nf_tables has none. */
-    static boolean remove(String name) throws KernelException {
+    public static boolean remove(String name) throws KernelException {
         boolean exists = false;
         try (NetlinkConnection connection = connect()) {
             exists = of(connection, name).exists();

@@ -1,6 +1,4 @@
-/**
- * The packet guard in nftables ({@code linux/netfilter/nf_tables.h}), and the check of the host's other firewall rules.
- */
+/** Reads and writes tables of nftables ({@code linux/netfilter/nf_tables.h}). Each feature defines the rules of its own table. */
 @NullMarked
 package io.onlink.linux.nft;
 

@@ -1,16 +1,16 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Family;
-import io.onlink.inet.Ip;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv6;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Ipv6;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.Link;
-import io.onlink.route.Route;
 
 /**
  * An address of a link ({@code struct ifaddrmsg}, rtnetlink(7)).

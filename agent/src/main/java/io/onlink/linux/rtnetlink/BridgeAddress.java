@@ -1,9 +1,9 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 

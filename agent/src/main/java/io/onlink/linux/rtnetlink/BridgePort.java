@@ -1,12 +1,12 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Ip;
+import io.onlink.base.inet.Ip;
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

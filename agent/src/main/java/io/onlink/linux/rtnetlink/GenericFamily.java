@@ -1,9 +1,9 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.route.KernelException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

@@ -1,8 +1,8 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.config.IoErrors;
-import io.onlink.route.Change;
-import io.onlink.route.Failure;
+import io.onlink.base.error.IoErrors;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

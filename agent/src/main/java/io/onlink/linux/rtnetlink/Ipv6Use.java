@@ -1,14 +1,14 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Ip;
+import io.onlink.base.inet.Ip;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
-import io.onlink.route.Route;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Ip;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.thread.Worker;
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.KernelException;
-import io.onlink.thread.Worker;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,12 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Ip;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv6;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Ipv6;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.MessageWriter;
@@ -10,10 +14,6 @@ import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.Change;
-import io.onlink.route.Failure;
-import io.onlink.route.KernelException;
-import io.onlink.route.Link;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;

@@ -1,14 +1,14 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.Device;
-import io.onlink.route.Link;
-import io.onlink.route.Route;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.linux.model.Nexthop;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.Nexthop;
-import io.onlink.route.Route;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

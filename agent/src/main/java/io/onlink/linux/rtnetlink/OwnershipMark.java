@@ -1,10 +1,10 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.Link;
-import io.onlink.route.Route;
 
 /**
  * Tells the agent's routes, nexthop objects and addresses from those of other programs.

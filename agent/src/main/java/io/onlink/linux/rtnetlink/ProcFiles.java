@@ -1,11 +1,11 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.LinkCounters;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.NetlinkError;
-import io.onlink.route.Change;
-import io.onlink.route.Failure;
-import io.onlink.route.KernelException;
-import io.onlink.route.LinkCounters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;

@@ -1,16 +1,16 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Family;
+import io.onlink.base.inet.Family;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Nexthop;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.Change;
-import io.onlink.route.Failure;
-import io.onlink.route.KernelException;
-import io.onlink.route.Nexthop;
-import io.onlink.route.Route;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.OuterHeader;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.OuterHeader;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;

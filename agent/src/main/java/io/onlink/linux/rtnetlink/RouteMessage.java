@@ -1,10 +1,12 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Family;
-import io.onlink.inet.Ip;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Ipv6;
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Ipv6;
+import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.Route;
+import io.onlink.linux.model.Via;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
@@ -12,8 +14,6 @@ import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.route.Route;
-import io.onlink.route.Via;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.OuterHeader;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.OuterHeader;
+import io.onlink.linux.model.Device;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
-import io.onlink.route.Device;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

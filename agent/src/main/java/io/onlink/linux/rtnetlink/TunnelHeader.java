@@ -1,6 +1,6 @@
 package io.onlink.linux.rtnetlink;
 
-import io.onlink.inet.OuterHeader;
+import io.onlink.base.inet.OuterHeader;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.Uapi;

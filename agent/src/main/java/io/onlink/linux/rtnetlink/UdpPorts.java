@@ -1,9 +1,9 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Outer;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkError;
-import io.onlink.route.KernelException;
-import io.onlink.route.Outer;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.onlink.observe.history;
 
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Prefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.onlink.observe.history;
 
-import io.onlink.http.Json;
+import io.onlink.base.http.Json;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;

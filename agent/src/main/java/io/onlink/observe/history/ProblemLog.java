@@ -1,7 +1,7 @@
 package io.onlink.observe.history;
 
-import io.onlink.status.Code;
-import io.onlink.status.Problem;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.onlink.observe.metrics;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.Peer;
-import io.onlink.route.KernelException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Peer;
+import io.onlink.linux.model.KernelException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.onlink.observe.metrics;
 
-import io.onlink.gossip.swim.Message;
-import io.onlink.status.PairStatus;
-import io.onlink.status.PathVerdict;
+import io.onlink.core.gossip.swim.Message;
+import io.onlink.core.status.PairStatus;
+import io.onlink.core.status.PathVerdict;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

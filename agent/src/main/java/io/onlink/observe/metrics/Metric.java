@@ -1,9 +1,9 @@
 package io.onlink.observe.metrics;
 
-import io.onlink.crypto.RejectReason;
-import io.onlink.guard.DropReason;
-import io.onlink.mesh.Rejection;
-import io.onlink.status.Code;
+import io.onlink.base.crypto.RejectReason;
+import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.DropReason;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

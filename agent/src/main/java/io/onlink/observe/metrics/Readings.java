@@ -1,6 +1,6 @@
 package io.onlink.observe.metrics;
 
-import io.onlink.mesh.Peer;
+import io.onlink.core.mesh.Peer;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.onlink.observe.metrics;
 
-import io.onlink.route.KernelException;
+import io.onlink.linux.model.KernelException;
 
 /** A part of the agent that has metrics. */
 @FunctionalInterface

@@ -2,13 +2,13 @@ package io.onlink.host.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.config.Config;
-import io.onlink.config.ConfigReader;
-import io.onlink.crypto.MeshKey;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.grant.AuthorityKey;
-import io.onlink.mesh.grant.Grant;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.crypto.MeshKey;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.grant.AuthorityKey;
+import io.onlink.core.mesh.grant.Grant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.onlink.host.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.route.Dump;
-import io.onlink.route.Table;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.onlink.host.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.config.Seed;
+import io.onlink.base.config.Seed;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

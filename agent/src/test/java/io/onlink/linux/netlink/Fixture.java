@@ -1,6 +1,6 @@
 package io.onlink.linux.netlink;
 
-import io.onlink.inet.Ipv4;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.linux.rtnetlink.AddressMessage;
 import io.onlink.linux.rtnetlink.LinkMessage;
 import io.onlink.linux.rtnetlink.NexthopMessage;

@@ -3,11 +3,11 @@ package io.onlink.linux.netlink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.linux.nft.NftGuard;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.feature.guard.nft.NftGuard;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Nexthop;
 import io.onlink.linux.rtnetlink.NexthopMessage;
-import io.onlink.route.KernelException;
-import io.onlink.route.Nexthop;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

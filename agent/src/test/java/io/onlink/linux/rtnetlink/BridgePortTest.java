@@ -3,7 +3,7 @@ package io.onlink.linux.rtnetlink;
 import static io.onlink.linux.Namespace.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Ip;
+import io.onlink.base.inet.Ip;
 import io.onlink.linux.Namespace;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

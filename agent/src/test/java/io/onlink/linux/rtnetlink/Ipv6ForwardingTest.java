@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.linux.Namespace;
-import io.onlink.route.Change;
+import io.onlink.linux.model.Change;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -4,7 +4,7 @@ import static io.onlink.linux.Namespace.inside;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.route.LinkCounters;
+import io.onlink.linux.model.LinkCounters;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

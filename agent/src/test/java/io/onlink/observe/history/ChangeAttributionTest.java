@@ -2,7 +2,7 @@ package io.onlink.observe.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.inet.Prefix;
+import io.onlink.base.inet.Prefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.onlink.observe.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.route.KernelException;
+import io.onlink.linux.model.KernelException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;

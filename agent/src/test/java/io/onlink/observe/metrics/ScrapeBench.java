@@ -1,16 +1,16 @@
 package io.onlink.observe.metrics;
 
 import com.sun.management.ThreadMXBean;
-import io.onlink.guard.AllowedSource;
-import io.onlink.guard.GuardChange;
-import io.onlink.guard.GuardCounts;
-import io.onlink.guard.GuardTable;
-import io.onlink.guard.InstalledGuard;
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.linux.nft.NftGuard;
-import io.onlink.mesh.Peer;
-import io.onlink.route.KernelException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Peer;
+import io.onlink.feature.guard.nft.NftGuard;
+import io.onlink.feature.guard.rules.AllowedSource;
+import io.onlink.feature.guard.rules.GuardChange;
+import io.onlink.feature.guard.rules.GuardCounts;
+import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.InstalledGuard;
+import io.onlink.linux.model.KernelException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;

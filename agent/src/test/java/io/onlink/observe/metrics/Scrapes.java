@@ -1,9 +1,9 @@
 package io.onlink.observe.metrics;
 
-import io.onlink.inet.Ipv4;
-import io.onlink.inet.Prefix;
-import io.onlink.mesh.NodeName;
-import io.onlink.mesh.Peer;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.observe.TrafficMetrics;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,29 @@
+package io.onlink.base.config;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The settings cannot be used. The message has one line for each problem. */
+public final class ConfigException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final transient List<SettingError> problems;
+
+    private final String advice;
+
+    ConfigException(List<SettingError> problems, String advice) {
+        super(problems.stream().map(SettingError::toString).collect(Collectors.joining("\n")));
+        this.problems = List.copyOf(problems);
+        this.advice = advice;
+    }
+
+    /** At least one problem: first unknown settings, then bad values, then values that contradict each other. */
+    public List<SettingError> problems() {
+        return problems;
+    }
+
+    /** Lines to print after the problems; may be empty. */
+    public String advice() {
+        return advice;
+    }
+}

@@ -1,0 +1,248 @@
+package io.onlink.base.config;
+
+import io.onlink.base.config.Values.Located;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.inet.PrefixLengths;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds valid values that contradict each other. Invalid values are skipped: they have been reported. */
+final class CrossChecks {
+    /** Host bits that a subnet needs for the network address, the bridge and a workload. */
+    private static final int BRIDGE_BITS = 2;
+
+    /** The MTU of the IPIP tunnel that leaves 1280 bytes for IPv6, which has a GRE header of 4 bytes in addition. */
+    private static final int MIN_MTU_WITH_IPV6 = Family.IPV6.minMtu() + 4;
+
+    private final Config config;
+    private final Values values;
+
+    CrossChecks(Config config, Values values) {
+        this.config = config;
+        this.values = values;
+    }
+
+    void check(List<Located<Prefix>> subnets, List<Located<Seed>> seeds) {
+        for (int i = 0; i < subnets.size(); i++) {
+            Located<Prefix> subnet = subnets.get(i);
+            checkRange(subnet);
+            subnets.subList(0, i).stream()
+                    .filter(other -> other.value().overlaps(subnet.value()))
+                    .forEach(other -> problem(subnet, "overlaps subnet " + other.value()));
+            checkOwnAddresses(subnet);
+        }
+        for (Located<Seed> seed : seeds) {
+            seed.value().address().ifPresent(address -> checkSeed(subnets, seed, address));
+        }
+        if (config.authority().isPresent() && config.grant().isEmpty() && values.valid(Setting.GRANT)) {
+            values.problem(Setting.GRANT, "missing; it is required with authority. 'onlink authority sign' creates it");
+        }
+        config.autoSubnet().ifPresent(this::checkAuto);
+        checkIpv6();
+        checkBridge();
+        checkOwnOverlay(Setting.OVERLAY_UNREACHABLE, config.overlayUnreachable(), "this host");
+        checkWorkloads();
+        checkPorts();
+        checkKeys();
+    }
+
+    private void checkRange(Located<Prefix> subnet) {
+        Prefix prefix = subnet.value();
+        Family family = prefix.family();
+        List<Prefix> overlay = family.among(config.overlay());
+        int shortest = config.minPrefixLength().of(family);
+        if (!prefix.base().isUnicast() || !prefix.last().isUnicast()) {
+            problem(
+                    subnet,
+                    family == Family.IPV4
+                            ? "contains addresses that no host can have: 0/8, loopback, multicast or reserved"
+                            : "cannot be routed; use unique local addresses, such as fd42:1::/64, or global ones");
+        } else if (values.valid(Setting.OVERLAY_CIDR) && overlay.stream().noneMatch(one -> one.contains(prefix))) {
+            problem(
+                    subnet,
+                    overlay.isEmpty()
+                            ? "is outside overlay-cidr, which has no " + family + " prefix; add one on all hosts"
+                            : "is outside overlay-cidr " + join(overlay));
+        } else if (values.valid(Setting.MIN_PREFIX_LENGTH) && prefix.length() < shortest) {
+            problem(subnet, "is shorter than min-prefix-length " + shortest);
+        }
+    }
+
+    private void checkIpv6() {
+        if (!config.has(Family.IPV6)) {
+            return;
+        }
+        if (config.subnets().size() > Config.MAX_SUBNETS_WITH_IPV6) {
+            values.problem(
+                    Setting.SUBNET,
+                    "has " + config.subnets().size() + " values, but with IPv6 the limit is "
+                            + Config.MAX_SUBNETS_WITH_IPV6 + "; combine them into shorter prefixes");
+        }
+        if (config.mtu().orElse(MIN_MTU_WITH_IPV6) < MIN_MTU_WITH_IPV6) {
+            values.problem(Setting.MTU, "is too small for IPv6; use " + MIN_MTU_WITH_IPV6 + " or more");
+        }
+    }
+
+    private void checkAuto(PrefixLengths lengths) {
+        if (values.origin(Setting.OVERLAY_CIDR).equals(RawSettings.DEFAULT)) {
+            values.problem(
+                    Setting.SUBNET,
+                    "auto needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses, such as"
+                            + " 10.42.0.0/16");
+        } else if (values.valid(Setting.OVERLAY_CIDR, Setting.SUBNET)) {
+            for (Family family : Family.values()) {
+                checkAuto(family, lengths.of(family));
+            }
+            if (config.has(Family.IPV4) && config.has(Family.IPV6) && values.valid(Setting.SUBNET)) {
+                checkRoomForIpv4Bits(lengths.ipv6());
+            }
+        }
+    }
+
+    private void checkAuto(Family family, int length) {
+        List<Prefix> overlay = family.among(config.overlay());
+        int shortest = config.minPrefixLength().of(family);
+        if (overlay.isEmpty()) {
+            if (values.contains(Setting.SUBNET, "auto/" + length)) {
+                values.problem(
+                        Setting.SUBNET,
+                        "auto/" + length + " is for " + family
+                                + ", but overlay-cidr has no such prefix; add one on all hosts");
+            }
+        } else if (overlay.stream().noneMatch(one -> one.length() <= length)) {
+            values.problem(
+                    Setting.SUBNET,
+                    "overlay-cidr " + join(overlay) + " is too small for a /" + length
+                            + "; use a shorter prefix there, or smaller subnets, such as auto/"
+                            + Math.min(family.bits(), overlay.get(0).length() + family.bits() / 8));
+        } else if (family == Family.IPV6
+                && !overlay.stream().allMatch(one -> one.base().isUnicast())) {
+            values.problem(
+                    Setting.SUBNET,
+                    "auto needs unique local or global IPv6 addresses in overlay-cidr, such as fd42::/48");
+        } else if (values.valid(Setting.MIN_PREFIX_LENGTH) && length < shortest) {
+            values.problem(Setting.SUBNET, "auto/" + length + " is shorter than min-prefix-length " + shortest);
+        }
+    }
+
+    /** An automatic IPv6 subnet ends with the last bits of the IPv4 subnet. All bits that can differ must fit. */
+    private void checkRoomForIpv4Bits(int length) {
+        List<Prefix> ipv4 = Family.IPV4.among(config.overlay());
+        Prefix all = ipv4.get(0);
+        while (!ipv4.stream().allMatch(all::contains)) {
+            all = Prefix.of(all.base(), all.length() - 1);
+        }
+        int longest = length - (Family.IPV4.bits() - all.length());
+        Prefix ipv6 = Family.IPV6.among(config.overlay()).get(0);
+        if (ipv6.length() > longest) {
+            values.problem(
+                    Setting.SUBNET,
+                    "auto needs a /" + length + " in " + ipv6 + " for each address in " + all
+                            + "; use a /" + longest
+                            + " or shorter in overlay-cidr, or smaller IPv6 subnets, such as auto/"
+                            + Math.min(Family.IPV6.bits(), length + ipv6.length() - longest));
+        }
+    }
+
+    private void checkOwnAddresses(Located<Prefix> subnet) {
+        config.nodeIp()
+                .filter(subnet.value()::contains)
+                .ifPresent(ip -> problem(
+                        subnet,
+                        "contains the node IP " + ip
+                                + ", which must be outside the overlay; to offer that network, use the setting lan"));
+        config.publicIp()
+                .filter(subnet.value()::contains)
+                .ifPresent(
+                        ip -> problem(subnet, "contains the public-ip " + ip + ", which must be outside the overlay"));
+        config.bind()
+                .filter(subnet.value()::contains)
+                .ifPresent(ip ->
+                        problem(subnet, "contains the bind address " + ip + ", which must be outside the overlay"));
+    }
+
+    private void checkSeed(List<Located<Prefix>> subnets, Located<Seed> seed, Ipv4 address) {
+        subnets.stream()
+                .filter(subnet -> subnet.value().contains(address))
+                .forEach(subnet -> values.problem(
+                        Setting.SEED,
+                        seed.origin(),
+                        address + " is in this node's subnet " + subnet.value() + "; give the seed's node IP"));
+    }
+
+    private void checkBridge() {
+        if (config.bridge().isEmpty() || !values.valid(Setting.BRIDGE)) {
+            return;
+        }
+        if (values.valid(Setting.TUNNEL) && config.bridge().get().equals(config.tunnel())) {
+            values.problem(Setting.BRIDGE, "'" + config.tunnel() + "' is the tunnel");
+        }
+        for (Family family : Family.values()) {
+            Optional<Prefix> first = family.among(config.subnets()).stream().findFirst();
+            int length = first.map(Prefix::length)
+                    .or(() -> config.autoSubnet().map(auto -> auto.of(family)))
+                    .orElse(0);
+            int longest = family.bits() - BRIDGE_BITS;
+            if (length > longest) {
+                values.problem(
+                        Setting.BRIDGE,
+                        "subnet " + first.map(Prefix::toString).orElse("auto/" + length)
+                                + " has no address for a bridge; use a /" + longest + " or shorter");
+            }
+        }
+    }
+
+    private void checkOwnOverlay(Setting setting, boolean on, String affected) {
+        if (on && values.origin(Setting.OVERLAY_CIDR).equals(RawSettings.DEFAULT)) {
+            values.problem(
+                    setting,
+                    "needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses, such as"
+                            + " 10.42.0.0/16. With the default, " + affected
+                            + " could not reach any other private network");
+        }
+    }
+
+    private void checkWorkloads() {
+        checkOwnOverlay(Setting.MASQUERADE, config.masquerade(), "workloads");
+        if (config.cni().isPresent() && config.bridge().isEmpty() && values.valid(Setting.BRIDGE)) {
+            values.problem(Setting.CNI, "needs a bridge for the containers; set bridge, such as onlink0");
+        }
+    }
+
+    private void checkPorts() {
+        if (!values.valid(Setting.GOSSIP_PORT, Setting.HTTP, Setting.BIND, Setting.NODE_IP)
+                || config.http().isEmpty()
+                || config.http().get().port() != config.gossipPort()) {
+            return;
+        }
+        // Both are empty for a node IP that the agent detects.
+        Optional<Ipv4> http = config.http().get().address().or(config::nodeIp);
+        Optional<Ipv4> gossip = config.bind().or(config::nodeIp);
+        Optional<Ipv4> any = Optional.of(Ipv4.ANY);
+        if (http.equals(gossip) || http.equals(any) || gossip.equals(any)) {
+            values.problem(
+                    Setting.HTTP, "port " + config.gossipPort() + " is also the gossip port; change one of them");
+        }
+    }
+
+    private void checkKeys() {
+        if (config.acceptKeys() && config.kubernetes()) {
+            values.problem(
+                    Setting.ACCEPT_KEYS,
+                    "cannot be used with kubernetes: new nodes would get the old key from the Secret; change the key there");
+        }
+        if (config.insecure() && !values.origin(Setting.KEY_FILE).equals(RawSettings.DEFAULT)) {
+            values.problem(Setting.INSECURE, "and key-file are both set; remove one of them");
+        }
+    }
+
+    private void problem(Located<Prefix> subnet, String text) {
+        values.problem(Setting.SUBNET, subnet.origin(), subnet.value() + " " + text);
+    }
+
+    private static String join(List<Prefix> prefixes) {
+        return String.join(",", prefixes.stream().map(Prefix::toString).toList());
+    }
+}

@@ -1,0 +1,22 @@
+package io.onlink.base.config;
+
+import java.util.stream.Stream;
+
+/** How a setting concerns the whole mesh. A setting without a scope belongs to one host. */
+public enum Scope {
+    /** An invitation passes it on if it is set. */
+    INVITED,
+    /** The same, in the part of the invitation that version 0.2.0 skips. That version would reject the setting. */
+    INVITED_AS_EXTRA,
+    /** An invitation passes on only the value false, because {@code onlink join} sets true by itself. */
+    INVITED_IF_FALSE,
+    /** Hosts report it, and {@code onlink members} names the hosts that differ. {@code onlink set} prints the command for those hosts. */
+    COMPARED,
+    /** Most meshes share it, but hosts do not report it. {@code onlink set} prints the command for all hosts. */
+    UNREPORTED;
+
+    /** The settings with this scope, in the order of {@link Setting}. */
+    public Stream<Setting> settings() {
+        return Stream.of(Setting.values()).filter(setting -> setting.is(this));
+    }
+}

@@ -1,0 +1,404 @@
+package io.onlink.base.config;
+
+import static io.onlink.base.config.Scope.COMPARED;
+import static io.onlink.base.config.Scope.INVITED;
+import static io.onlink.base.config.Scope.INVITED_AS_EXTRA;
+import static io.onlink.base.config.Scope.INVITED_IF_FALSE;
+import static io.onlink.base.config.Scope.UNREPORTED;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Every setting of the agent. {@code GOSSIP_PORT} is the flag {@code --gossip-port}, the environment variable {@code
+ * ONLINK_GOSSIP_PORT} and the YAML key {@code gossip-port}. Help texts, the example file and the table in the docs are
+ * generated from this list.
+ */
+public enum Setting {
+    NODE_NAME(
+            Form.one("NAME", "", "the host name"),
+            "This node's name, unique in the mesh: 1 to 63 characters of A-Z a-z 0-9 . _ -.",
+            "Leave it out if every host has its own host name. Set it where hosts are clones of one image."),
+    NODE_IP(
+            Form.one("ADDRESS", "", "auto"),
+            "This host's IPv4 address on the underlay. Peers send their tunnel packets to it.",
+            "auto takes the source address of the route to the first seed that resolves, or else of the routes to most"
+                    + " peers of the previous run. A node without seeds and peers takes that of the default route. Set it"
+                    + " if that is not the address at which peers reach this host."),
+    PUBLIC_IP(
+            Form.one("ADDRESS", "", "none"),
+            "The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP. With auto, the agent asks other members for it.",
+            "auto, as 'onlink join' writes it. Give the address on a first host in a cloud, if hosts outside its private network are to join."),
+    PRIVATE_NETWORK(
+            Form.one("NAME", "", "none"),
+            "A name for this host's private network. Hosts with the same name ignore each other's public-ip. Up to 15 characters of A-Z a-z 0-9 . _ -.",
+            "'onlink init' and 'onlink join' set it. It must be the same on all hosts of that network, and differ from that of any other."),
+    SUBNET(
+            Form.many("PREFIX", "", "none, required").init("auto"),
+            "The network behind this node. Every peer routes it here. 1 to 64 IPv4 prefixes, or up to 16 prefixes"
+                    + " if any is IPv6. Or auto: the agent chooses a free /24 of overlay-cidr, and a /64 if that"
+                    + " has an IPv6 prefix, and keeps them. auto/26 chooses a /26, auto/80 a /80.",
+            "auto, unless you plan the addresses yourself. Then give each node its own part of the overlay, such as"
+                    + " 10.42.1.0/24, fd42:1::/64 or both. Subnets of different nodes must not overlap."),
+    LAN(
+            Form.many("PREFIX", "", "none"),
+            "An existing network on a link of this host that it offers to the mesh; at most 8. Of several hosts that offer it, the"
+                    + " one that joined first and has its link is the gateway.",
+            "Such as 192.168.75.0/24, outside overlay-cidr. With masquerade, that network needs no route back. Other hosts need accept-lans."),
+    ACCEPT_LANS(
+            Form.many("PREFIX", "", "none").scope(INVITED, UNREPORTED),
+            "The prefixes in which the LANs of other hosts must lie to get a route here; at most 64.",
+            "The LANs that this host should reach through the mesh. It then also answers them through the mesh, so their machines can no"
+                    + " longer reach its node IP."),
+    SEED(
+            Form.many("HOST[:PORT]", "", "none"),
+            "A node through which this node joins the mesh: IPv4 address or DNS name, port 5114 unless given; at most"
+                    + " 256.",
+            "Two or three long-lived nodes, the same list on every node. The first node of a mesh needs none."),
+    EPHEMERAL(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether this host is short-lived. When it shuts down or dies, the other hosts forget it as if it had left.",
+            "true on hosts that an autoscaler starts and ends. Their end then raises no alert, and does not stop a change of the mesh key."),
+    OVERLAY_CIDR(
+            Form.many("PREFIX", "", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7")
+                    .scope(INVITED, COMPARED)
+                    .init("10.50.0.0/16"),
+            "The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused,"
+                    + " this node's own and a peer's.",
+            "One prefix that covers all subnets of the mesh, such as 10.42.0.0/16, limits the effect of a peer's"
+                    + " mistake."),
+    OVERLAY_UNREACHABLE(
+            Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, UNREPORTED).init("true"),
+            "Whether packets for overlay-cidr that have no route into the mesh are refused. With false they follow the"
+                    + " default route, unencrypted. Needs overlay-cidr.",
+            "true, if only this mesh uses overlay-cidr. A prefix that contains a node IP, a seed, the default gateway"
+                    + " or a name server is left out."),
+    MIN_PREFIX_LENGTH(
+            Form.many("LENGTH", "bits", "8,48").scope(INVITED, COMPARED),
+            "The shortest prefix length that a subnet may have: 0 to 32 for IPv4, 33 to 128 for IPv6, or one of"
+                    + " each. A shorter one is refused, this node's own and a peer's.",
+            "The prefix length of the largest subnet in the mesh, such as 24 or 24,64; the same on all nodes."),
+    AUTHORITY(
+            Form.one("FILE", "", "none").scope(UNREPORTED),
+            "The public key of the authority that signs grants. If it is set, claims without a valid grant are"
+                    + " refused. Absolute path, or none.",
+            "Set it on every node after every node has its grant. With none, every holder of the mesh key is trusted."),
+    GRANT(
+            Form.one("FILE", "", "none"),
+            "This node's grant, the output of 'onlink authority sign'. Absolute path, or none.",
+            "Required if authority is set. The file is not secret."),
+    BIND(
+            Form.one("ADDRESS", "", "node-ip"),
+            "The local address on which gossip listens.",
+            "Leave it at node-ip. 0.0.0.0 listens on every address of the host."),
+    GOSSIP_PORT(
+            Form.one("PORT", "TCP and UDP port", "5114").scope(INVITED),
+            "The port for gossip between nodes.",
+            "Any free port, normally the same on all nodes. Open it for TCP and UDP, but only between the nodes."),
+    KEY_FILE(
+            Form.one("FILE", "", "/etc/onlink/key"),
+            "The file with the mesh's keys, one per line as 'onlink keygen' prints them. Gossip is encrypted with the"
+                    + " first key and decrypted with any of them.",
+            "The same file on every node, owned by root, mode 600. 'onlink key rotate' changes the key without writing this file, so run 'onlink key save' before you copy it."),
+    INSECURE(
+            Form.one("BOOLEAN", "", "false").scope(INVITED),
+            "Whether to run without a key file. Any host that reaches the gossip port can then change this host's"
+                    + " routes.",
+            "Leave it at false. Use true only for a trial on a network where you trust every host."),
+    ACCEPT_KEYS(
+            Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, COMPARED).init("true"),
+            "Whether 'onlink key rotate' and 'onlink remove' on any host may change this host's mesh key.",
+            "true, unless Kubernetes, Ansible or another tool writes the key file. Without an authority, every member can then change the key."),
+    HTTP(
+            Form.one("ADDRESS:PORT", "TCP port", "127.0.0.1:5115").scope(COMPARED),
+            "The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.",
+            "node-ip:5115 on all hosts, if one Prometheus monitors the mesh. Anyone who reaches that address can read the pages."),
+    METRICS_PEER_SERIES(
+            Form.one("COUNT", "peers", "auto"),
+            "Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, none has. auto is 128.",
+            "Leave it at auto. A mesh of n nodes has about 10 n^2 such time series, and Prometheus must store them."),
+    TUNNEL(
+            Form.one("NAME", "", "tunl0"),
+            "The IPIP tunnel interface: 1 to 15 characters of A-Z a-z 0-9 . _ -.",
+            "Leave it at tunl0, which every kernel with the ipip module has. If another program uses tunl0, choose another"
+                    + " name and set guard to off."),
+    MTU(
+            Form.one("SIZE", "bytes", "auto").scope(INVITED, UNREPORTED),
+            "The tunnel's MTU in bytes, 68 to 65508. auto is the underlay's MTU minus 20 for the outer header.",
+            "Leave it at auto. Set it if the path between nodes has a smaller MTU than the interface of the node IP."),
+    BRIDGE(
+            Form.one("NAME", "", "none").scope(INVITED).init("mybr0"),
+            "A bridge to create for workloads, with the first address of the first subnet of each IP version;"
+                    + " none creates no bridge.",
+            "A name such as mybr0, on a host whose workloads have no network yet."),
+    MASQUERADE(
+            Form.one("BOOLEAN", "", "false").scope(INVITED, UNREPORTED).init("true"),
+            "Whether to translate addresses at the edge of the mesh: packets from this node's subnets to the outside, and packets that"
+                    + " this host sends or port-forwards into the mesh, get one of its addresses as source. Needs overlay-cidr.",
+            "true, unless the network has a route back to the subnets and must see the addresses of workloads."),
+    FORWARD_RULES(
+            Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, UNREPORTED).init("true"),
+            "Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the bridge, replies, and"
+                    + " forwarded ports.",
+            "true, so that a policy of DROP does not stop the mesh; Docker and ufw set one. Rules that drop packets still have priority."),
+    NAMES(
+            Form.one("BOOLEAN", "", "false").scope(INVITED_AS_EXTRA, COMPARED),
+            "Whether /etc/hosts has a line NAME.onlink for each host of the mesh. The systemd service keeps these lines in a marked block.",
+            "true, unless another program writes /etc/hosts. A name server can read the file hosts in run-dir in any case."),
+    CNI(
+            Form.one("DIR", "", "none"),
+            "A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none."
+                    + " Needs bridge.",
+            "/etc/cni/net.d for Kubernetes and containerd."),
+    KUBERNETES(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether the agent runs in a pod and uses the API server: for seeds, to clear NetworkUnavailable, and to remove deleted Nodes.",
+            "The Kubernetes manifests set it. The node-name must be that of the Node."),
+    ENCRYPT(
+            Form.one("WHEN", "", "off").scope(INVITED, COMPARED),
+            "Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require"
+                    + " (no traffic with other peers).",
+            "Set prefer on every node, then require on every node. Firewalls must allow IP protocol 50 (ESP)."),
+    DIRECT(
+            Form.one("WHEN", "", "off").scope(INVITED, COMPARED),
+            "Whether IPv4 packets to peers on the same link go without a tunnel: auto (once a probe has passed that"
+                    + " way), or off.",
+            "auto on every node, if you trust all hosts on the link: the guard cannot tell who sent such a packet."),
+    UDP(
+            Form.one("WHEN", "", "auto").scope(INVITED, COMPARED),
+            "Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.",
+            "Leave it at auto. Use always in a network that never passes IP protocol 4, such as Azure."),
+    WIREGUARD(
+            Form.one("WHEN", "", "never").scope(INVITED_AS_EXTRA, COMPARED).init("auto"),
+            "Whether packets go through the kernel's WireGuard, UDP port 5118: auto (on paths where ESP or the tunnel does not pass), always, or never.",
+            "auto on every node, as onlink init writes it. Both nodes of a pair need auto or always."),
+    RELAY(
+            Form.one("MODE", "", "off").scope(INVITED_AS_EXTRA, COMPARED).init("auto"),
+            "Whether two nodes that do not reach each other talk through a third one: auto or off. All three need auto.",
+            "auto on every node, as onlink init writes it. Use off if a firewall separates hosts on purpose."),
+    RELAY_LIMIT(
+            Form.one("COUNT", "pairs", "256"),
+            "For how many pairs of other nodes this one relays at most, 0 to 10000.",
+            "Leave it. Use 0 on a host whose traffic is expensive; it can still use other relays."),
+    LINKS(
+            Form.one("HOW", "", "shared").scope(INVITED, COMPARED),
+            "Whether all peers share one tunnel interface, or each has its own: shared or per-peer.",
+            "Leave it at shared. Use per-peer for another mode, or for counters and queues for each peer."),
+    MODE(
+            Form.one("KIND", "", "ipip").scope(INVITED, COMPARED),
+            "The kind of the interfaces with links: per-peer. It is ipip, gre, sit (for IPv6), or vti (encrypted).",
+            "The kind that your network requires, the same on all nodes."),
+    KEY(
+            Form.one("NUMBER", "", "none").scope(INVITED, COMPARED),
+            "The key in GRE headers with mode: gre, 1 to 4294967295, or none. It is a label, not a secret.",
+            "Set it if your network requires one, the same on all nodes."),
+    TTL(
+            Form.one("HOPS", "", "inherit").scope(INVITED, UNREPORTED),
+            "The TTL of outer packets: 1 to 255, or inherit to copy it from the inner packet.",
+            "64, if traceroute or routing protocols must work through the tunnel across routers."),
+    TOS(
+            Form.one("BYTE", "", "0x00").scope(INVITED, UNREPORTED),
+            "The type of service of outer packets: 0x00 to 0xfc in steps of 4, or inherit to copy it from the inner"
+                    + " packet.",
+            "inherit, if the underlay has to see the DSCP marks of workloads."),
+    PMTUDISC(
+            Form.one("BOOLEAN", "", "auto").scope(INVITED, UNREPORTED),
+            "Whether all outer packets have the flag Don't Fragment. auto is true with a fixed ttl, which requires"
+                    + " it.",
+            "Leave it at auto. Use true if the underlay drops fragments."),
+    NEXTHOPS(
+            Form.one("WHEN", "", "auto"),
+            "Whether routes use nexthop objects: auto (above 1,000 peers, if the kernel supports them) or never.",
+            "Leave it at auto, which makes updates faster in large meshes. Use never if other software on this host"
+                    + " cannot read such routes."),
+    GUARD(
+            Form.one("HOW", "", "auto"),
+            "How to drop tunnel packets that no peer may send: nftables, tc, auto (the first of these that the kernel"
+                    + " supports), or off.",
+            "Leave it at auto. With off, any host can send IPIP packets into the tunnel. Use off only if your own"
+                    + " firewall filters IPIP, or if this host has other ipip tunnels, whose packets the guard would"
+                    + " drop."),
+    PROBE(
+            Form.one("BOOLEAN", "", "true"),
+            "Whether to probe peers through the tunnel, with about one small packet per second in total, and to answer"
+                    + " their probes. Probes use UDP port 5116 of the tunnel's address.",
+            "Leave it at true on every node. Peers do not probe a node that has it at false."),
+    PATH_MTU(
+            Form.one("BOOLEAN", "", "true"),
+            "Whether routes to a peer get the MTU that probes measured, if the path carries less than the tunnel's"
+                    + " MTU.",
+            "Leave it at true. With false, large packets are lost on a path with a smaller MTU that sends no ICMP"
+                    + " errors. Use false if another program sets the MTU of routes."),
+    HOLD(
+            Form.one("TIME", "ms, s, m or h", "60s"),
+            "How long a peer's routes stay when its agent is silent and its host answers on the underlay but not through"
+                    + " the tunnel, 1s to 1h. A host that answers through the tunnel keeps its routes without limit, unless"
+                    + " hold is set.",
+            "Leave it out, so that a stopped agent does not interrupt traffic. Set it to limit how long a stopped agent"
+                    + " can keep its routes; the limit then applies to all silent agents."),
+    MASS_DEPARTURE_SHARE(
+            Form.one("PERCENT", "%", "50"),
+            "A host that hears no other node keeps all routes. With 100 it removes them instead. Other values, 1 to 99,"
+                    + " have no effect.",
+            "Leave it. Use 100 in a mesh where a wrong route is worse than none."),
+    RESYNC(
+            Form.one("TIME", "ms, s, m or h", "30s"),
+            "How often all routes are compared with the kernel's, even without an event, 1s to 1h.",
+            "Leave it. Changes by other programs are repaired at once in any case. A longer time saves work on a host"
+                    + " with very large tables."),
+    VIEW_MAX_AGE(
+            Form.one("TIME", "ms, s, m or h", "24h"),
+            "How long after its start an agent uses the peers of its previous run, while no other node responds: 1s to"
+                    + " 168h, or 0s for not at all.",
+            "Leave it, so that a host that boots while all seeds are down has its routes at once. Use 0s if a wrong"
+                    + " route is worse than none."),
+    ON_STOP(
+            Form.one("WHAT", "", "stay"),
+            "What peers do with this host's routes when the agent gets SIGTERM: stay (keep them; hold can limit the time)"
+                    + " or leave (remove them at once).",
+            "stay, for upgrades and restarts without packet loss. leave, if a stopped agent means that the host is"
+                    + " going away."),
+    IP_FORWARD(
+            Form.one("BOOLEAN", "", "true"),
+            "Whether to turn on net.ipv4.ip_forward, and forwarding on the tunnel and the bridge. Without it, the host"
+                    + " forwards no packets between tunnel and subnet. 'onlink cleanup' restores the previous values, unless other"
+                    + " networks may need them.",
+            "Leave it at true. With false the agent only checks them; use it if another program must be the only one"
+                    + " that sets them."),
+    RUN_DIR(
+            Form.one("PATH", "", "/run/onlink"),
+            "The directory of the control socket onlink.sock and of subnet.env; absolute, at most 95 bytes.",
+            "Leave it, unless several agents share a disk: then each needs its own."),
+    STATE_DIR(
+            Form.one("PATH", "", "/var/lib/onlink"),
+            "The directory for files that survive a reboot; absolute.",
+            "Leave it, unless several agents share a disk: then each needs its own."),
+    LOG_FORMAT(
+            Form.one("FORMAT", "", "text"),
+            "The format of log lines on standard error: text or json.",
+            "text for people and the journal, json for a log collector."),
+    LOG_LEVEL(
+            Form.one("LEVEL", "", "info"),
+            "The least severe level that is logged: error, warn, info or debug.",
+            "info. debug logs every gossip event; use it while you look for a fault."),
+    CONFIG(
+            Form.one("FILE", "", "/etc/onlink/onlink.yaml if it exists"),
+            "The YAML file with settings, at most 64 KiB. Can be given as a flag or in the environment only.",
+            "Leave it, unless several agents share a disk.");
+
+    /** How a value is written and shared. {@code defaultText} is shown to people; {@link #defaultValues()} is parsed. */
+    private record Form(
+            String placeholder,
+            String unit,
+            String defaultText,
+            boolean repeatable,
+            Set<Scope> scopes,
+            Optional<String> recommended) {
+        static Form one(String placeholder, String unit, String defaultText) {
+            return new Form(placeholder, unit, defaultText, false, Set.of(), Optional.empty());
+        }
+
+        static Form many(String placeholder, String unit, String defaultText) {
+            return new Form(placeholder, unit, defaultText, true, Set.of(), Optional.empty());
+        }
+
+        Form scope(Scope... all) {
+            return new Form(placeholder, unit, defaultText, repeatable, Set.of(all), recommended);
+        }
+
+        Form init(String value) {
+            return new Form(placeholder, unit, defaultText, repeatable, scopes, Optional.of(value));
+        }
+    }
+
+    @SuppressWarnings("ImmutableEnumChecker") // its set is unmodifiable
+    private final Form form;
+
+    private final String help;
+    private final String advice;
+
+    Setting(Form form, String help, String advice) {
+        this.form = form;
+        this.help = help;
+        this.advice = advice;
+    }
+
+    /** The YAML key, such as {@code gossip-port}. */
+    public String key() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** The flag, such as {@code --gossip-port}. */
+    public String flag() {
+        return "--" + key();
+    }
+
+    /** The environment variable, such as {@code ONLINK_GOSSIP_PORT}. */
+    public String variable() {
+        return "ONLINK_" + name();
+    }
+
+    /** Whether it takes a list: a repeated flag, values separated by commas, or a YAML sequence. */
+    public boolean repeatable() {
+        return form.repeatable;
+    }
+
+    /** Whether it takes true or false. Its flag alone means true. */
+    public boolean isBoolean() {
+        return form.placeholder.equals("BOOLEAN");
+    }
+
+    /** The name of the value in help texts, such as {@code PORT}. */
+    public String placeholder() {
+        return form.placeholder;
+    }
+
+    /** The unit of the value, or an empty string. */
+    public String unit() {
+        return form.unit;
+    }
+
+    /** The default for people, such as {@code 5114} or {@code the host name}. */
+    public String defaultText() {
+        return form.defaultText;
+    }
+
+    /** What the setting does, with its range. */
+    public String help() {
+        return help;
+    }
+
+    /** How to choose a value. */
+    public String advice() {
+        return advice;
+    }
+
+    public boolean is(Scope scope) {
+        return form.scopes.contains(scope);
+    }
+
+    /** The value for a new mesh, as {@code onlink init} and the example file have it. As a default, it would change existing meshes. */
+    public Optional<String> recommended() {
+        return form.recommended;
+    }
+
+    /** Whether it may be set in the YAML file. */
+    boolean inFile() {
+        return this != CONFIG;
+    }
+
+    /** The default as it could be typed; empty if it is required or derived from the host. */
+    List<String> defaultValues() {
+        if (this == NODE_NAME || this == SUBNET || this == SEED || this == CONFIG) {
+            return List.of();
+        }
+        return repeatable() ? List.of(form.defaultText.split(",")) : List.of(form.defaultText);
+    }
+
+    public static Optional<Setting> ofKey(String key) {
+        return Arrays.stream(values()).filter(s -> s.key().equals(key)).findFirst();
+    }
+}

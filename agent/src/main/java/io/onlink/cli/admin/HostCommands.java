@@ -1,0 +1,148 @@
+package io.onlink.cli.admin;
+
+import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
+import io.onlink.base.crypto.MeshKey;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Questions;
+import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.query.Doctor;
+import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.HostFirewall;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.state.PeerCacheFile;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.kubernetes.Preparation;
+import io.onlink.feature.names.HostNames;
+import io.onlink.feature.names.HostsFile;
+import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.restore.Cleanup;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.linux.NamespaceLock;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/** The short commands that need no running agent. */
+public final class HostCommands {
+    /** How long {@code onlink cleanup} waits for an agent that was just stopped. */
+    private static final Duration STOP_TIME = Duration.ofSeconds(5);
+
+    private HostCommands() {}
+
+    public static int keygen(Invocation call) throws ConfigException, ExitException {
+        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
+        call.out().println(MeshKey.newText(new SecureRandom()));
+        return call.written(0);
+    }
+
+    public static int kubernetes(Invocation call) throws ConfigException, ExitException {
+        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
+        Preparation.run(call.environment(), call.out());
+        return 0;
+    }
+
+    public static int names(Invocation call) throws ConfigException, ExitException {
+        writeNames(AgentCommands.of(call).get("/v1/names").lines().toList());
+        return 0;
+    }
+
+    private static void writeNames(List<String> lines) throws ExitException {
+        try {
+            if (!HostsFile.SYSTEM.read().equals(lines)) {
+                HostsFile.SYSTEM.write(lines);
+            }
+        } catch (IOException e) {
+            throw ExitException.unavailable("cannot change " + HostsFile.SYSTEM.file() + ": " + IoErrors.text(e)
+                    + "; it must be a file that root can replace, not a mount");
+        }
+    }
+
+    public static int config(Invocation call) throws ConfigException, ExitException {
+        Config config = call.config();
+        config.effective().forEach(call.out()::println);
+        List<String> problems = ConfigFileCheck.problems(config);
+        problems.forEach(problem -> call.streams().err().println("onlink: " + problem));
+        List<String> cutOff = config.encrypt() == Config.Encrypt.REQUIRE ? unencryptedPeers(call, config) : List.of();
+        if (!cutOff.isEmpty()) {
+            call.streams()
+                    .err()
+                    .println("onlink: warning: encrypt: require cuts off " + Problem.some(cutOff)
+                            + "; 'onlink members' says when it is safe");
+        }
+        return call.written(problems.isEmpty() ? 0 : ExitException.CONFIG);
+    }
+
+    /** The stored peers without ESP, unless WireGuard encrypts now and will go on; and those with which a running agent fails. */
+    private static List<String> unencryptedPeers(Invocation call, Config config) {
+        AgentCommands agent = new AgentCommands(call, config.location());
+        Set<String> encrypted = Encryption.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
+        Stream<String> off = PeerCacheFile.readIfAllowed(config.stateDir()).stream()
+                .filter(peer -> !peer.features().contains(Feature.ENCRYPT))
+                .filter(peer -> !(peer.features().contains(Feature.WIREGUARD)
+                        && encrypted.contains(peer.name().text())))
+                .map(peer -> peer.name().text());
+        Stream<String> failing = agent.problems().stream()
+                .filter(problem -> problem.code() == Code.NOT_ENCRYPTED)
+                .map(Problem::subject);
+        return Stream.concat(off, failing).sorted().distinct().toList();
+    }
+
+    public static int doctor(Invocation call) throws ConfigException, ExitException {
+        Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
+        boolean json = call.wantsJson();
+        boolean flag = call.has(Options.OPEN_FIREWALL);
+        Questions questions = json ? question -> "" : Questions.atTerminal(call.streams(), false);
+        Doctor.FirewallOffer firewall =
+                inTheWay -> (flag || (inTheWay && call.streams().terminal()))
+                        && HostFirewall.offer(
+                                config,
+                                DoctorChecks.underlay(config),
+                                flag,
+                                questions,
+                                json ? call.streams().err() : call.out());
+        return call.written(Doctor.run(config, call.has(Options.FIX), firewall, json, call.out()));
+    }
+
+    public static int cleanup(Invocation call) throws ConfigException, ExitException {
+        return cleanup(call.location());
+    }
+
+    static int cleanup(AgentLocation agent) throws ExitException {
+        try (LinuxKernel kernel = LinuxKernel.open(agent.tunnel());
+                NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
+            LoggerFactory.getLogger(HostCommands.class).debug("took {}", lock);
+            int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
+            int workloads = Cleanup.workloads(agent);
+            for (Path file : HostNames.files(agent.runDir())) {
+                HostFiles.delete(file);
+            }
+            // An agent with another run directory may share the disk with the service.
+            if (agent.runDir().toString().equals(Setting.RUN_DIR.defaultText())) {
+                writeNames(List.of());
+            }
+            return status == 0 ? workloads : status;
+        } catch (KernelException e) {
+            int status = ExitException.statusOf(e.errno());
+            String denied = "permission denied; run this command as root (it needs CAP_NET_ADMIN)";
+            throw new ExitException(status, status == ExitException.NO_PERMISSION ? denied : e.text());
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.onlink.cli.admin;
+
+import io.onlink.base.config.Scope;
+import io.onlink.base.config.Seed;
+import io.onlink.base.config.Setting;
+import io.onlink.base.key.NodeKeyPair;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/**
+ * What a new host needs to join a mesh, as one line of text. It contains the mesh key. docs/internals/protocol.md has the format.
+ *
+ * @param settings such as {@code seed=172.16.165.33}; a list has one element for each value
+ * @param files the contents of the files that {@link #FILES} name
+ */
+public record Invitation(List<String> settings, Map<Setting, String> files, Extras extras) {
+    /** What every invitation begins with, followed by the number of its format. */
+    public static final String START = "onlink-secret-invitation-";
+
+    /** The settings whose files an invitation contains. */
+    static final Set<Setting> FILES = EnumSet.of(Setting.KEY_FILE, Setting.AUTHORITY, Setting.GRANT);
+
+    private static final String FORMAT = "1";
+    private static final String SUM = ",sum=";
+    private static final int SUM_DIGITS = 8;
+
+    /** All other characters are ignored: copying adds line breaks, indentation, quotes and byte-order marks. */
+    private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=.,:_-";
+
+    /** The input that is searched for an invitation. One with a grant and four authority keys has about 2,000 bytes. */
+    private static final int MAX_BYTES = 64 * 1024;
+
+    private static final String EXTRAS = "onlink-keys-1";
+    private static final String CHECK = ",check=";
+
+    /**
+     * A part before the invitation proper, where version 0.2.0 ignores it.
+     *
+     * @param retired the fingerprints of the mesh's earlier keys
+     * @param witnesses members that tell the new host whether it is behind NAT, as {@code ADDRESS:PORT}
+     * @param nodeKey for the new host
+     * @param grant the content of a grant file that names this key, or empty
+     */
+    public record Extras(List<String> retired, List<String> witnesses, Optional<NodeKeyPair> nodeKey, String grant) {
+        static final Extras NONE = new Extras(List.of(), List.of(), Optional.empty(), "");
+
+        private String text(List<String> settings) {
+            StringBuilder text = new StringBuilder(EXTRAS);
+            settings.forEach(setting -> text.append(',').append(setting));
+            retired.forEach(key -> text.append(",retired=").append(key));
+            witnesses.forEach(member -> text.append(",ask=").append(member));
+            nodeKey.ifPresent(key -> text.append(",node-key=")
+                    .append(key.text())
+                    .append(",grant=")
+                    .append(grant.strip()));
+            return equals(NONE) && settings.isEmpty() ? "" : text + CHECK + sum(text.toString()) + ",";
+        }
+
+        /** The part without its checksum; empty if there is none. */
+        private static String checked(String before) {
+            if (!before.contains(CHECK)) {
+                return "";
+            }
+            String text = before.substring(Math.max(0, before.indexOf(EXTRAS)), before.lastIndexOf(CHECK));
+            if (!before.endsWith(CHECK + sum(text) + ",")) {
+                throw new IllegalArgumentException("the invitation was damaged on its way; copy it again");
+            }
+            return text;
+        }
+
+        private static Extras parse(String before) {
+            String text = checked(before);
+            return new Extras(
+                    values(text, "retired=").toList(),
+                    values(text, "ask=").toList(),
+                    values(text, "node-key=").map(NodeKeyPair::parse).findFirst(),
+                    values(text, "grant=")
+                            .map(grant -> grant + "\n")
+                            .findFirst()
+                            .orElse(""));
+        }
+
+        private static Stream<String> values(String text, String start) {
+            return Stream.of(text.split(",", -1))
+                    .filter(part -> part.startsWith(start))
+                    .map(part -> part.substring(start.length()));
+        }
+    }
+
+    Invitation(List<String> settings, Map<Setting, String> files) {
+        this(settings, files, Extras.NONE);
+    }
+
+    public List<String> values(Setting setting) {
+        return Extras.values(String.join(",", settings), setting.key() + "=").toList();
+    }
+
+    /** Throws {@link IllegalArgumentException} if one is invalid. */
+    public List<Seed> seeds() {
+        return values(Setting.SEED).stream().map(Seed::parse).toList();
+    }
+
+    /** The content of the grant file for the new host. */
+    public Optional<String> grant() {
+        return Optional.of(extras.grant)
+                .filter(text -> !text.isEmpty())
+                .or(() -> Optional.ofNullable(files.get(Setting.GRANT)));
+    }
+
+    /** The content of one of {@link #FILES}. */
+    public Optional<String> content(Setting file) {
+        return file == Setting.GRANT ? grant() : Optional.ofNullable(files.get(file));
+    }
+
+    public Invitation {
+        settings = List.copyOf(settings);
+        files = Map.copyOf(files);
+    }
+
+    /** The invitation as one line. */
+    String text() {
+        StringBuilder text = new StringBuilder(START + FORMAT);
+        settings.stream()
+                .filter(setting -> !isExtra(setting))
+                .forEach(setting -> text.append(',').append(setting));
+        new TreeMap<>(files)
+                .forEach((setting, content) -> text.append(',')
+                        .append(setting.key())
+                        .append('=')
+                        .append(Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8))));
+        return extras.text(settings.stream().filter(Invitation::isExtra).toList()) + text + SUM + sum(text.toString());
+    }
+
+    /**
+     * Reads up to the end of the invitation, so that nothing else is needed after it is pasted at a prompt.
+     *
+     * @throws IllegalArgumentException with a message for people that does not repeat the text
+     */
+    public static Invitation read(InputStream in) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (int count = 0; count < MAX_BYTES && !endsWithSum(text); count++) {
+            int next = in.read();
+            if (next < 0) {
+                break;
+            }
+            if (ALPHABET.indexOf(next) >= 0) {
+                text.append((char) next);
+            }
+        }
+        return parse(text.toString());
+    }
+
+    private static boolean endsWithSum(CharSequence text) {
+        int start = text.length() - SUM.length() - SUM_DIGITS;
+        return start >= 0 && SUM.contentEquals(text.subSequence(start, start + SUM.length()));
+    }
+
+    private static Invitation parse(String given) {
+        int start = given.indexOf(START);
+        if (start < 0) {
+            throw new IllegalArgumentException(
+                    (given.isEmpty() ? "there is no input" : "the input is not an invitation")
+                            + "; 'onlink invite' on a host of the mesh prints one");
+        }
+        String text = given.substring(start);
+        String format = text.substring(START.length()).replaceFirst("[^0-9].*", "");
+        if (text.length() > START.length() + format.length() && !format.equals(FORMAT)) {
+            throw new IllegalArgumentException("the invitation has format " + format + ", but this version reads only "
+                    + FORMAT + "; install the same version of Onlink on both hosts");
+        }
+        if (!endsWithSum(text)) {
+            throw new IllegalArgumentException("the invitation is incomplete: its end is missing; copy all of it");
+        }
+        int end = text.length() - SUM.length() - SUM_DIGITS;
+        if (!text.endsWith(sum(text.substring(0, end)))) {
+            throw new IllegalArgumentException("the invitation was damaged on its way; copy it again");
+        }
+        List<String> settings = new ArrayList<>();
+        Map<Setting, String> files = new EnumMap<>(Setting.class);
+        for (String part :
+                text.substring(START.length() + FORMAT.length() + 1, end).split(",", -1)) {
+            Optional<Setting> file = file(part);
+            if (file.isPresent()) {
+                byte[] content = Base64.getDecoder().decode(part.substring(part.indexOf('=') + 1));
+                files.put(file.get(), new String(content, StandardCharsets.UTF_8));
+            } else {
+                settings.add(part);
+            }
+        }
+        Extras extras = Extras.parse(given.substring(0, start));
+        Stream.of(Extras.checked(given.substring(0, start)).split(",", -1))
+                .filter(Invitation::isExtra)
+                .forEach(settings::add);
+        return new Invitation(settings, files, extras);
+    }
+
+    /** Whether {@code KEY=VALUE} is a setting that version 0.2.0 would reject. */
+    private static boolean isExtra(String setting) {
+        return Scope.INVITED_AS_EXTRA.settings().anyMatch(extra -> setting.startsWith(extra.key() + "="));
+    }
+
+    /** The setting among {@link #FILES} that {@code KEY=VALUE} sets. */
+    static Optional<Setting> file(String setting) {
+        return FILES.stream()
+                .filter(file -> setting.startsWith(file.key() + "="))
+                .findFirst();
+    }
+
+    private static String sum(String text) {
+        CRC32 sum = new CRC32();
+        sum.update(text.getBytes(StandardCharsets.US_ASCII));
+        return String.format("%08x", sum.getValue());
+    }
+
+    /** Does not contain the key. */
+    @Override
+    public String toString() {
+        return "invitation " + settings;
+    }
+}

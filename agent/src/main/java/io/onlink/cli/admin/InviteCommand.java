@@ -1,0 +1,191 @@
+package io.onlink.cli.admin;
+
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.InputText;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.HostKeys;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.mesh.grant.Grant;
+import io.onlink.core.mesh.grant.GrantToken;
+import io.onlink.core.status.Code;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** {@code onlink invite}: prints an {@link Invitation} to the mesh of this host. */
+public final class InviteCommand {
+    private static final int MAX_RETIRED = 32;
+
+    private InviteCommand() {}
+
+    public static int run(Invocation call) throws ConfigException, ExitException {
+        String authority = call.value(Options.SIGNER, "");
+        Map<Setting, String> host = new EnumMap<>(Setting.class);
+        host.put(Setting.NODE_NAME, call.value(Options.NEW_NAME, ""));
+        host.put(Setting.NODE_IP, call.value(Options.NEW_IP, ""));
+        host.put(Setting.PUBLIC_IP, call.value(Options.NEW_PUBLIC_IP, ""));
+        host.put(
+                Setting.SUBNET,
+                String.join(" ", call.values(Options.NEW_SUBNET)).strip().replaceAll("[\\s,]+", ","));
+        host.put(
+                Setting.LAN,
+                String.join(" ", call.values(Options.NEW_LAN)).strip().replaceAll("[\\s,]+", ","));
+        host.values().removeIf(String::isEmpty);
+
+        List<String> settings = new ArrayList<>();
+        Map<Setting, String> files = new EnumMap<>(Setting.class);
+        List<String> retired = List.of();
+        String mesh = askForMesh(call);
+        Inviter inviter = Inviter.ask(call);
+        for (String line : mesh.lines().toList()) {
+            Optional<Setting> file = Invitation.file(line);
+            if (file.equals(Optional.of(Setting.KEY_FILE))) {
+                HostKeys keys = HostKeys.read(Path.of(line.substring(line.indexOf('=') + 1)), inviter.stateDir);
+                files.put(Setting.KEY_FILE, keys.current().text());
+                // A terminal takes lines of 4,095 characters.
+                retired = keys.retired()
+                        .subList(
+                                Math.max(0, keys.retired().size() - MAX_RETIRED),
+                                keys.retired().size());
+            } else if (file.isPresent()) {
+                files.put(file.get(), HostFiles.read(Path.of(line.substring(line.indexOf('=') + 1))));
+            } else {
+                settings.add(line);
+            }
+        }
+        Invitation.Extras extras = new Invitation.Extras(retired, inviter.witnesses, Optional.empty(), "");
+        if (!authority.isEmpty()) {
+            NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
+            extras = new Invitation.Extras(
+                    retired,
+                    inviter.witnesses,
+                    Optional.of(key),
+                    grant(
+                            Path.of(authority),
+                            host,
+                            settings,
+                            files,
+                            Optional.of(key.key().fingerprint())));
+            // Only a host with version 0.2.0 uses this one.
+            files.put(Setting.GRANT, grant(Path.of(authority), host, settings, files, Optional.empty()));
+        } else if (files.containsKey(Setting.AUTHORITY)) {
+            throw ExitException.config(
+                    "hosts need a grant in this mesh; give the authority's directory and the new host:"
+                            + " --authority DIR --node-name NAME --node-ip ADDRESS");
+        }
+        host.forEach((setting, value) -> {
+            settings.removeIf(shared -> shared.startsWith(setting.key() + "="));
+            for (String one : value.split(",", -1)) {
+                settings.add(setting.key() + "=" + one);
+            }
+        });
+        warnOfFirewall(call);
+        call.out().println("# This is as secret as the mesh key: whoever has it can join the mesh.");
+        if (extras.nodeKey().isPresent()) {
+            call.out()
+                    .println(
+                            "# It also has the new host's private node key, which no rotation changes. Do not store it.");
+        }
+        call.out().println("# On the new host, run 'onlink join' and paste it.");
+        call.out().println(new Invitation(settings, files, extras).text());
+        return call.written(0);
+    }
+
+    /** Asks the agent for {@code KEY=VALUE} lines with the settings that all hosts share, and the paths of its files. */
+    private static String askForMesh(Invocation call) throws ConfigException, ExitException {
+        ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/mesh");
+        if (reply.status() != AgentCommands.OK) {
+            throw ExitException.unavailable(AgentCommands.refusal(reply));
+        }
+        return reply.body();
+    }
+
+    private record Inviter(List<String> witnesses, Path stateDir) {
+        /** An agent of version 0.2.0 has no such page, and no keys in its state directory. */
+        static Inviter ask(Invocation call) throws ConfigException, ExitException {
+            ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/invite");
+            String[] parts = reply.body().split("\n", 2);
+            return reply.status() == AgentCommands.OK && parts.length == 2
+                    ? new Inviter(
+                            Stream.of(parts[0].split(" "))
+                                    .filter(one -> !one.isEmpty())
+                                    .toList(),
+                            Path.of(parts[1]))
+                    : new Inviter(List.of(), call.location().stateDir());
+        }
+    }
+
+    /** The new host could only say that this one does not answer. */
+    private static void warnOfFirewall(Invocation call) throws ConfigException {
+        new AgentCommands(call, call.location())
+                .problems().stream()
+                        .filter(problem -> problem.code() == Code.FIREWALL_GOSSIP)
+                        .limit(1)
+                        .forEach(problem ->
+                                call.streams().err().println("onlink: warning: on the host that invites, " + problem));
+    }
+
+    /** A grant for the new host. Without a subnet of its own it may have any in the overlay. */
+    private static String grant(
+            Path directory,
+            Map<Setting, String> host,
+            List<String> settings,
+            Map<Setting, String> files,
+            Optional<String> nodeKey)
+            throws ExitException {
+        String overlay = Setting.OVERLAY_CIDR.key() + "=";
+        List<String> subnets = host.containsKey(Setting.SUBNET)
+                ? List.of(host.get(Setting.SUBNET).split(",", -1))
+                : settings.stream()
+                        .filter(setting -> setting.startsWith(overlay))
+                        .map(setting -> setting.substring(overlay.length()))
+                        .toList();
+        if (!host.containsKey(Setting.NODE_NAME) || !host.containsKey(Setting.NODE_IP) || subnets.isEmpty()) {
+            throw ExitException.config("a grant is for one host; describe it with --node-name NAME --node-ip ADDRESS"
+                    + (subnets.isEmpty() ? " --subnet PREFIX" : ""));
+        }
+        try {
+            GrantToken grant = AuthorityCommand.sign(
+                    directory,
+                    new Grant(
+                            host.get(Setting.NODE_NAME),
+                            Stream.of(Setting.NODE_IP, Setting.PUBLIC_IP)
+                                    .map(host::get)
+                                    .filter(Objects::nonNull)
+                                    .map(Ipv4::parse)
+                                    .toList(),
+                            Stream.concat(
+                                            subnets.stream(),
+                                            InputText.values(host.getOrDefault(Setting.LAN, "")).stream())
+                                    .map(Prefix::parse)
+                                    .toList(),
+                            nodeKey));
+            String signers = files.getOrDefault(Setting.AUTHORITY, "");
+            if (!signers.isEmpty() && Authority.parse(signers).verify(grant).grant() == null) {
+                throw new IllegalArgumentException(directory + " is not the authority of this mesh");
+            }
+            return grant.base64() + "\n";
+        } catch (IOException e) {
+            throw ExitException.config(directory + ": " + IoErrors.text(e));
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.onlink.cli.admin;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
+import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Questions;
+import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.HostKeys;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.grant.AuthorityKey;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.feature.rotation.protocol.Transcript;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/** {@code onlink key}, {@code remove} and {@code forget}. The agent does the work; this process asks the operator and signs for the authority. */
+public final class KeyCommands {
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final int RUNNING = 202;
+
+    private final Invocation call;
+    private final AgentCommands agent;
+    private final Optional<AuthorityKey> authority;
+
+    /** A job of the agent that has ended, perhaps with a statement of what is to happen next. */
+    private record Job(String id, Optional<String> statement, String error) {
+        Job orThrow() throws ExitException {
+            if (!error.isEmpty()) {
+                throw new ExitException(1, error);
+            }
+            return this;
+        }
+    }
+
+    private KeyCommands(Invocation call) throws ConfigException, ExitException {
+        this.call = call;
+        this.agent = new AgentCommands(call, call.location());
+        this.authority = call.values(Options.APPROVER).isEmpty()
+                ? Optional.empty()
+                : Optional.of(authority(Path.of(call.value(Options.APPROVER, ""))));
+    }
+
+    private static AuthorityKey authority(Path directory) throws ExitException {
+        try {
+            return AuthorityCommand.key(directory);
+        } catch (IOException e) {
+            throw ExitException.config(
+                    "--authority: " + directory + " has no usable authority.key: " + IoErrors.text(e));
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(String.valueOf(e.getMessage()));
+        }
+    }
+
+    public static int list(Invocation call) throws ConfigException, ExitException {
+        var unused = new KeyCommands(call).run("list/" + (call.wantsJson() ? "json" : "text"));
+        return call.written(0);
+    }
+
+    public static int rotate(Invocation call) throws ConfigException, ExitException {
+        KeyCommands commands = new KeyCommands(call);
+        commands.carryOut(commands.plan("plan/" + (call.has(Options.FORCE) ? "force/" : "rotate/") + commands.signs()));
+        return call.written(0);
+    }
+
+    public static int remove(Invocation call) throws ConfigException, ExitException {
+        NodeName name;
+        try {
+            name = new NodeName(call.value(Options.MEMBER, ""));
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config("remove: give the name of a host; " + e.getMessage());
+        }
+        String then = call.has(Options.KEEP_KEY) ? "keep" : call.has(Options.FORCE) ? "force" : "rotate";
+        boolean yes = call.has(Options.YES);
+        KeyCommands commands = new KeyCommands(call);
+        String approval = commands.approve(commands.run("describe/" + name + "/" + commands.signs()));
+        Job removal = commands.plan("remove/" + name + "/" + then + "/" + approval);
+        if (removal.statement.isPresent()) {
+            if (!yes && !commands.confirm("Give the new key to the hosts in the table?")) {
+                throw new ExitException(
+                        1,
+                        name
+                                + " still has the mesh key; to change it, run the command again and confirm, or add --yes");
+            }
+            commands.carryOut(removal);
+        }
+        return call.written(0);
+    }
+
+    public static int forget(Invocation call) throws ConfigException, ExitException {
+        boolean yes = call.has(Options.YES);
+        KeyCommands commands = new KeyCommands(call);
+        Job listed = commands.run("gone/" + commands.signs());
+        if (listed.statement.isPresent()) {
+            if (!yes && !commands.confirm("Forget these hosts?")) {
+                throw new ExitException(1, "nothing was changed; to forget these hosts, confirm or add --yes");
+            }
+            commands.forget(listed);
+        }
+        return call.written(0);
+    }
+
+    private void forget(Job listed) throws ExitException {
+        var unused = run("forget/" + listed.id + "/" + approve(listed));
+    }
+
+    /** Runs a job that plans a rotation. If hosts that are gone stop it, the person at the terminal can go on without them. */
+    private Job plan(String request) throws ExitException {
+        Job job = attempt(request);
+        if (job.statement.equals(Optional.of(Transcript.HOSTS_ARE_GONE))
+                && call.streams().terminal()
+                && !call.has(Options.YES)) {
+            Job listed = run("gone/" + signs());
+            if (listed.statement.isPresent() && confirm("Forget these hosts, and go on without them?")) {
+                forget(listed);
+                return run(request);
+            }
+        }
+        return job.orThrow();
+    }
+
+    private boolean confirm(String question) {
+        return Questions.atTerminal(call.streams(), false).confirm(question);
+    }
+
+    public static int save(Invocation call) throws ConfigException, ExitException {
+        Config config = call.config();
+        if (config.insecure()) {
+            throw ExitException.config("this mesh has no key, because 'insecure' is set");
+        }
+        HostKeys keys = HostKeys.read(config.keyFile(), config.stateDir());
+        Keyring current = keys.current();
+        if (current.keys().equals(keys.file().keys())) {
+            call.out().println(config.keyFile() + " has the mesh keys " + current + " already");
+        } else {
+            HostFiles.writeSecret(config.keyFile(), current.text());
+            call.out().println("wrote the mesh keys " + current + " to " + config.keyFile());
+        }
+        return call.written(0);
+    }
+
+    private String signs() {
+        return authority.isPresent() ? "signed" : KnownNode.NONE;
+    }
+
+    private String approve(Job job) {
+        return authority.map(key -> key.approve(job.statement.orElseThrow())).orElse(KnownNode.NONE);
+    }
+
+    private void carryOut(Job plan) throws ExitException {
+        var unused = run("rotate/" + plan.id + "/" + approve(plan));
+    }
+
+    private Job run(String request) throws ExitException {
+        return attempt(request).orThrow();
+    }
+
+    /** Starts a job, and prints its output until it ends. */
+    private Job attempt(String request) throws ExitException {
+        String id = accepted(agent.ask("POST", "/v1/keys/" + request)).body().strip();
+        List<String> errors = new ArrayList<>();
+        Optional<String> statement = Optional.empty();
+        int position = 0;
+        ControlClient.Reply reply;
+        do {
+            LockSupport.parkNanos(POLL.toNanos());
+            reply = accepted(agent.ask("GET", "/v1/job/" + id + "/" + position));
+            for (String line : reply.body().lines().toList()) {
+                position++;
+                switch (line.charAt(0)) {
+                    case Transcript.ERROR -> errors.add(line.substring(1));
+                    case Transcript.STATEMENT -> statement = Optional.of(line.substring(1));
+                    default -> call.out().println(line.substring(1));
+                }
+            }
+            call.out().flush();
+        } while (reply.status() == RUNNING);
+        return new Job(id, statement, String.join("\n", errors));
+    }
+
+    private static ControlClient.Reply accepted(ControlClient.Reply reply) throws ExitException {
+        if (reply.status() != AgentCommands.OK && reply.status() != RUNNING) {
+            throw new ExitException(1, AgentCommands.refusal(reply));
+        }
+        return reply;
+    }
+}

@@ -1,0 +1,130 @@
+package io.onlink.cli.admin;
+
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.error.ExitException;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Questions;
+import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.core.status.Problem;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/** {@code onlink monitoring DIR}: writes the files of Prometheus and Grafana for this mesh. The build puts {@code grafana/} into the jar. */
+public final class MonitoringCommand {
+    private static final String RULES = "onlink.rules.yml";
+    private static final List<String> DASHBOARDS = List.of("mesh", "node", "peers", "gossip");
+
+    /** Where the files in the repository link to, and where Prometheus serves the runbooks of this directory. */
+    private static final String RUNBOOKS = "https://onlink.example/grafana/runbooks";
+
+    private static final String SERVED_RUNBOOKS = "http://127.0.0.1:9090/user";
+    private static final List<Integer> PORTS = List.of(9090, 3000);
+    private static final String TARGETS = "http://192.0.2.1:5115/targets";
+
+    private MonitoringCommand() {}
+
+    public static int run(Invocation call) throws ConfigException, ExitException {
+        String given = call.value(Options.OUTPUT, "");
+        if (given.isEmpty()) {
+            throw ExitException.config("monitoring: the directory is missing; give one, such as /srv/monitoring");
+        }
+        Path directory = Path.of(given);
+        boolean isNew = !Files.exists(directory.resolve("compose.yaml"));
+        boolean yes = call.has(Options.YES);
+        List<String> lines =
+                AgentCommands.of(call).get("/v1/monitoring").lines().toList();
+        Map<String, String> files = files(lines.get(0));
+        List<String> different = files.entrySet().stream()
+                .filter(file -> differs(directory.resolve(file.getKey()), file.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        String what = directory + " has other versions of " + Problem.some(different);
+        if (!different.isEmpty()
+                && !yes
+                && !Questions.atTerminal(call.streams(), false).confirm(what + ". Replace them?")) {
+            throw new ExitException(1, what + "; nothing was changed. To replace them, add --yes");
+        }
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            HostFiles.writePublic(directory.resolve(file.getKey()), file.getValue());
+        }
+        if (isNew) {
+            PORTS.stream()
+                    .filter(MonitoringCommand::isInUse)
+                    .forEach(port -> call.streams()
+                            .err()
+                            .println("onlink: warning: another program uses port " + port
+                                    + " of this host; stop it, or start the directory on another machine"));
+        }
+        lines.stream().skip(1).forEach(line -> call.streams().err().println("onlink: warning: " + line));
+        call.out().println("wrote " + directory + "; Prometheus gets the hosts from " + lines.get(0));
+        call.out().println("If this host leaves the mesh or changes its address, write the directory again.");
+        call.out().println("Start both with Docker or Podman, then open http://127.0.0.1:3000:");
+        call.out()
+                .println("    docker compose -f "
+                        + Problem.word(directory.resolve("compose.yaml").toString()) + " up -d"
+                        + (different.isEmpty() ? "" : " --force-recreate"));
+        return call.written(0);
+    }
+
+    private static boolean isInUse(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return !socket.isBound();
+        } catch (IOException e) {
+            return e instanceof BindException;
+        }
+    }
+
+    private static boolean differs(Path file, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        try {
+            return Files.exists(file)
+                    && (Files.size(file) != bytes.length || !Arrays.equals(Files.readAllBytes(file), bytes));
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    /** The content of each file by its path in the directory. */
+    public static Map<String, String> files(String targets) {
+        Map<String, String> files = new LinkedHashMap<>();
+        String rules = resource("alerts/" + RULES);
+        files.put("compose.yaml", resource("compose.yaml"));
+        files.put("prometheus/prometheus.yml", resource("prometheus.yml").replace(TARGETS, targets));
+        files.put("prometheus/" + RULES, rules);
+        for (String name : List.of("provisioning/datasources/onlink.yaml", "provisioning/dashboards/onlink.yaml")) {
+            files.put("grafana/" + name, resource(name));
+        }
+        DASHBOARDS.stream()
+                .map(name -> "dashboards/onlink-" + name + ".json")
+                .forEach(name -> files.put("grafana/" + name, resource(name)));
+        Pattern.compile("runbooks/\\w+\\.md")
+                .matcher(rules)
+                .results()
+                .forEach(name -> files.put(name.group(), resource(name.group())));
+        files.replaceAll((name, text) -> text.replace(RUNBOOKS, SERVED_RUNBOOKS));
+        return files;
+    }
+
+    private static String resource(String name) {
+        try (InputStream in = MonitoringCommand.class.getResourceAsStream("/grafana/" + name)) {
+            return new String(Objects.requireNonNull(in, name).readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

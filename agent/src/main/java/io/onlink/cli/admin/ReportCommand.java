@@ -1,0 +1,99 @@
+package io.onlink.cli.admin;
+
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Version;
+import io.onlink.base.error.ExitException;
+import io.onlink.cli.call.Command;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Streams;
+import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.system.Programs;
+import io.onlink.cli.system.Service;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** {@code onlink report}: prints what a bug report needs. A part that fails prints its error, and the next part follows. */
+public final class ReportCommand {
+    /** No part prints a secret by itself. But an error message repeats a key or an invitation that someone has put into a setting. */
+    private static final Pattern SECRET = Pattern.compile(
+            "(?i)(" + Invitation.START + "|onlink-keys-)\\S*|[a-z0-9+/]{43,}=*|[a-z0-9+/]{20,}=(?![\\w])");
+
+    private ReportCommand() {}
+
+    public static int run(Invocation call) throws ConfigException, ExitException {
+        // Refuses unknown flags.
+        var unused = new ConfigReader().locationWithoutFile(call.settings(), call.flags(), call.environment());
+        call.out().println("This report has names and addresses of your hosts, but no key.");
+        print(
+                call,
+                "versions",
+                Version.read() + "\nJava " + Runtime.version() + "\nLinux " + System.getProperty("os.version") + " "
+                        + System.getProperty("os.arch") + "\n"
+                        + Programs.shell(". /etc/os-release && echo \"$PRETTY_NAME\"")
+                                .output());
+        print(call, "settings of the running agent", output(call, inner -> {
+            inner.out().print(AgentCommands.of(inner).get("/v1/settings"));
+            return 0;
+        }));
+        print(call, "onlink config", output(call, HostCommands::config));
+        print(call, "onlink status", output(call, AgentCommands::status));
+        print(call, "onlink doctor", output(call, HostCommands::doctor));
+        print(call, "onlink history", output(call, inner -> {
+            inner.out().print(AgentCommands.of(inner).get("/v1/history"));
+            return 0;
+        }));
+        print(call, "Onlink's routes", output(call, ReportCommand::routes));
+        print(
+                call,
+                "addresses, rules and routes",
+                Programs.shell(
+                                "ip -br address && ip rule && ip route show table all | grep -Ev 'table local|proto (114|onlink)' | head -n 200")
+                        .output());
+        Programs.Result log = Programs.run(
+                "journalctl", "--unit=" + Service.NAME + "*", "--lines=200", "--no-pager", "--no-hostname");
+        print(
+                call,
+                "log",
+                log.succeeded()
+                        ? log.output()
+                        : "the journal has no log of Onlink; add the agent's output, for example from 'podman logs' or 'kubectl logs'");
+        return call.written(0);
+    }
+
+    /** The container image has no program ip. */
+    private static int routes(Invocation call) throws ConfigException, ExitException {
+        try (LinuxKernel kernel = LinuxKernel.open(call.location().tunnel())) {
+            kernel.dump().table().all().forEach(call.out()::println);
+            return 0;
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
+        }
+    }
+
+    private static String output(Invocation call, Command.Action action) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream to = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        try {
+            var unused = action.run(new Invocation(
+                    call.command(),
+                    List.of(),
+                    call.flags(),
+                    call.environment(),
+                    new Streams(InputStream.nullInputStream(), to, to, false)));
+        } catch (ConfigException | ExitException e) {
+            to.println(e.getMessage());
+        }
+        return bytes.toString(StandardCharsets.UTF_8);
+    }
+
+    private static void print(Invocation call, String title, String text) {
+        call.out().println("\n== " + title + "\n" + SECRET.matcher(text.strip()).replaceAll("(hidden)"));
+    }
+}

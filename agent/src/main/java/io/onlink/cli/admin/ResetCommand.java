@@ -1,0 +1,133 @@
+package io.onlink.cli.admin;
+
+import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Questions;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.HostSettings;
+import io.onlink.cli.system.Programs;
+import io.onlink.cli.system.Service;
+import io.onlink.cli.system.Undo;
+import io.onlink.core.state.StateFile;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** {@code onlink reset}: leaves the mesh for good, and takes back all that {@code init}, {@code join} and the agent have done. */
+public final class ResetCommand {
+    /** The files in the state directory, which may have others too. Cleanup removes its own notes. */
+    private static final List<String> STATE = Stream.concat(
+                    Stream.of(StateFile.values())
+                            .filter(file -> file != StateFile.BEFORE)
+                            .map(StateFile::fileName),
+                    Stream.of("podman.json"))
+            .toList();
+
+    private ResetCommand() {}
+
+    public static int run(Invocation call) throws ConfigException, ExitException {
+        HostSettings settings = new HostSettings(call);
+        settings.checkPermission();
+        AgentLocation agent = Files.exists(settings.file())
+                ? call.location()
+                : new ConfigReader().locationWithoutFile(call.settings(), call.flags(), call.environment());
+        Stream<Path> beside = Stream.of(
+                        settings.file().resolveSibling("key"),
+                        settings.fileOf(Setting.AUTHORITY),
+                        settings.fileOf(Setting.GRANT),
+                        settings.file())
+                .filter(file -> isOwn(file, settings));
+        List<Path> files = Stream.concat(keyFile(settings).stream(), beside)
+                .distinct()
+                .filter(Files::exists)
+                .toList();
+        if (!call.has(Options.YES)
+                && !Questions.atTerminal(call.streams(), false)
+                        .confirm("Leave the mesh, and delete this host's settings and its copy of the mesh key?")) {
+            throw new ExitException(
+                    1, "nothing was changed; to leave the mesh and delete this host's settings and key, add --yes");
+        }
+        leave(agent, call.out());
+        boolean isDefault = settings.file().equals(ConfigReader.DEFAULT_FILE);
+        if (isDefault && Service.isInstalled()) {
+            Programs.run("systemctl", "disable", "--now", Service.NAME).orThrow("stop the service");
+        }
+        // Docker's network goes before its bridge.
+        boolean undone = !isDefault || Undo.runAll(call.out());
+        if (!isDefault && Undo.exist()) {
+            call.out()
+                    .println(
+                            "kept: what Onlink has added to other programs, because it is for the whole host; see 'onlink reset' without --config");
+        }
+        int status = HostCommands.cleanup(agent);
+        if (status != 0) {
+            return status;
+        }
+        for (String name : STATE) {
+            HostFiles.delete(agent.stateDir().resolve(name));
+        }
+        for (Path file : files) {
+            HostFiles.delete(file);
+            call.out().println("removed: " + file);
+        }
+        if (isDefault) {
+            deleteIfEmpty(Path.of(Setting.STATE_DIR.defaultText()));
+            deleteIfEmpty(settings.file().resolveSibling(""));
+        }
+        return call.written(undone ? 0 : ExitException.UNAVAILABLE);
+    }
+
+    /** systemd makes the state directory a link. */
+    private static void deleteIfEmpty(Path directory) {
+        try {
+            Files.delete(directory.toRealPath());
+            Files.deleteIfExists(directory);
+        } catch (IOException e) { // It is gone already, has files of the user, or is a mount point.
+        }
+    }
+
+    /** Empty if the settings are missing or invalid. */
+    private static Optional<Path> keyFile(HostSettings settings) throws ExitException {
+        try {
+            return settings.exist()
+                    ? Optional.of(settings.stored())
+                            .filter(config -> !config.insecure())
+                            .map(Config::keyFile)
+                    : Optional.empty();
+        } catch (ConfigException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Beside another settings file than the default one, only those files are this host's that it names. */
+    private static boolean isOwn(Path file, HostSettings settings) {
+        try {
+            return settings.file().equals(ConfigReader.DEFAULT_FILE)
+                    || file.equals(settings.file())
+                    || HostFiles.read(settings.file()).contains(": " + file + "\n");
+        } catch (ExitException e) {
+            return false;
+        }
+    }
+
+    private static void leave(AgentLocation agent, PrintStream out) {
+        try {
+            out.println(new ControlClient(agent.socket())
+                    .request("POST", "/v1/leave")
+                    .body()
+                    .strip());
+        } catch (IOException e) { // No agent runs. If one only does not answer, the cleanup says so.
+        }
+    }
+}

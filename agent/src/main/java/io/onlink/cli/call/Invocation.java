@@ -1,0 +1,115 @@
+package io.onlink.cli.call;
+
+import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Flags;
+import io.onlink.base.config.Flags.Word;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.core.status.Problem;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * One run of a command.
+ *
+ * @param own the options that the command reads itself
+ * @param flags all other words, for {@link ConfigReader}; each flag has the form {@code --key=value}
+ */
+public record Invocation(
+        Command command, List<Word> own, List<String> flags, Map<String, String> environment, Streams streams) {
+    public static Invocation parse(
+            Command command, List<String> words, Map<String, String> environment, Streams streams) {
+        List<Option> options =
+                command.options().stream().filter(one -> one.setting() == null).toList();
+        List<String> switches = options.stream()
+                .filter(one -> one.label().isEmpty())
+                .map(Option::name)
+                .toList();
+        List<String> names = new ArrayList<>(options.stream().map(Option::name).toList());
+        boolean several = options.stream().anyMatch(one -> one.label().endsWith("..."));
+        List<Word> own = new ArrayList<>();
+        List<String> flags = new ArrayList<>();
+        for (Word word : Flags.split(words, switches)) {
+            if (word.name().isEmpty() ? (several || names.remove("")) : names.contains(word.name())) {
+                own.add(word);
+            } else {
+                flags.add(word.text());
+            }
+        }
+        return new Invocation(command, own, flags, environment, streams);
+    }
+
+    /** One value for each time that the option is given; a missing value is an empty text. */
+    public List<String> values(Option option) {
+        return own.stream()
+                .filter(word -> word.name().equals(option.name()))
+                .map(word -> word.value().orElse(""))
+                .toList();
+    }
+
+    /** The last value of the option. */
+    public String value(Option option, String defaultValue) {
+        return values(option).stream().reduce(defaultValue, (earlier, later) -> later);
+    }
+
+    /** Whether the switch is given. */
+    public boolean has(Option option) throws ExitException {
+        if (!values(option).stream().allMatch(String::isEmpty)) {
+            throw ExitException.config(option.name() + ": takes no value");
+        }
+        return !values(option).isEmpty();
+    }
+
+    public boolean wantsJson() throws ExitException {
+        String format = value(Options.FORMAT, "text").toLowerCase(Locale.ROOT);
+        if (!format.matches("text|json")) {
+            throw ExitException.config("-o: '" + format + "' is not text or json");
+        }
+        return has(Options.JSON) || format.equals("json");
+    }
+
+    /** The settings among the command's options. */
+    public Set<Setting> settings() {
+        return command.options().stream()
+                .map(Option::setting)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+    }
+
+    public Config config() throws ConfigException {
+        return new ConfigReader().read(flags, environment);
+    }
+
+    public AgentLocation location() throws ConfigException {
+        return new ConfigReader().location(settings(), flags, environment);
+    }
+
+    /** How this user runs the command {@code onlink} on another host. Cloud images refuse a login as root. */
+    public String overSsh(String host) {
+        String user = environment.getOrDefault("SUDO_USER", "root");
+        return "ssh " + Problem.word(user) + "@" + host + (user.equals("root") ? "" : " sudo") + " onlink ";
+    }
+
+    public PrintStream out() {
+        return streams.out();
+    }
+
+    /** Returns the status, unless the output was lost: a key file, for example, would be empty. */
+    public int written(int status) throws ExitException {
+        if (out().checkError()) {
+            throw new ExitException(
+                    ExitException.NOT_WRITTEN,
+                    "cannot write the output: the disk is full, or the program that reads it has ended");
+        }
+        return status;
+    }
+}

@@ -1,0 +1,67 @@
+package io.onlink.cli.call;
+
+import static io.onlink.cli.call.Option.optional;
+import static io.onlink.cli.call.Option.required;
+
+import io.onlink.base.config.Listen;
+
+/** The options that commands read themselves. All other flags are settings. */
+public final class Options {
+    public static final Option FORMAT = optional("-o", "FORMAT", "The output format: text or json.\nDefault: text.");
+    public static final Option JSON = optional("--json", "", "The same as -o json.");
+    public static final Option CHECK = optional("--check", "", "End with exit status 1 if there is a problem.");
+    public static final Option FIX = optional("--fix", "", "Make the safe repairs. Some of them write files in /etc.");
+    public static final Option OPEN_FIREWALL =
+            optional("--open-firewall", "", "Let ufw or firewalld accept what the settings need, without a question.");
+    public static final Option METRICS = optional(
+            "--metrics",
+            "",
+            "Serve metrics at the node IP, for one Prometheus: --http " + Listen.METRICS + ". Invitations carry it.");
+    public static final Option EVERY = optional("--all", "", "Ask all hosts, and show who reaches whom.");
+    public static final Option HOST =
+            optional("", "NAME", "The name or node IP of another host, whose agent is asked.");
+    public static final Option PEER = optional("", "NAME", "The name or node IP of a peer. Only its paths are shown.");
+    public static final Option OUTPUT = required("", "DIR", "The directory to write; it is created if necessary.");
+    public static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
+    public static final Option YES = optional("--yes", "", "Do not ask.");
+    public static final Option ADDRESS = required("", "ADDRESS", "An IPv4 or IPv6 address, or the name of a host.");
+    public static final Option RUNTIME =
+            required("", "RUNTIME", "docker, podman or cni. docker-27 is another name of docker.");
+
+    public static final Option NEW_NAME = optional("--node-name", "NAME", "The node-name of the new host.");
+    public static final Option NEW_IP = optional("--node-ip", "ADDRESS", "The node-ip of the new host.");
+    public static final Option NEW_PUBLIC_IP =
+            optional("--public-ip", "ADDRESS", "The public-ip of the new host. Only a grant needs it.");
+    public static final Option NEW_SUBNET =
+            optional("--subnet", "PREFIX", "The subnet of the new host." + Option.REPEATABLE);
+    public static final Option NEW_LAN =
+            optional("--lan", "PREFIX", "A LAN that the new host offers." + Option.REPEATABLE);
+    public static final Option SIGNER =
+            optional("--authority", "DIR", "Add a grant, signed with the key in this directory.");
+
+    public static final Option DIR = required("", "DIR", "The directory of authority.key and authority.pub.");
+    public static final Option NAME = required("--name", "NAME", "The node's name.");
+    public static final Option IPS = required("--node-ip", "ADDRESS", "A node IP that it may use." + Option.REPEATABLE);
+    public static final Option SUBNETS =
+            required("--subnet", "PREFIX", "A prefix for its subnets." + Option.REPEATABLE);
+    public static final Option NODE_KEY =
+            optional("--node-key", "FINGERPRINT", "The only node key that may use it, as 'onlink key list' shows it.");
+    public static final Option APPROVER =
+            optional("--authority", "DIR", "Sign with the key in this directory. A mesh with an authority needs it.");
+    public static final Option FORCE = optional("--force", "", "Leave hosts behind that cannot get the new key.");
+    public static final Option KEEP_KEY =
+            optional("--keep-key", "", "Do not change the mesh key: the host is merely gone.");
+    public static final Option ASSIGNMENTS =
+            optional("", "KEY=VALUE...", "The settings. Commas separate the values of a list.");
+    public static final Option KEYS = required("", "KEY...", "The settings.");
+    public static final Option DRY_RUN =
+            optional("--dry-run", "", "Check and describe the change, but do not make it.");
+    public static final Option ANYWAY =
+            optional("--force", "", "Make the change even if it may cut off peers or lose packets.");
+    public static final Option BRIEF = optional("--brief", "", "Say nothing about other hosts and invitations.");
+    public static final Option MEMBER = required("", "NAME", "The name of the host.");
+    public static final Option GRANT = required("", "FILE", "The grant file.");
+    public static final Option VERIFIER = required("--authority", "FILE", "The authority.pub to verify it with.");
+
+    private Options() {}
+}

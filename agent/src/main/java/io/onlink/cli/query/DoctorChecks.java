@@ -1,0 +1,377 @@
+package io.onlink.cli.query;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.system.Programs;
+import io.onlink.cli.system.Service;
+import io.onlink.cli.system.Undo;
+import io.onlink.core.gossip.MembershipException;
+import io.onlink.core.gossip.transport.GossipSockets;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.route.plan.Carriers;
+import io.onlink.core.route.plan.Hop;
+import io.onlink.core.route.plan.LinkPlan;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.Plan;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.state.PeerCacheFile;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.address.AutoSubnet;
+import io.onlink.feature.carrier.Selection;
+import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.guard.PacketGuard;
+import io.onlink.feature.hostcheck.HostWatch;
+import io.onlink.feature.hostcheck.NetworkdFiles;
+import io.onlink.feature.workload.CniFiles;
+import io.onlink.feature.workload.Network;
+import io.onlink.feature.workload.NetworkCheck;
+import io.onlink.feature.workload.NetworkRules;
+import io.onlink.feature.workload.nft.NatTable;
+import io.onlink.host.preflight.HostSetup;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Neighbours;
+import io.onlink.linux.model.Via;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.linux.rtnetlink.ProcFiles;
+import io.onlink.observe.history.History;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** One run of the checks of {@code onlink doctor}: those of the agent, for all peers, and those that it makes at its start. */
+public final class DoctorChecks {
+
+    /** The program that the kernel loads modules with. */
+    private static final Path MODPROBE = Path.of("/proc/sys/kernel/modprobe");
+
+    private static final Problem CNI_FILES = Code.WORKLOAD
+            .note("the service lacks the files that let it write the CNI directory")
+            .run("run", "onlink doctor --fix");
+
+    public final List<Problem> problems = new ArrayList<>();
+
+    /** What was checked, for people. */
+    final List<String> checked = new ArrayList<>(List.of("kernel modules", "network managers"));
+
+    private final Config config;
+    private final LinuxKernel kernel;
+    private final Dump dump;
+    private final Optional<Ipv4> nodeIp;
+
+    /** Runs the checks. */
+    public DoctorChecks(Config config, LinuxKernel kernel) throws KernelException, ExitException {
+        this.config = config;
+        this.kernel = kernel;
+        this.dump = kernel.dump();
+        this.nodeIp = nodeIp(config, dump, kernel);
+
+        if (dump.link(config.tunnel()).isEmpty() && lacksModule("ipip")) {
+            problems.add(Code.MODULE
+                    .error("the kernel cannot load the module ipip, so the agent cannot create the tunnel")
+                    .run("install the kernel's extra modules, or run", "modprobe ipip"));
+        }
+        boolean guarded = checkGuard();
+        Encryption.obstacle(config)
+                .ifPresent(why -> problems.add(
+                        Encryption.withoutEsp(why.text(), guarded && Encryption.wireGuardSuffices(config, kernel))));
+        checkManagers(config.tunnel(), config.tunnel());
+        config.bridge().ifPresent(bridge -> checkManagers(bridge, bridge));
+        dump.devices().stream().findFirst().ifPresent(link -> checkManagers(link.name(), Device.PREFIX + "*"));
+        if (nodeIp.isEmpty()) {
+            problems.add(
+                    Code.NODE_IP.error("this host has no route to other hosts").advise("connect it, or set --node-ip"));
+        } else {
+            try {
+                checkSettings(nodeIp.get());
+                return;
+            } catch (ExitException e) {
+                problems.add(Code.SETTINGS.error(e.text()));
+            }
+        }
+        unjudged("forwarding, firewall, routes and workloads, because they depend on the node IP and the settings");
+    }
+
+    /** The node IP that the agent would detect. Names of seeds are not resolved. */
+    private static Optional<Ipv4> nodeIp(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
+        Ipv4 target = config.seeds().stream()
+                .flatMap(seed -> seed.address().stream())
+                .findFirst()
+                .orElse(HostSetup.ELSEWHERE);
+        return config.nodeIp().isPresent() ? config.nodeIp() : HostSetup.sourceFor(target, dump, kernel);
+    }
+
+    /** The same for a command that has not opened the kernel. */
+    public static Optional<Ipv4> nodeIp(Config config) throws ExitException {
+        try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
+            return nodeIp(config, kernel.dump(), kernel);
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
+        }
+    }
+
+    /** The name of the link with the node IP; empty if there is none. */
+    public static String underlay(Config config) throws ExitException {
+        try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
+            Dump dump = kernel.dump();
+            Ip address = nodeIp(config, dump, kernel).orElse(Ipv4.ANY);
+            return dump.links().stream()
+                    .filter(link -> link.allAddresses().anyMatch(one -> one.ip().equals(address)))
+                    .map(Link::name)
+                    .findFirst()
+                    .orElse("");
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
+        }
+    }
+
+    void unjudged(String text) {
+        problems.add(Code.UNJUDGED.note(text));
+    }
+
+    private void checkSettings(Ipv4 self) throws KernelException, ExitException {
+
+        HostSetup host = new HostSetup(config, kernel, kernel, OriginalState.in(config.stateDir()));
+        TunnelSettings links = host.links(self, AutoSubnet.resolve(config, kernel));
+        // No check depends on the key.
+        Carriers carriers = host.carriers(
+                links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard(), routedNeighbours());
+        if (Selection.usesModule(config, Device.WIREGUARD) && !kernel.hasWireGuard()) {
+            problems.add(Code.NO_WIREGUARD
+                    .note(
+                            "the kernel cannot load the module wireguard, so this host has no fallback to WireGuard or a relay")
+                    .advise("install the kernel's extra modules"));
+        }
+        // The module ipip is checked with the tunnel.
+        Selection.kinds(config)
+                .map(kind -> kind.needs().linkKind())
+                .filter(kind -> !kind.isEmpty() && !kind.equals("ipip"))
+                .distinct()
+                .sorted()
+                .filter(this::lacksModule)
+                .forEach(kind -> problems.add(Code.MODULE
+                        .error("the kernel cannot load the module for " + kind + " links, which these settings need")
+                        .advise("install the kernel's extra modules")));
+
+        int most = LinkPlan.underlay(dump, links).map(Link::mtu).orElse(Integer.MAX_VALUE) - LinkPlan.OVERHEAD;
+        if (links.mtu() > most) {
+            problems.add(Code.MTU
+                    .error("the setting mtu is " + links.mtu() + ", but the underlay carries " + most
+                            + " bytes in the tunnel, so larger packets are fragmented or lost")
+                    .advise("run 'onlink unset mtu'"));
+        }
+        checkTraffic(links, carriers);
+        Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.smallestMtu(tunnel.mtu()));
+        checkWorkloads(links, Network.of(config, links.subnets(), mtu.orElse(Integer.MAX_VALUE)));
+    }
+
+    /** The peers to which the agent has routes without a tunnel. */
+    private Neighbours routedNeighbours() {
+        Map<Ipv4, String> links = new HashMap<>();
+        dump.table().all().stream()
+                .filter(route -> route.via().form() == Via.Form.GATEWAY)
+                .forEach(route -> links.put(route.gateway(), route.via().link()));
+        return address -> Optional.ofNullable(links.get(address));
+    }
+
+    /** The kernel loads a module for the first link of its kind, unless it is missing or on a blacklist. Each one creates such a link. */
+    private boolean lacksModule(String kind) {
+        return dump.links().stream().noneMatch(link -> link.kind().equals(kind))
+                && !modprobe("-n", "-q", "rtnl-link-" + kind);
+    }
+
+    private static boolean modprobe(String... arguments) {
+        try {
+            List<String> command =
+                    new ArrayList<>(List.of(Files.readString(MODPROBE).strip()));
+            command.addAll(List.of(arguments));
+            return Programs.run(command.toArray(String[]::new)).succeeded();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether the guard allows other carriers than plain IPIP. */
+    private boolean checkGuard() throws ExitException {
+        if (config.guard() == Config.PacketGuard.OFF) {
+            return true;
+        }
+        checked.add("packet guard");
+        try (PacketGuard guard = PacketGuard.choose(config, List.of(), new History(InstantSource.system()))) {
+            return guard.coversCarriers();
+        } catch (ExitException e) {
+            if (e.status() == ExitException.NO_PERMISSION) {
+                throw e;
+            }
+            problems.add(Code.GUARD.error(e.text().replaceFirst("^guard: ", "")));
+            return false;
+        }
+    }
+
+    /** Checks one link. The repair covers all links that match the pattern. */
+    private void checkManagers(String link, String pattern) {
+        String name = pattern.replace("-*", "");
+        NetworkdFiles.managing(link)
+                .ifPresent(file -> problems.add(Code.NETWORKD
+                        .error(file + " matches " + link
+                                + ", so systemd-networkd removes the mesh's addresses and routes when it starts")
+                        .run(
+                                "run",
+                                "printf '[Match]\\nName=" + pattern
+                                        + "\\n[Link]\\nUnmanaged=yes\\n' > /etc/systemd/network/00-onlink-" + name
+                                        + ".network; networkctl reload")));
+        // It leaves links alone that it calls unmanaged, unavailable or connected (externally).
+        Optional.of(Programs.run("nmcli", "-g", "GENERAL.STATE", "device", "show", link)
+                        .output())
+                .filter(state -> state.matches("(?s)[0-9]+ \\((?!unmanaged|unavailable|.*externally).*"))
+                .ifPresent(state -> problems.add(Code.NETWORKMANAGER
+                        .error("NetworkManager manages " + link + ", so it may remove the mesh's addresses and routes")
+                        .run(
+                                "run",
+                                "printf '[device-onlink-" + name + "]\\nmatch-device=interface-name:" + pattern
+                                        + "\\nmanaged=0\\n' > /etc/NetworkManager/conf.d/onlink-" + name
+                                        + ".conf; nmcli general reload; nmcli device set " + Problem.word(link)
+                                        + " managed no")));
+    }
+
+    /** The checks of a running agent, for the peers that have routes now. */
+    private void checkTraffic(TunnelSettings links, Carriers carriers) throws KernelException {
+        Map<Ipv4, List<Prefix>> subnets = new TreeMap<>();
+        dump.table()
+                .routes()
+                .forEach(route -> subnets.computeIfAbsent(route.gateway(), any -> new ArrayList<>())
+                        .add(route.dst()));
+        Map<Ipv4, Advertisement> stored = new HashMap<>();
+        PeerCacheFile.read(config.stateDir()).forEach(peer -> stored.put(peer.nodeIp(), peer));
+        List<Peer> peers = new ArrayList<>();
+        subnets.forEach((gateway, routes) -> {
+            Advertisement peer = stored.get(gateway);
+            peers.add(
+                    peer == null
+                            ? new Peer(new NodeName(gateway.toString()), gateway, routes, 0, Set.of(Feature.ENCRYPT))
+                            : new Peer(peer.name(), gateway, routes, 0, peer.features()));
+        });
+        PathFacts facts = PathFacts.NONE;
+        List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
+                .hops(carriers, links, facts, dump);
+        for (Problem problem : new HostWatch(kernel, links, carriers, config).check(dump, hops, facts, true)) {
+            // The agent enables forwarding itself if it may.
+            if (problem.code() != Code.FORWARDING || !config.ipForward() || !ProcFiles.isWritable()) {
+                // A firewall that accepts replies is open only as long as the agents probe each other.
+                boolean counts = problem.code().label().equals(Code.FIREWALL_INPUT.label()) && !config.probe();
+                problems.add(
+                        counts
+                                ? problem.code().error(problem.text()).run(problem.advice(), problem.command())
+                                : problem);
+            }
+        }
+        checked.addAll(List.of("settings", "MTU", "forwarding", "firewall", "connection tracking"));
+        checked.add("routes to " + peers.size() + (peers.size() == 1 ? " peer" : " peers"));
+    }
+
+    private void checkWorkloads(TunnelSettings links, Network network) throws KernelException {
+        checked.add("workloads");
+        NetworkCheck.subnetInUse(network, dump.links())
+                .map(Code.WORKLOAD::error)
+                .ifPresent(problems::add);
+        problems.addAll(NetworkCheck.read(network, dump.links()).problems());
+        config.cni().map(directory -> CniFiles.others(directory, network)).ifPresent(problems::addAll);
+        if (config.masquerade()) {
+            try (NatTable nat = new NatTable(new NetworkRules(config, links).scope(dump.links()))) {
+                nat.probe();
+            } catch (KernelException e) {
+                problems.add(Code.MASQUERADE.error(e.text()));
+            }
+        }
+    }
+
+    /** A running agent uses the port itself. */
+    public void checkPort() {
+        boolean usable = problems.stream().noneMatch(problem -> problem.code() == Code.SETTINGS);
+        if (usable && nodeIp.isPresent() && ask(config, "/livez").isEmpty()) {
+            checked.add("gossip port");
+            try {
+                GossipSockets.checkPort(config.bind().orElse(nodeIp.get()), config.gossipPort());
+            } catch (MembershipException e) {
+                problems.add(Code.PORT.error(String.valueOf(e.getMessage())));
+            }
+        }
+    }
+
+    /** A page of the agent; empty if none answers. */
+    public static Optional<ControlClient.Reply> ask(Config config, String page) {
+        try {
+            return Optional.of(new ControlClient(config.runDir().resolve("onlink.sock")).request("GET", page));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Applies the safe repairs, and returns whether there was one. What fails is found again by the next run. */
+    boolean repair() throws KernelException, ExitException {
+        List<Problem> safe = problems.stream()
+                .filter(one -> EnumSet.of(Code.MODULE, Code.FORWARDING, Code.NETWORKD, Code.NETWORKMANAGER)
+                        .contains(one.code()))
+                .filter(one -> !one.command().isEmpty())
+                .toList();
+        for (Problem problem : safe) {
+            // A container image may lack the programs sysctl and modprobe.
+            switch (problem.code()) {
+                case MODULE -> modprobe("-q", "ipip");
+                case FORWARDING ->
+                    kernel.apply(LinkPlan.forwarding(
+                            dump, config.tunnel(), config.bridge().orElse("")));
+                default -> {
+                    if (isService(config)) {
+                        Undo.note(
+                                "network-managers",
+                                "rm -f /etc/systemd/network/00-onlink-*.network /etc/NetworkManager/conf.d/onlink-*.conf");
+                    }
+                    Programs.shell(problem.command());
+                }
+            }
+        }
+        boolean cni = problems.contains(CNI_FILES);
+        if (cni) {
+            Service.allowCni(config);
+        }
+        return cni || !safe.isEmpty();
+    }
+
+    /** Whether these are the settings of the systemd service. */
+    private static boolean isService(Config config) {
+        return config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString()) && Service.isInstalled();
+    }
+
+    /** The start of a new host writes these files itself. */
+    void checkService() throws ExitException {
+        if (Service.lacksCniFiles(config) && isService(config)) {
+            problems.add(CNI_FILES);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.onlink.cli.setup;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.Setting;
+import io.onlink.base.crypto.MeshKey;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Questions;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.HostSettings;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Optional;
+
+/** {@code onlink init}: makes this host the first one of a new mesh. */
+public final class InitCommand {
+
+    private final Invocation call;
+    private final PrintStream out;
+    private final Preflight preflight;
+    private final Questions questions;
+
+    public InitCommand(Invocation call, Preflight preflight, Questions questions) {
+        this.call = call;
+        this.out = call.out();
+        this.preflight = preflight;
+        this.questions = questions;
+    }
+
+    public int run() throws ConfigException, ExitException {
+        HostSettings settings = new HostSettings(call);
+        settings.checkPermission();
+        NewHost host = new NewHost(call, settings, preflight, questions);
+        OwnAddresses own = OwnAddresses.read();
+        Config config = settings.exist() ? keep(settings, host) : create(settings, host, own);
+        host.start(config, false);
+
+        out.println("To add a host, run this where you can log in to both:");
+        out.println("    "
+                + call.overSsh(config.publicIp()
+                        .or(config::nodeIp)
+                        .or(own::outward)
+                        .map(Ipv4::toString)
+                        .orElse("THIS-HOST"))
+                + "invite | "
+                + call.overSsh("NEW-HOST") + "join"
+                + (call.has(Options.OPEN_FIREWALL) ? " --open-firewall" : ""));
+        return call.written(0);
+    }
+
+    private Config keep(HostSettings settings, NewHost host) throws ConfigException, ExitException {
+        Config config = settings.existing();
+        if (!config.seeds().isEmpty() && !settings.has(Setting.SEED)) {
+            throw ExitException.config("this host already has settings: " + settings.file()
+                    + ". To add other hosts, run 'onlink invite'. To start a new mesh: " + settings.reset());
+        }
+        out.println("this host already has these settings; " + settings.file() + " was not changed");
+        host.offerFirewall(config, false);
+        return config;
+    }
+
+    private Config create(HostSettings settings, NewHost host, OwnAddresses own) throws ConfigException, ExitException {
+        UsedNetworks used = UsedNetworks.of(Path.of("/"));
+        if (!settings.has(Setting.OVERLAY_CIDR)) {
+            settings.add(Setting.OVERLAY_CIDR, freePrefix(used).toString());
+        }
+        boolean chosen = !settings.has(Setting.NODE_IP);
+        // With a default route the agent detects its address at each start, so that it may change.
+        if (chosen && own.outward().isEmpty()) {
+            settings.add(Setting.NODE_IP, own.only().toString());
+        }
+        if (settings.has(Setting.LAN)) {
+            settings.add(Setting.ACCEPT_LANS, String.join(",", settings.values(Setting.LAN)));
+        }
+        settings.recommend(Setting.values());
+        var unused = settings.check();
+        host.nameNetwork();
+        Config config = settings.check();
+        checkOverlay(config, used);
+        if (!settings.has(Setting.ENCRYPT)
+                && !config.insecure()
+                && questions.confirm(
+                        "Encrypt traffic between hosts? Firewalls must allow IP protocol 50 (ESP) or UDP port 5118.")) {
+            settings.add(Setting.ENCRYPT, "require");
+            config = settings.check();
+        }
+        host.check(config);
+        write(settings, config);
+        if (chosen && own.all().size() > 1 && own.outward().isPresent()) {
+            out.println("the node IP is " + own.outward().get()
+                    + ", by the default route. If other hosts reach this one at another of " + own.all() + ", run: "
+                    + settings.reset() + "; onlink init --node-ip ADDRESS");
+        }
+        return config;
+    }
+
+    private void write(HostSettings settings, Config config) throws ExitException {
+        if (HostFiles.keys(config.keyFile()).isEmpty()) {
+            HostFiles.writeSecret(config.keyFile(), MeshKey.newText(new SecureRandom()) + "\n");
+            out.println("created " + config.keyFile() + ", the secret key of the mesh");
+        } else {
+            out.println("using the key in " + config.keyFile());
+        }
+        settings.write(config);
+        out.println("created " + settings.file() + " for the mesh " + Prefix.joined(config.overlay()));
+        if (!settings.has(Setting.ENCRYPT)) {
+            out.println("traffic between hosts is not encrypted; to change that, run: onlink set encrypt=prefer");
+        }
+    }
+
+    private static Prefix freePrefix(UsedNetworks used) throws ExitException {
+        return used.freePrefix()
+                .orElseThrow(
+                        () -> ExitException.config(
+                                "overlay-cidr: this host has routes to all private networks; choose one that is free with --overlay-cidr"));
+    }
+
+    private static void checkOverlay(Config config, UsedNetworks used) throws ExitException {
+        for (Prefix overlay : config.overlay()) {
+            Optional<Prefix> conflict = used.within(overlay);
+            if (conflict.isPresent()) {
+                throw ExitException.config(
+                        "overlay-cidr: " + overlay + " contains " + conflict.get()
+                                + ", which this host already uses; choose another prefix. To offer a network of this host to the mesh, give --lan");
+            }
+        }
+    }
+}

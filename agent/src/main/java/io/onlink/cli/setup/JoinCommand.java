@@ -1,0 +1,271 @@
+package io.onlink.cli.setup;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.Setting;
+import io.onlink.base.crypto.MeshKey;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.cli.admin.Invitation;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Questions;
+import io.onlink.cli.call.Streams;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.HostSettings;
+import io.onlink.core.gossip.MembershipException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code onlink join}: reads an {@link Invitation} and makes this host a member of its mesh. */
+public final class JoinCommand {
+    /** A variable that the container image sets. */
+    public static final String IN_IMAGE = "IN_ONLINK_IMAGE";
+
+    private final Invocation call;
+    private final PrintStream out;
+
+    private final Preflight preflight;
+
+    public JoinCommand(Invocation call, Preflight preflight) {
+        this.preflight = preflight;
+        this.call = call;
+        this.out = call.out();
+    }
+
+    public int run() throws ConfigException, ExitException {
+        if (call.flags().stream().anyMatch(flag -> flag.contains(Invitation.START))) {
+            throw new ExitException(
+                    ExitException.USAGE,
+                    "an invitation is secret, but other users can see arguments, and the shell keeps them in its history;"
+                            + " run 'onlink join' and paste the invitation");
+        }
+
+        HostSettings settings = new HostSettings(call);
+        settings.checkPermission();
+        Invitation invitation = readInvitation();
+        settings.addAll(invitation.settings());
+
+        NewHost host = new NewHost(call, settings, preflight, Questions.atTerminal(call.streams(), true));
+        host.addDefaults();
+        settings.add(Setting.PUBLIC_IP, "auto");
+        for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
+            if (invitation.files().containsKey(file)) {
+                settings.add(file, settings.fileOf(file).toString());
+            }
+        }
+        Config config = settings.exist() ? storedOrGiven(settings) : settings.check();
+        JoinKeys keys = new JoinKeys(invitation, config);
+        checkStateVolume(keys);
+        JoinKeys.Relation relation = relation(keys, settings);
+        boolean needsPeer = true;
+        if (!settings.exist()) {
+            config = create(keys, relation, settings, host);
+        } else if (relation != JoinKeys.Relation.NEW
+                || (invitation.content(Setting.KEY_FILE).isEmpty()
+                        && settings.existing().insecure())) {
+            config = settings.existing();
+            host.offerFirewall(config, false);
+            Rejoin rejoin = new Rejoin(settings, keys, out);
+            needsPeer = !rejoin.isOwnInvitation();
+            if (rejoin.run(relation)) {
+                host.agentRestarts();
+            }
+        } else {
+            throw occupied("this host already has settings", settings);
+        }
+        try {
+            host.start(config, needsPeer);
+        } finally {
+            Differences.print(config, invitation, out);
+        }
+        return call.written(0);
+    }
+
+    /** Checks a host without settings, and writes them. */
+    private Config create(JoinKeys keys, JoinKeys.Relation relation, HostSettings settings, NewHost host)
+            throws ConfigException, ExitException {
+        Invitation invitation = keys.invitation();
+        checkSeeds(keys.config());
+        checkOverlay(keys.config());
+        checkFiles(invitation, settings);
+        host.check(keys.config());
+        Optional<Ipv4> publicIp = checkNat(keys, settings);
+        host.nameNetwork();
+        Config config = settings.check();
+        if (publicIp.isPresent()) {
+            if (invitation.grant().isPresent()
+                    && !invitation
+                            .values(Setting.PUBLIC_IP)
+                            .contains(publicIp.get().toString())) {
+                throw ExitException.config("the grant lacks this host's public address; invite again with --public-ip "
+                        + publicIp.get() + "\nNo settings were written.");
+            }
+            keys.writePublicIp(publicIp.get());
+        }
+        if (relation == JoinKeys.Relation.FORMER) {
+            keys.replace(out);
+        } else if (relation == JoinKeys.Relation.NEW
+                || invitation.extras().nodeKey().isPresent()) {
+            keys.writeState();
+        }
+        write(invitation, settings, config);
+        unacceptedLans(config)
+                .forEach(lan ->
+                        out.println("other hosts reach " + lan + " once they have it in the setting accept-lans"));
+        return config;
+    }
+
+    /** In Onlink's image, the state directory exists only if a volume is mounted there. Without one, all that is written to it is lost. */
+    private void checkStateVolume(JoinKeys keys) throws ExitException {
+        Path state = keys.config().stateDir();
+        if (!call.environment().containsKey(IN_IMAGE) || Files.exists(state)) {
+            return;
+        }
+        String text = "this container lacks the volume of the agent; add '-v onlink:" + state
+                + "' (see \"Container\" in docs/install.md). Without it, ";
+        if (keys.invitation().extras().nodeKey().isPresent()) {
+            throw ExitException.config(text + "the node key for the grant would be lost.\nNothing was changed.");
+        }
+        out.println("warning: " + text + "a host that was removed or has lost its seeds cannot return");
+    }
+
+    /** Invalid settings are reported later, with the command that removes them. */
+    private static Config storedOrGiven(HostSettings settings) throws ConfigException {
+        try {
+            return settings.storedWithFlags();
+        } catch (ConfigException e) {
+            return settings.check();
+        }
+    }
+
+    /** The LANs of this host that the inviting host does not accept. */
+    private static List<Prefix> unacceptedLans(Config config) {
+        return config.lans().stream()
+                .filter(lan -> config.acceptLans().stream().noneMatch(accepted -> accepted.contains(lan)))
+                .toList();
+    }
+
+    /** After the firewall was opened, because members connect to this host. */
+    private Optional<Ipv4> checkNat(JoinKeys keys, HostSettings settings) throws ExitException {
+        Config config = keys.config();
+        try {
+            return NatCheck.ask(keys.invitation(), config, keys.invited(), config.gossipPort())
+                    .apply(settings, config, out);
+        } catch (MembershipException e) {
+            out.println("note: cannot find out whether this host is behind NAT: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Two virtual machines may have the same address on a card with NAT. */
+    private static void checkSeeds(Config config) throws ExitException {
+        List<Ipv4> own = OwnAddresses.read().all();
+        if (!config.seeds().isEmpty()
+                && config.seeds().stream()
+                        .allMatch(seed -> seed.address().filter(own::contains).isPresent())) {
+            throw ExitException.config(
+                    "the invitation leads to " + config.seeds().get(0).host()
+                            + ", which is an address of this host. On the host that invites, run 'onlink set node-ip=ADDRESS' with an address that this host can reach, and invite again");
+        }
+    }
+
+    /** The mesh would take these addresses from connections that use them now. */
+    private static void checkOverlay(Config config) throws ExitException {
+        UsedNetworks used = UsedNetworks.of(Path.of("/"));
+        for (Prefix overlay : config.isSet(Setting.OVERLAY_CIDR) ? config.overlay() : List.<Prefix>of()) {
+            Optional<Prefix> partner = used.partnerWithin(overlay);
+            if (partner.isPresent()
+                    && config.overlayUnreachable()
+                    && config.seeds().stream()
+                            .flatMap(seed -> seed.address().stream())
+                            .noneMatch(overlay::contains)) {
+                throw ExitException.config(
+                        "overlay-cidr: this host has a connection with "
+                                + partner.get().base() + ", which is in the mesh's " + overlay
+                                + " and would be cut off; start the mesh with another --overlay-cidr, or give --overlay-unreachable false");
+            }
+        }
+    }
+
+    private Invitation readInvitation() throws ExitException {
+        try {
+            if (Streams.isTerminal(0)) {
+                out.println("Paste the invitation, which 'onlink invite' prints on a host of the mesh:");
+            }
+            Invitation invitation = Invitation.read(call.streams().in());
+            // Refuses seeds that cannot be read.
+            var unused = invitation.seeds();
+            return invitation;
+        } catch (IOException e) {
+            throw ExitException.config("cannot read the invitation: " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Refuses a host with a key of another mesh. */
+    private static JoinKeys.Relation relation(JoinKeys keys, HostSettings settings) throws ExitException {
+        JoinKeys.Relation relation = keys.relation();
+        if (relation == JoinKeys.Relation.STRANGER) {
+            Path keyFile = keys.config().keyFile();
+            List<String> invited =
+                    HostFiles.keys(keys.invitation().content(Setting.KEY_FILE).orElseThrow());
+            throw occupied(
+                    "the invitation has the key " + fingerprint(invited.get(0)) + ", but this host has settings for"
+                            + " another mesh, with the key "
+                            + fingerprint(HostFiles.keys(keyFile).get(0)) + " in " + keyFile
+                            + " (or for the same mesh, if the host that invites was restored from a backup; then let another member invite,"
+                            + " or see docs/backups.md)",
+                    settings);
+        }
+        return relation;
+    }
+
+    private static String fingerprint(String key) {
+        try {
+            return MeshKey.parse(key).fingerprint();
+        } catch (IllegalArgumentException e) {
+            return "unreadable";
+        }
+    }
+
+    /** Names the command that removes the settings of another mesh. */
+    private static ExitException occupied(String why, HostSettings settings) {
+        return ExitException.config(
+                why + ". To replace them, leave the old mesh, then join again: " + settings.reset());
+    }
+
+    private static void checkFiles(Invitation invitation, HostSettings settings) throws ExitException {
+        for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
+            String text = invitation.content(file).orElse(null);
+            Path path = settings.fileOf(file);
+            if (text != null && Files.exists(path) && !HostFiles.read(path).equals(text)) {
+                throw occupied("this host already has " + path, settings);
+            }
+        }
+    }
+
+    /** Writes the settings file last, so that an interrupted command can be repeated. */
+    private void write(Invitation invitation, HostSettings settings, Config config) throws ExitException {
+        for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
+            String text = invitation.content(file).orElse(null);
+            Path path = settings.fileOf(file);
+            if (text != null) {
+                HostFiles.writePublic(path, text);
+                out.println("created " + path);
+            }
+        }
+        String key = invitation.files().get(Setting.KEY_FILE);
+        if (key != null && HostFiles.keys(config.keyFile()).isEmpty()) {
+            HostFiles.writeSecret(config.keyFile(), key);
+            out.println("created " + config.keyFile() + ", the secret key of the mesh");
+        }
+        settings.write(config);
+        out.println("created " + settings.file());
+    }
+}

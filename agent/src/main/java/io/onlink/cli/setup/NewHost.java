@@ -1,0 +1,156 @@
+package io.onlink.cli.setup;
+
+import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Questions;
+import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.query.AgentWait;
+import io.onlink.cli.query.Doctor;
+import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.system.HostFirewall;
+import io.onlink.cli.system.HostSettings;
+import io.onlink.cli.system.Runtimes;
+import io.onlink.cli.system.Service;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** What {@code onlink init} and {@code onlink join} have in common: the checks before the settings are written, and the start. */
+final class NewHost {
+    /** How long an agent outside the service may be without its control socket while it starts again. */
+    static final Duration RESTART = Duration.ofSeconds(30);
+
+    private final Invocation call;
+    private final PrintStream out;
+    private final HostSettings settings;
+    private final Preflight preflight;
+    private final Questions questions;
+    private final boolean service;
+    private boolean restarting;
+
+    NewHost(Invocation call, HostSettings settings, Preflight preflight, Questions questions) {
+        this.call = call;
+        this.out = call.out();
+        this.settings = settings;
+        this.preflight = preflight;
+        this.questions = questions;
+        this.service = Service.reads(settings.file());
+    }
+
+    /** Adds the defaults that are better than those of a file without them. */
+    void addDefaults() {
+        settings.recommend(Setting.SUBNET, Setting.FORWARD_RULES, Setting.ACCEPT_KEYS);
+        if (settings.has(Setting.OVERLAY_CIDR)) {
+            settings.recommend(Setting.OVERLAY_UNREACHABLE, Setting.MASQUERADE);
+        }
+    }
+
+    /** The first host of a private network names it. */
+    void nameNetwork() {
+        settings.values(Setting.PUBLIC_IP).stream()
+                .filter(address -> !address.matches("(?i)none|auto"))
+                .forEach(address -> settings.add(Setting.PRIVATE_NETWORK, address));
+    }
+
+    /** Refuses settings that cannot work or would harm something. Then offers to open the firewall, and names what is in the way. */
+    void check(Config config) throws ExitException {
+        if (runs(config.location())) {
+            throw ExitException.unavailable(
+                    "an agent with other settings is running on this host; stop it first: onlink leave");
+        }
+        Optional<String> unfit = service ? Service.objection(config) : Optional.empty();
+        if (unfit.isPresent()) {
+            throw ExitException.config(unfit.get());
+        }
+        List<Problem> problems = preflight.check(config, service);
+        if (offerFirewall(config, problems.stream().anyMatch(Doctor::isFirewall))) {
+            problems = preflight.check(config, service);
+        }
+        problems.stream()
+                // The start takes care of these.
+                .filter(problem ->
+                        !service || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
+                .forEach(problem -> out.println((problem.isNote() ? "note: " : "warning: ") + problem));
+        if (service) {
+            Service.hideLinks(config);
+        }
+    }
+
+    /** Without the flag, it asks only if the firewall is in the way. */
+    boolean offerFirewall(Config config, boolean inTheWay) throws ExitException {
+        boolean flag = call.has(Options.OPEN_FIREWALL);
+        return (flag || inTheWay) && HostFirewall.offer(config, DoctorChecks.underlay(config), flag, questions, out);
+    }
+
+    /** An agent runs, although its control socket may be missing for a moment. */
+    void agentRestarts() {
+        restarting = true;
+    }
+
+    private static boolean runs(AgentLocation agent) {
+        try {
+            new ControlClient(agent.socket()).request("GET", "/livez");
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Starts the systemd service and waits for it, or prints the command that starts the agent.
+     *
+     * @param needsPeer whether a packet has to pass through the tunnel
+     * @throws ExitException if the agent is not connected in time, with the cause
+     */
+    void start(Config config, boolean needsPeer) throws ExitException {
+        AgentLocation agent = config.location();
+        boolean runs = restarting || runs(agent);
+        if (!runs && !service) {
+            out.println("Start the agent, which runs until Ctrl-C or 'onlink leave':");
+            out.println("    onlink agent"
+                    + (settings.file().equals(ConfigReader.DEFAULT_FILE)
+                            ? ""
+                            : " --config " + Problem.word(settings.file().toString())));
+            return;
+        }
+        if (!runs) {
+            Service.install(out);
+            Service.allowCni(config);
+            Service.start();
+            out.println("started the service " + Service.NAME);
+        }
+        new AgentWait(
+                        agent,
+                        out,
+                        AgentWait.PATIENCE,
+                        silence -> (service && !restarting) ? Service.hasEnded() : silence.compareTo(RESTART) > 0)
+                .await(needsPeer);
+        if (service
+                && config.bridge().isPresent()
+                && config.masquerade()
+                && config.cni().isEmpty()) {
+            connectRuntime(agent);
+        }
+    }
+
+    /** The mesh works without it, so a failure is only a warning. */
+    private void connectRuntime(AgentLocation agent) {
+        Runtimes.find().filter(runtime -> !Runtimes.isConnected(runtime)).ifPresent(runtime -> {
+            try {
+                out.println(new AgentCommands(call, agent).connect(runtime));
+            } catch (ExitException e) {
+                out.println("warning: " + e.text() + "; to try again: onlink network " + runtime.label() + " --apply");
+            }
+        });
+    }
+}

@@ -1,0 +1,262 @@
+package io.onlink.cli.setup;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.query.DoctorChecks;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.ClaimPolicy;
+import io.onlink.core.mesh.claim.SubnetPool;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.NodeStateFile;
+import io.onlink.core.state.PeerCacheFile;
+import io.onlink.core.state.StateDirectory;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.carrier.Selection;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Why a change of the settings would cut off peers or lose packets. Each text names the safe order, if there is one. */
+record Risks(Config before, Config after, Optional<Authority> authority) {
+    /** Peers, seed lists or the kernel depend on these. */
+    private static final Set<Setting> INTERRUPTING = EnumSet.of(
+            Setting.NODE_NAME,
+            Setting.GOSSIP_PORT,
+            Setting.TUNNEL,
+            Setting.INSECURE,
+            Setting.KEY_FILE,
+            Setting.RUN_DIR,
+            Setting.STATE_DIR);
+
+    /**
+     * What this host knows about the mesh.
+     *
+     * @param off the lasting hosts that have lost their routes without a leave
+     * @param carriers the names of those in use, and "relaying" if this host is a relay
+     * @param againstRequire why not all pairs are known to encrypt
+     */
+    record Mesh(
+            List<Prefix> ownSubnets,
+            List<Advertisement> peers,
+            List<NodeName> off,
+            Set<String> carriers,
+            Supplier<Optional<String>> againstRequire) {
+        /** The state files are there without an agent too. A running one writes them up to five seconds late. */
+        static Mesh read(Config config) {
+            List<Advertisement> peers = PeerCacheFile.read(config.stateDir());
+            Set<NodeName> present = peers.stream().map(Advertisement::name).collect(Collectors.toSet());
+            Set<String> carriers = DoctorChecks.ask(config, "/v1/status").stream()
+                    .flatMap(reply -> reply.body().lines())
+                    .flatMap(line -> line.matches("relay +forwards for [1-9].*")
+                            ? Stream.of("relaying")
+                            : line.startsWith("carrier ")
+                                    ? Stream.of(line.split("( via [\\w.-]+)?[ ,+]+"))
+                                            .skip(2)
+                                    : Stream.empty())
+                    .collect(Collectors.toSet());
+            ListFile<KnownNode> nodes = ListFile.nodes(StateDirectory.of(config.stateDir()));
+            return new Mesh(
+                    new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets(),
+                    peers,
+                    nodes.last().stream()
+                            .map(KnownNode::name)
+                            .filter(name -> !present.contains(name))
+                            .toList(),
+                    carriers,
+                    () -> askRequire(config));
+        }
+
+        private static Optional<String> askRequire(Config config) {
+            ControlClient.Reply reply = DoctorChecks.ask(config, "/v1/require")
+                    .orElse(new ControlClient.Reply(
+                            0, "only a running agent knows whether all hosts encrypt; start it first"));
+            return reply.status() == AgentCommands.OK
+                    ? Optional.empty()
+                    : Optional.of(reply.body().strip());
+        }
+
+        boolean isAlone() {
+            return peers.isEmpty() && off.isEmpty() && carriers.isEmpty();
+        }
+
+        List<NodeName> names(Predicate<Advertisement> which) {
+            return peers.stream().filter(which).map(Advertisement::name).toList();
+        }
+    }
+
+    /** The risks that no change on another host removes. */
+    List<String> certain(Mesh mesh) {
+        List<String> risks = new ArrayList<>();
+        List<Prefix> lost = mesh.ownSubnets.stream()
+                .filter(subnet -> !covers(subnetsAfter(mesh.ownSubnets), List.of(subnet)))
+                .toList();
+        add(
+                risks,
+                !lost.isEmpty(),
+                "this host would lose " + Prefix.joined(lost) + "; stop the workloads that use it first");
+        add(
+                risks,
+                before.bridge().isPresent() && changes(Setting.BRIDGE),
+                "workloads on " + before.text(Setting.BRIDGE)
+                        + " would lose their network; stop them first, and delete that bridge afterwards");
+        add(
+                risks,
+                before.masquerade() && !after.masquerade(),
+                "workloads would lose their connections to the outside; give that network a route to the mesh first");
+        add(
+                risks,
+                before.forwardRules() && !after.forwardRules(),
+                "a FORWARD policy of DROP would stop the mesh; add your own rules first");
+        add(
+                risks,
+                changes(Setting.BIND) && !after.bind().orElse(Ipv4.ANY).equals(Ipv4.ANY),
+                "gossip would listen at " + after.text(Setting.BIND)
+                        + " only; check first that this host has that address, and that peers reach it");
+        if (mesh.isAlone()) {
+            return risks;
+        }
+        INTERRUPTING.stream()
+                .filter(this::changes)
+                .forEach(setting -> risks.add("a change of " + setting.key()
+                        + " can cut this host off from its peers; there is no safe order"));
+        add(
+                risks,
+                movesAddress(),
+                "some peers would send to another address of this host; check first that they reach it");
+        add(
+                risks,
+                !covers(after.lans(), before.lans()),
+                "peers would lose their way to a LAN of this host; let another host offer it first");
+        add(
+                risks,
+                before.encrypt() == Config.Encrypt.OFF && startsToRequire(mesh),
+                "encrypt=require would cut off hosts that do not encrypt yet; first run on all hosts: onlink set encrypt=prefer");
+        add(
+                risks,
+                before.carriers().key() != 0 && after.carriers().key() != 0 && changes(Setting.KEY),
+                "two GRE keys would lose packets; first run on all hosts: onlink unset key");
+        return risks;
+    }
+
+    /** The risks that follow from the present state of the other hosts. */
+    List<String> present(Mesh mesh) {
+        List<String> risks = new ArrayList<>();
+        if (!mesh.isAlone() && startsToRequire(mesh)) {
+            mesh.againstRequire.get().ifPresent(risks::add);
+        }
+        boolean stopsEncrypting = changes(Setting.ENCRYPT) && after.encrypt() == Config.Encrypt.OFF;
+        List<NodeName> strict = mesh.names(Risks::requires);
+        add(
+                risks,
+                stopsEncrypting && !strict.isEmpty(),
+                "encrypt=off would cut off " + Problem.some(strict)
+                        + ", where encryption is required; first run on all hosts: onlink set encrypt=prefer");
+        List<NodeName> outside = mesh.names(peer ->
+                peer.subnets().stream().anyMatch(subnet -> accepts(before, subnet) && !accepts(after, subnet))
+                        || peer.attachment().lans().stream()
+                                .anyMatch(lan -> covers(before.acceptLans(), List.of(lan))
+                                        && !covers(after.acceptLans(), List.of(lan))));
+        add(
+                risks,
+                !outside.isEmpty(),
+                "networks of " + Problem.some(outside) + " would lose their routes; first change subnet or lan there");
+        boolean newAuthority = changes(Setting.AUTHORITY) && authority.isPresent();
+        ClaimPolicy rules = new ClaimPolicy(after.overlay(), after.minPrefixLength(), authority);
+        List<NodeName> unsigned =
+                mesh.names(peer -> newAuthority && rules.refuse(peer).isPresent());
+        add(
+                risks,
+                !unsigned.isEmpty(),
+                "the authority has not granted the claims of " + Problem.some(unsigned)
+                        + "; first run there: onlink set grant=FILE");
+        boolean narrower = !covers(after.overlay(), before.overlay())
+                || Stream.of(Family.values())
+                        .anyMatch(family -> after.minPrefixLength().of(family)
+                                > before.minPrefixLength().of(family));
+        add(
+                risks,
+                !mesh.off.isEmpty() && (stopsEncrypting || newAuthority || narrower),
+                "the change may cut off hosts that are off: " + Problem.some(mesh.off)
+                        + "; start them first, or run 'onlink forget'");
+        mesh.carriers.stream()
+                .sorted()
+                .filter(carrier -> allows(before, carrier) && !allows(after, carrier))
+                .forEach(
+                        carrier -> risks.add(
+                                "traffic depends on " + carrier
+                                        + " now; first let the tunnel pass between the hosts, and change 'always' to 'auto' on all of them"));
+        return risks;
+    }
+
+    /** With {@code public-ip: auto}, the agent tests an address before it uses it. */
+    private boolean movesAddress() {
+        boolean behindNat =
+                before.publicIp().isPresent() || before.privateNetwork().isPresent();
+        return (behindNat && changes(Setting.PRIVATE_NETWORK))
+                || (changes(Setting.PUBLIC_IP)
+                        && !after.autoPublicIp()
+                        && (behindNat || after.publicIp().isPresent()));
+    }
+
+    /** A host loses nothing by following peers that all require encryption. */
+    private boolean startsToRequire(Mesh mesh) {
+        return changes(Setting.ENCRYPT)
+                && after.encrypt() == Config.Encrypt.REQUIRE
+                && (mesh.peers.isEmpty()
+                        || !mesh.off.isEmpty()
+                        || !mesh.peers.stream().allMatch(Risks::requires));
+    }
+
+    private static boolean requires(Advertisement peer) {
+        return peer.features().contains(Feature.ENCRYPT_REQUIRED);
+    }
+
+    private static boolean allows(Config config, String carrier) {
+        return switch (carrier) {
+            case "udp", "wireguard", "relay" -> Selection.allows(config, carrier);
+            case "relaying" -> allows(config, "relay") && config.carriers().relayLimit() > 0;
+            default -> true;
+        };
+    }
+
+    private List<Prefix> subnetsAfter(List<Prefix> own) {
+        return after.autoSubnet()
+                .map(lengths -> new SubnetPool(after.overlay(), lengths, own))
+                .flatMap(pool -> own.stream().filter(pool::allows).findFirst().map(pool::subnets))
+                .orElse(after.subnets());
+    }
+
+    private static boolean accepts(Config config, Prefix subnet) {
+        return covers(config.overlay(), List.of(subnet))
+                && subnet.length() >= config.minPrefixLength().of(subnet.family());
+    }
+
+    private static boolean covers(List<Prefix> outer, List<Prefix> inner) {
+        return inner.stream().allMatch(one -> outer.stream().anyMatch(other -> other.contains(one)));
+    }
+
+    private boolean changes(Setting setting) {
+        return !before.text(setting).equals(after.text(setting));
+    }
+
+    private static void add(List<String> risks, boolean applies, String text) {
+        if (applies) {
+            risks.add(text);
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package io.onlink.cli.setup;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.InputText;
+import io.onlink.base.config.Setting;
+import io.onlink.base.config.Suggestions;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
+import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.query.AgentWait;
+import io.onlink.cli.query.Doctor;
+import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.system.HostSettings;
+import io.onlink.cli.system.Openings;
+import io.onlink.cli.system.Service;
+import io.onlink.cli.system.SettingsEdit;
+import io.onlink.control.InvitationPage;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.preflight.GrantFiles;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** {@code onlink set} and {@code onlink unset}: check a change of this host's settings, make it, and say what is left to do. */
+public final class SetCommand {
+    /** How long the mesh may take to show a change that was just made on another host. */
+    private static final Duration SETTLING = Duration.ofSeconds(10);
+
+    private final Invocation call;
+    private final PrintStream out;
+    private final Preflight preflight;
+    private final boolean dryRun;
+    private final boolean force;
+
+    /** A key without values is removed. */
+    private final Map<String, List<String>> changes = new LinkedHashMap<>();
+
+    public SetCommand(Invocation call, Preflight preflight) throws ExitException {
+        this.call = call;
+        this.out = call.out();
+        this.preflight = preflight;
+        this.dryRun = call.has(Options.DRY_RUN);
+        this.force = call.has(Options.ANYWAY);
+    }
+
+    public int set() throws ConfigException, ExitException {
+        for (String word : call.values(Options.ASSIGNMENTS)) {
+            String[] parts = word.split("=", 2);
+            if (parts.length < 2) {
+                throw ExitException.config(
+                        "set: '" + Problem.printable(word) + "' is not KEY=VALUE, such as encrypt=prefer or seed=a,b");
+            }
+            List<String> values =
+                    setting(parts[0]).repeatable() ? InputText.values(parts[1]) : List.of(InputText.value(parts[1]));
+            if (changes.put(parts[0], values.isEmpty() ? List.of("") : values) != null) {
+                throw ExitException.config(
+                        "set: " + parts[0] + " is given twice; commas separate the values of a list");
+            }
+        }
+        return run();
+    }
+
+    public int unset() throws ConfigException, ExitException {
+        call.values(Options.KEYS).forEach(key -> changes.put(key, List.of()));
+        if (changes.isEmpty()) {
+            throw ExitException.config("unset: give the key of a setting, such as mtu");
+        }
+        return run();
+    }
+
+    private static Setting setting(String key) throws ExitException {
+        String similar = Suggestions.suggest(
+                key, Stream.of(Setting.values()).map(Setting::key).toList());
+        return Setting.ofKey(key)
+                .orElseThrow(() -> ExitException.config(Problem.printable(key) + ": no such setting"
+                        + (similar.isEmpty() ? "; 'onlink agent --help' lists all" : similar)));
+    }
+
+    private int run() throws ConfigException, ExitException {
+        HostSettings settings = new HostSettings(call);
+        checkPlace(settings);
+        // Two commands at once would undo each other's work.
+        Path lock = settings.file().resolveSibling(".onlink.lock");
+        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            if (channel.tryLock() == null) {
+                throw ExitException.unavailable("another command is changing the settings; try again");
+            }
+            try {
+                change(settings.file());
+            } finally {
+                Files.deleteIfExists(lock);
+            }
+        } catch (IOException e) {
+            throw new ExitException(ExitException.NOT_WRITTEN, "cannot write " + lock + ": " + IoErrors.text(e));
+        }
+        return call.written(0);
+    }
+
+    private void checkPlace(HostSettings settings) throws ExitException {
+        if ("true".equals(call.environment().get(Setting.KUBERNETES.variable()))) {
+            StringBuilder command = new StringBuilder("kubectl -n kube-system set env daemonset/onlink");
+            for (Map.Entry<String, List<String>> change : changes.entrySet()) {
+                command.append(' ')
+                        .append(Problem.word(setting(change.getKey()).variable()
+                                + (change.getValue().isEmpty() ? "-" : "=" + String.join(",", change.getValue()))));
+            }
+            throw ExitException.config(
+                    "a pod gets its settings from the DaemonSet; change your chart's values, or run: " + command);
+        }
+        if (call.environment().containsKey(JoinCommand.IN_IMAGE) && !Files.isWritable(settings.file())) {
+            throw ExitException.config("this container cannot write " + settings.file()
+                    + "; edit the file on the host, and restart the container");
+        }
+        settings.checkPermission();
+        if (!settings.exist()) {
+            throw ExitException.config(settings.file()
+                    + " has no settings yet; start a mesh with 'onlink init', or join one with 'onlink join'");
+        }
+    }
+
+    private void change(Path file) throws ConfigException, ExitException {
+        SettingsEdit edit = new SettingsEdit(file, changes);
+        SettingsInUse inUse = SettingsInUse.of(call, file);
+        checkKeys(file, inUse);
+        Config after = edit.after(inUse.environment());
+        if (changes.isEmpty()) {
+            SettingsAdvice.commonChanges(after, out);
+            return;
+        }
+        // The file may be ahead of the agent, after an edit by hand or an interrupted command.
+        Optional<Config> valid = inUse.running().or(() -> edit.before(inUse.environment()));
+        Config before = valid.orElse(after);
+        if (valid.isEmpty() || !before.differences(after).isEmpty()) {
+            apply(edit, before, after, inUse.service());
+        } else {
+            if (!dryRun) {
+                edit.apply();
+                SettingsSwitch.finishFirewall(after, out);
+            }
+            out.println(after.nodeName() + " already has these settings; " + file
+                    + (!edit.changesFile()
+                            ? " was not changed"
+                            : dryRun ? " would get them too" : " now has them too"));
+        }
+        if (!call.has(Options.BRIEF)) {
+            adviseOnOthers(before, after);
+        }
+    }
+
+    private void checkKeys(Path file, SettingsInUse inUse) throws ExitException {
+        for (String key : changes.keySet()) {
+            // A misspelt key can be removed from the file.
+            if (Setting.ofKey(key).isEmpty() && !new SettingsEdit(file, Map.of(key, List.of())).changesFile()) {
+                var unused = setting(key);
+            }
+            Optional<Config.Effective> override = inUse.overrides().stream()
+                    .filter(line -> line.setting().key().equals(key))
+                    .reduce((first, last) -> last);
+            if (override.isPresent()) {
+                throw ExitException.config(
+                        key + ": the agent's " + override.get().origin()
+                                + " overrides the file; change the value there, and restart the agent");
+            }
+        }
+    }
+
+    private void apply(SettingsEdit edit, Config before, Config after, boolean service) throws ExitException {
+        List<Problem> warnings = check(before, after, service);
+        before.differences(after)
+                .forEach(setting -> out.println(
+                        before.nodeName() + ": " + setting.key() + (dryRun ? " would change from " : " changes from ")
+                                + value(before, after, setting) + " to " + value(after, before, setting)));
+        SettingsSwitch change = new SettingsSwitch(before, after, service, out);
+        if (dryRun) {
+            change.firewall()
+                    .ifPresent(firewall -> out.println(firewall.name() + " would accept " + Openings.of(after)));
+            warnings.stream()
+                    .filter(problem -> change.firewall().isEmpty() || !Doctor.isFirewall(problem))
+                    .forEach(problem -> out.println("note: " + problem));
+            return;
+        }
+        List<String> network = SettingsAdvice.network(before);
+        // Missing peers are no reason to send plain text again.
+        change.run(edit, force || after.encrypt().compareTo(before.encrypt()) > 0);
+        SettingsAdvice.containers(network, after).ifPresent(out::println);
+        new AgentCommands(call, after.location())
+                .problems().stream()
+                        .filter(problem -> !problem.isNote()
+                                && (problem.code() == Code.HTTP_PORT
+                                        || problem.code().isLocal()))
+                        .forEach(problem -> out.println("warning: " + problem));
+    }
+
+    private static String value(Config config, Config other, Setting setting) {
+        if (!config.isSet(setting) && config.text(setting).equals(other.text(setting))) {
+            return "its default";
+        }
+        return config.text(setting).isEmpty() ? "none" : config.text(setting);
+    }
+
+    /** Throws if the settings cannot work or are not safe. Returns what {@code onlink doctor} would say about them. */
+    private List<Problem> check(Config before, Config after, boolean service) throws ExitException {
+        Optional<String> unfit = ConfigFileCheck.problems(after).stream()
+                .findFirst()
+                .or(() -> service && Service.objection(before).isEmpty() ? Service.objection(after) : Optional.empty());
+        if (unfit.isPresent()) {
+            throw ExitException.config(unfit.get());
+        }
+        if (force) {
+            try {
+                return preflight.check(after, true);
+            } catch (ExitException e) {
+                out.println("warning: " + e.text().lines().findFirst().orElse(""));
+                return List.of();
+            }
+        }
+        Risks risks =
+                new Risks(before, after, GrantFiles.read(after, after.nodeIp()).authority());
+        List<String> found = risks.certain(Risks.Mesh.read(before));
+        if (found.isEmpty()) {
+            found = AgentWait.untilNone(
+                    () -> risks.present(Risks.Mesh.read(before)),
+                    DoctorChecks.ask(before, "/livez").isPresent() ? SETTLING : Duration.ZERO);
+        }
+        refuse(found, before);
+        List<Problem> problems = preflight.check(after, true);
+        refuse(
+                problems.stream()
+                        .filter(problem ->
+                                problem.code() == Code.MTU && !before.mtu().equals(after.mtu()))
+                        .map(Problem::text)
+                        .toList(),
+                before);
+        return problems;
+    }
+
+    private static void refuse(List<String> risks, Config config) throws ExitException {
+        if (!risks.isEmpty()) {
+            throw new ExitException(
+                    1,
+                    String.join("\nonlink: ", risks) + "\nNothing was changed on " + config.nodeName()
+                            + ". To make the change anyway, add --force.");
+        }
+    }
+
+    private void adviseOnOthers(Config before, Config after) throws ExitException {
+        if (!InvitationPage.shared(before).equals(InvitationPage.shared(after))
+                || !before.authority().equals(after.authority())) {
+            out.println(
+                    "note: stored invitations keep the old settings; replace them with a new one from 'onlink invite'");
+        }
+        Rollout rollout = new Rollout(call, after);
+        List<Setting> meshWide =
+                rollout.meshWide(changes.keySet().stream().flatMap(key -> Setting.ofKey(key).stream()));
+        if (meshWide.isEmpty()) {
+            return;
+        }
+        Optional<ControlClient.Reply> others =
+                DoctorChecks.ask(after, "/v1/rollout").filter(reply -> reply.status() == AgentCommands.OK);
+        if (others.isPresent()) {
+            rollout.print(meshWide, others.get().body());
+        } else {
+            out.println(
+                    "note: the other hosts need the same change; when this host is in the mesh, run this command again");
+        }
+        if (before.encrypt() == Config.Encrypt.OFF && after.encrypt() == Config.Encrypt.PREFER) {
+            out.println("To refuse unencrypted traffic once all hosts have prefer, run: onlink set encrypt=require");
+        }
+    }
+}

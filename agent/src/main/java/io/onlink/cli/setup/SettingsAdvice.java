@@ -1,0 +1,80 @@
+package io.onlink.cli.setup;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Listen;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.Runtimes;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.feature.workload.ContainerRuntime;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+
+/** What {@code onlink set} tells people about this host. */
+final class SettingsAdvice {
+    private static final String MTU = "MESH_MTU=";
+
+    private SettingsAdvice() {}
+
+    /** Prints the command for each common feature that this host lacks. */
+    static void commonChanges(Config config, PrintStream out) {
+        out.println(
+                "Give KEY=VALUE. 'onlink config' shows the present settings, and 'onlink agent --help' explains them.");
+        if (config.sharedHttp().isEmpty()) {
+            out.println("For metrics, run: onlink set http=" + Listen.METRICS);
+        }
+        if (config.autoSubnet().isPresent() && !config.has(Family.IPV6)) {
+            // A unique local prefix, RFC 4193 section 3.2.
+            byte[] random = new byte[16];
+            new SecureRandom().nextBytes(random);
+            random[0] = (byte) 0xfd;
+            out.println("For IPv6, run: onlink set overlay-cidr=" + config.text(Setting.OVERLAY_CIDR) + ","
+                    + Prefix.of(Ip.of(random), 48));
+        }
+        if (!config.names()) {
+            out.println("For names such as " + config.nodeName() + NodeName.DOMAIN + ", run: onlink set names=true");
+        }
+        if (config.encrypt() != Config.Encrypt.REQUIRE) {
+            out.println("For encryption, run: onlink set encrypt="
+                    + (config.encrypt() == Config.Encrypt.OFF ? "prefer" : "require"));
+        }
+    }
+
+    /** The lines of {@code subnet.env} that containers get when they are created; none without an agent. */
+    static List<String> network(Config config) throws ExitException {
+        Path file = config.runDir().resolve("subnet.env");
+        return Files.exists(file)
+                ? HostFiles.read(file)
+                        .lines()
+                        .filter(line -> line.matches("MESH_(MTU|SUBNET|IPV6_SUBNET)=.+"))
+                        .toList()
+                : List.of();
+    }
+
+    /** What containers need, given the {@link #network} before the change. */
+    static Optional<String> containers(List<String> before, Config after) throws ExitException {
+        List<String> news = network(after).stream()
+                .filter(line -> !before.isEmpty() && !before.contains(line))
+                .map(line -> line.startsWith(MTU)
+                        ? line.replace(MTU, "the MTU ")
+                        : line.replaceFirst(".*=", "addresses in "))
+                .toList();
+        if (news.isEmpty()) {
+            return Optional.empty();
+        }
+        String update = Runtimes.find()
+                .filter(runtime -> runtime == ContainerRuntime.DOCKER)
+                .map(any -> "remove them, run 'onlink network docker --apply', and ")
+                .orElse("");
+        return Optional.of("note: containers now need " + String.join(" and ", news) + "; for that, " + update
+                + "create them again");
+    }
+}

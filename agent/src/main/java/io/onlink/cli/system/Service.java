@@ -1,0 +1,225 @@
+package io.onlink.cli.system;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.workload.CniFiles;
+import io.onlink.linux.model.Device;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The systemd service, and the files of systemd and NetworkManager that it needs. */
+public final class Service {
+    public static final String NAME = "onlink";
+
+    private static final List<String> UNITS = List.of(
+            "onlink.service",
+            "onlink-key.path",
+            "onlink-key.service",
+            "onlink-names.path",
+            "onlink-names.service",
+            "onlink-subnet.service");
+    private static final Path UNIT_DIRECTORY = Path.of("/etc/systemd/system");
+    private static final Path PACKAGED_NETWORK = Path.of("/etc/systemd/network/10-onlink.network");
+    private static final String CNI_GROUP = "onlink-cni";
+    /** The level in a line of the agent's log. */
+    private static final String ERROR = " ERROR ";
+
+    private Service() {}
+
+    /** Whether the service, as it is or once it is installed, reads this settings file. */
+    public static boolean reads(Path file) {
+        return file.equals(ConfigReader.DEFAULT_FILE)
+                && (isInstalled() || (runsSystemd() && archive().isPresent()));
+    }
+
+    private static boolean runsSystemd() {
+        return Files.isDirectory(Path.of("/run/systemd/system"));
+    }
+
+    public static boolean isInstalled() {
+        return runsSystemd() && state("LoadState").equals("loaded");
+    }
+
+    /** Where this program was unpacked, if that was an archive and the service's sandbox shows the place. */
+    private static Optional<Path> archive() {
+        return Optional.ofNullable(System.getProperty("onlink.launcher.home"))
+                .filter(home -> home.matches("/(opt|usr|srv)/[\\w./+-]+"))
+                .map(Path::of)
+                .filter(home -> Files.exists(home.resolve("deploy/systemd/onlink.service")));
+    }
+
+    /** A property of the service; empty without systemd. */
+    public static String state(String property) {
+        Programs.Result result = Programs.run("systemctl", "show", "--property=" + property, NAME);
+        return result.succeeded() ? result.output().replaceFirst(".*=", "") : "";
+    }
+
+    /** Whether the agent has stopped or failed. Asks once, because the state can change between two questions. */
+    public static boolean hasEnded() {
+        return hasEnded(Programs.run("systemctl", "show", "--property=SubState,Job", NAME)
+                .output());
+    }
+
+    /** A restart passes through the state dead, and only its pending job tells it from an end. */
+    static boolean hasEnded(String properties) {
+        return properties.lines().noneMatch(line -> line.matches("SubState=(running|start.*|stop.*)|Job=[1-9].*"));
+    }
+
+    /** Why the service cannot run with these settings, and the way out; empty if it can. */
+    public static Optional<String> objection(Config config) {
+        return Stream.of(Setting.INSECURE, Setting.KEY_FILE, Setting.RUN_DIR, Setting.STATE_DIR)
+                .filter(setting -> !config.text(setting).equals(setting.defaultText()))
+                .findFirst()
+                .map(setting -> setting.key() + ": the systemd service works only with " + setting.defaultText()
+                        + "; leave this setting out, or give --config with another file and start the agent yourself");
+    }
+
+    /** Installs the units and the command of an archive, unless the service exists. */
+    public static void install(PrintStream out) throws ExitException {
+        Path home = archive().filter(any -> !isInstalled()).orElse(null);
+        if (home == null) {
+            return;
+        }
+        Undo.note(
+                "systemd",
+                "cd " + UNIT_DIRECTORY + " && rm -f " + String.join(" ", UNITS) + " && systemctl daemon-reload");
+        for (String unit : UNITS) {
+            HostFiles.update(
+                    UNIT_DIRECTORY.resolve(unit),
+                    HostFiles.read(home.resolve("deploy/systemd/" + unit)).replace("/opt/onlink/", home + "/"));
+        }
+        Path command = Path.of("/usr/local/bin/onlink");
+        if (!Files.exists(command)) {
+            HostFiles.link(command, home.resolve("bin/onlink"));
+        }
+        Path protocol = Path.of("/etc/iproute2/rt_protos.d/onlink.conf");
+        Undo.note("iproute2", "[ -e /usr/lib/onlink ] || rm -f " + protocol);
+        HostFiles.update(protocol, HostFiles.read(home.resolve("deploy/iproute2-onlink.conf")));
+        Programs.run("systemctl", "daemon-reload").orThrow("install the service");
+        out.println("installed the service " + NAME + " and " + command);
+    }
+
+    /** Tells systemd-networkd and NetworkManager to leave the mesh's links alone. A bridge that exists may be theirs. */
+    public static void hideLinks(Config config) throws ExitException {
+        List<String> links = new ArrayList<>(List.of(config.tunnel(), Device.PREFIX + "*"));
+        config.bridge()
+                .filter(bridge -> !Files.exists(Path.of("/sys/class/net", bridge)))
+                .ifPresent(links::add);
+        if (Files.exists(PACKAGED_NETWORK)
+                && List.of(
+                                Setting.TUNNEL.defaultText(),
+                                Device.PREFIX + "*",
+                                Setting.BRIDGE.recommended().orElseThrow())
+                        .containsAll(links)) {
+            return;
+        }
+        hide(
+                "systemd-networkd",
+                PACKAGED_NETWORK.resolveSibling("00-onlink-links.network"),
+                "[Match]\nName=" + String.join(" ", links) + "\n\n[Link]\nUnmanaged=yes\n",
+                "networkctl reload");
+        hide(
+                "NetworkManager",
+                Path.of("/etc/NetworkManager/conf.d/onlink-links.conf"),
+                "[device-onlink-links]\nmatch-device=interface-name:" + String.join(",interface-name:", links)
+                        + "\nmanaged=0\n",
+                "nmcli general reload conf");
+    }
+
+    private static void hide(String manager, Path file, String text, String reload) throws ExitException {
+        if (Files.isDirectory(file.resolveSibling("."))) {
+            Undo.note(manager, "rm -f " + file);
+            HostFiles.update(file, text);
+            Programs.shell("! systemctl -q is-active " + manager + " || " + reload);
+        }
+    }
+
+    /** The files that let the service write the CNI directory. With a chosen subnet, containers wait for it after each boot. */
+    private static Map<Path, String> cniFiles(Config config) {
+        return config.cni()
+                .map(directory -> {
+                    String path = "\""
+                            + directory
+                                    .toString()
+                                    .replaceAll("[\"\\\\]", "\\\\$0")
+                                    .replace("%", "%%");
+                    return Map.of(
+                            Path.of("/etc/sysusers.d/onlink-cni.conf"),
+                            "g " + CNI_GROUP + " -\n",
+                            Path.of("/etc/tmpfiles.d/onlink-cni.conf"),
+                            "d " + path + "\" 1775 root " + CNI_GROUP + "\n"
+                                    + (config.autoSubnet().isPresent()
+                                            ? "r! " + path + "/" + CniFiles.CONFLIST + "\"\n"
+                                            : ""),
+                            UNIT_DIRECTORY.resolve("onlink.service.d/cni.conf"),
+                            "[Service]\nSupplementaryGroups=" + CNI_GROUP + "\nReadWritePaths=" + path + "\"\n");
+                })
+                .orElse(Map.of());
+    }
+
+    public static boolean lacksCniFiles(Config config) throws ExitException {
+        for (Map.Entry<Path, String> file : cniFiles(config).entrySet()) {
+            if (!HostFiles.has(file.getKey(), file.getValue())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Restarts a running agent, which needs the new group. */
+    public static void allowCni(Config config) throws ExitException {
+        if (!lacksCniFiles(config)) {
+            return;
+        }
+        String directory = Problem.word(config.cni().orElseThrow().toString());
+        Map<Path, String> files = cniFiles(config);
+        String found = Programs.shell("stat -c '%G %a' " + directory).output();
+        List<String> before =
+                List.of((found.matches("(?!" + CNI_GROUP + " )[\\w-]+ [0-7]+") ? found : "root 755").split(" ", -1));
+        Undo.note(
+                "cni",
+                "rm -f " + files.keySet().stream().sorted().map(Path::toString).collect(Collectors.joining(" "))
+                        + "\nrmdir " + UNIT_DIRECTORY + "/onlink.service.d 2>/dev/null\n[ ! -d " + directory
+                        + " ] || { chgrp " + before.get(0) + " " + directory + "; chmod 00" + before.get(1) + " "
+                        + directory + "; }\ngroupdel "
+                        + CNI_GROUP + " 2>/dev/null\nsystemctl daemon-reload");
+        for (Map.Entry<Path, String> file : files.entrySet()) {
+            HostFiles.update(file.getKey(), file.getValue());
+        }
+        Programs.shell(
+                        "systemd-sysusers onlink-cni.conf && systemd-tmpfiles --create onlink-cni.conf && systemctl daemon-reload && systemctl try-restart "
+                                + NAME)
+                .orThrow("let the service write " + directory);
+    }
+
+    /** Starts it now and at every boot. */
+    public static void start() throws ExitException {
+        Programs.run("systemctl", "enable", "--now", NAME).orThrow("start the service");
+        if (state("ConditionResult").equals("no")) {
+            throw ExitException.unavailable(
+                    "systemd does not start the service, because a file is missing; see: systemctl status " + NAME);
+        }
+    }
+
+    /** The reason in the service's log, after a colon; empty if there is none. */
+    public static String lastError() {
+        return Programs.run("journalctl", "--unit=" + NAME, "--lines=50", "--output=cat")
+                .output()
+                .lines()
+                .filter(line -> line.contains(ERROR) || line.startsWith("onlink: "))
+                .reduce((earlier, later) -> later)
+                .map(line -> ": "
+                        + line.replaceFirst("^.*?" + ERROR + "|^onlink: ", "").strip())
+                .orElse("");
+    }
+}

@@ -1,0 +1,97 @@
+package io.onlink.core.gossip;
+
+import io.onlink.core.gossip.swim.Bytes;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.swim.Member;
+import io.onlink.core.gossip.swim.Message;
+import io.onlink.core.gossip.swim.State;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Site;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Asks the agent at an address whether a claim is its own. Agents of all versions answer a ping that mentions them with their record.
+ * The pings have random numbers, which only someone who gets the packets for that address can return.
+ */
+final class Confirmations {
+    /** Pings to each run. */
+    private static final int PINGS = 6;
+
+    /** So many numbers of 32 bits cannot be guessed. */
+    private static final int NEEDED = 3;
+
+    /** For one ping. Someone on the path may answer besides the agent. */
+    private static final int MAX_ANSWERS = 8;
+
+    private static final Duration WAIT = Duration.ofSeconds(1);
+
+    private final GossipIo io;
+    private final Site site;
+    private final RandomGenerator random;
+    private final Consumer<Advertisement> confirmed;
+
+    /** The pings under way, by their number. Each has what was returned with that number. */
+    private final Map<Integer, List<Advertisement>> open = new HashMap<>();
+
+    Confirmations(GossipIo io, Site site, RandomGenerator random, Consumer<Advertisement> confirmed) {
+        this.io = io;
+        this.site = site;
+        this.random = random;
+        this.confirmed = confirmed;
+    }
+
+    /** See {@link Membership#confirm}. */
+    void ask(Advertisement claim, Advertisement known) {
+        Advertisement place = claim.nodeIp().equals(known.nodeIp()) ? known : claim;
+        Contact claimant = new Contact(place.gossipIp(), claim.gossipPort(), claim.boot());
+        Contact owner = new Contact(known.gossipIp(), known.gossipPort(), known.boot());
+        List<Integer> pings = ping(claimant);
+        List<Integer> checks = owner.equals(claimant) ? pings : ping(owner);
+        var unused = io.schedule(
+                () -> {
+                    long agreed = pings.stream()
+                            .filter(ping -> answers(ping).contains(claim))
+                            .count();
+                    boolean contradicted = checks.stream()
+                            .flatMap(ping -> answers(ping).stream())
+                            .anyMatch(answer -> answer.key().equals(known.key()) && !answer.equals(claim));
+                    pings.forEach(open::remove);
+                    checks.forEach(open::remove);
+                    if (agreed >= NEEDED && !contradicted) {
+                        confirmed.accept(claim);
+                    }
+                },
+                WAIT.toNanos());
+    }
+
+    private List<Advertisement> answers(int ping) {
+        return open.getOrDefault(ping, List.of());
+    }
+
+    private List<Integer> ping(Contact run) {
+        Member mention =
+                new Member(run, 0, State.ALIVE, Bytes.EMPTY, Bytes.of(new byte[Bytes.TOKEN_LENGTH]), List.of());
+        List<Integer> numbers = random.ints(PINGS).boxed().toList();
+        for (int number : numbers) {
+            open.put(number, new ArrayList<>());
+            io.send(run, new Message.Ping(number, List.of(mention)));
+        }
+        return numbers;
+    }
+
+    /** Takes any ack. */
+    void receive(Message.Ack ack) {
+        List<Advertisement> answers = open.get(ack.seq());
+        if (answers != null && answers.size() < MAX_ANSWERS && ack.news().size() == 1) {
+            Optional.ofNullable(GossipMember.of(ack.news().get(0), null, site::localize).advertisement)
+                    .ifPresent(answers::add);
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package io.onlink.core.gossip;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.message.Attempt;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.wire.FrameType;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends gossip through a third member, the helper, where the direct path is broken. So a member stays alive everywhere if each other one
+ * reaches it directly or through one helper. Of the driver's thread.
+ *
+ * <p>Every frame also goes directly. A question that is repeated because it has no answer goes through some helpers too. Both ends then use
+ * the helper that worked for {@link #LIFETIME}.
+ *
+ * <pre>
+ * flags (1) | type of the frame (1) | boot id (8) | address (4) | port (2) | its payload
+ * </pre>
+ *
+ * The contact is the receiver on the way to the helper, and the sender on the way from it.
+ */
+public final class Detours {
+    static final long PATIENCE = Attempt.PATIENCE.toNanos();
+
+    /** A question that comes this long after an unanswered one is a new one. */
+    private static final long FORGOTTEN = TimeUnit.SECONDS.toNanos(12);
+
+    static final long LIFETIME = TimeUnit.SECONDS.toNanos(30);
+
+    private static final int HEADER_BYTES = 16;
+
+    /** Flags: the frame comes from the helper; its sender has got no answer directly. */
+    private static final int PASSED_ON = 1;
+
+    private static final int NEEDED = 2;
+
+    /** Most members that are remembered as heard directly, and most that are remembered otherwise. */
+    private static final int MAX_DIRECT = 16;
+
+    private static final int MAX_KNOWN = 1024;
+
+    /** Frames whose meaning does not depend on the address that they come from. */
+    private static final Set<FrameType> PASSABLE = EnumSet.of(
+            FrameType.MEMBERSHIP,
+            FrameType.REQUEST,
+            FrameType.REPLY,
+            FrameType.ORDER,
+            FrameType.RECEIPT,
+            FrameType.FALLBACK);
+
+    private final LongSupplier clock;
+    private final RandomGenerator random;
+    private final Members members;
+
+    /** When helpers were heard directly, the latest last. */
+    private final Map<Long, Long> direct = new LinkedHashMap<>();
+
+    /** When the first question was sent since the member was last heard, by boot id. */
+    private final Map<Long, Long> waitingSince = new LinkedHashMap<>();
+
+    /** The last helper that worked for each member. */
+    private final Map<Long, Detour> known = new LinkedHashMap<>();
+
+    /** The last detour to a member that is not heard directly. A lost packet is no reason to expect more broken paths. */
+    private @Nullable Detour latest;
+
+    private record Detour(long member, long helper, long at) {}
+
+    /** What the driver knows. */
+    public interface Members {
+        /** Where packets for a present member go; null unless it advertises {@code DETOURS}. */
+        @Nullable
+        Contact helper(long boot);
+
+        /** The boot id of any member; 0 if there is none. */
+        long any(RandomGenerator random);
+
+        /** Sends a {@link FrameType#DETOUR}. */
+        void send(Contact to, byte[] frame);
+
+        /** Takes a frame that a helper has passed on. Returns false if it is malformed. */
+        boolean deliver(Contact from, FrameType type, byte[] payload);
+    }
+
+    public Detours(LongSupplier clock, Members members, RandomGenerator random) {
+        this.clock = clock;
+        this.members = members;
+        this.random = random;
+    }
+
+    /** Something has come straight from this member. */
+    void heard(Contact from) {
+        waitingSince.remove(from.boot());
+        latest = latest != null && latest.member == from.boot() ? null : latest;
+        if (members.helper(from.boot()) != null) {
+            direct.remove(from.boot());
+            direct.put(from.boot(), clock.getAsLong());
+            trim(direct.keySet(), MAX_DIRECT);
+        }
+    }
+
+    /** Sends copies of a frame that has gone directly, if that may not be enough. */
+    void sent(Contact to, FrameType type, Supplier<byte[]> payload, Attempt attempt) {
+        if (to.boot() == 0 || !PASSABLE.contains(type)) {
+            return;
+        }
+        long now = clock.getAsLong();
+        boolean question = attempt != Attempt.REPLY;
+        if (question && now - waitingSince.getOrDefault(to.boot(), now - FORGOTTEN) >= FORGOTTEN) {
+            waitingSince.put(to.boot(), now);
+            trim(waitingSince.keySet(), MAX_KNOWN);
+        }
+        // Over a one-way path the member is heard all the time, so only a repeat shows that it gets no questions.
+        boolean needed = attempt == Attempt.REPEAT || (question && isOverdue(to.boot()));
+        Set<Long> helpers = needed ? toTry(to.boot()) : inUse(to.boot());
+        byte[] frame = null;
+        for (long helper : helpers) {
+            Contact place = helper == to.boot() ? null : members.helper(helper);
+            if (place != null) {
+                frame = frame != null ? frame : wrap(needed ? NEEDED : 0, type, to, payload.get());
+                members.send(place, frame);
+            }
+        }
+    }
+
+    private boolean isOverdue(long boot) {
+        long now = clock.getAsLong();
+        long waited = now - waitingSince.getOrDefault(boot, now);
+        return waited >= PATIENCE && waited < FORGOTTEN;
+    }
+
+    /** A node that needs one detour may need more, and most of its frames are not repeated. */
+    private Set<Long> inUse(long boot) {
+        Detour detour = known.get(boot);
+        detour = isFresh(detour) || direct.containsKey(boot) ? detour : latest;
+        return detour != null && isFresh(detour) ? Set.of(detour.helper) : Set.of();
+    }
+
+    private boolean isFresh(@Nullable Detour detour) {
+        return detour != null && clock.getAsLong() - detour.at < LIFETIME;
+    }
+
+    /** The helper that has worked, one that this node hears, and any member. */
+    private Set<Long> toTry(long boot) {
+        Set<Long> helpers = new LinkedHashSet<>();
+        Optional.ofNullable(known.getOrDefault(boot, latest)).ifPresent(detour -> helpers.add(detour.helper));
+        List<Long> heard = direct.keySet().stream()
+                .filter(one -> one != boot && !helpers.contains(one) && members.helper(one) != null)
+                .toList();
+        if (!heard.isEmpty()) {
+            helpers.add(heard.get(random.nextInt(heard.size())));
+        }
+        helpers.add(members.any(random));
+        return helpers;
+    }
+
+    /** Takes the payload of a {@link FrameType#DETOUR}. Returns false if it is malformed. */
+    public boolean receive(Contact from, byte[] frame) {
+        if (frame.length < HEADER_BYTES) {
+            return false;
+        }
+        ByteBuffer in = ByteBuffer.wrap(frame);
+        int flags = in.get();
+        FrameType type = FrameType.ofCode(in.get());
+        long boot = in.getLong();
+        Contact other = new Contact(new Ipv4(in.getInt()), Short.toUnsignedInt(in.getShort()), boot);
+        if (type == null || !PASSABLE.contains(type) || boot == 0 || boot == from.boot() || other.port() == 0) {
+            return false;
+        }
+        byte[] payload = Arrays.copyOfRange(frame, HEADER_BYTES, frame.length);
+        if ((flags & PASSED_ON) == 0) {
+            Contact sender = members.helper(from.boot());
+            Contact receiver = members.helper(boot);
+            if (sender != null && receiver != null) {
+                members.send(receiver, wrap(PASSED_ON | (flags & NEEDED), type, sender, payload));
+            }
+            return true;
+        }
+        if ((flags & NEEDED) != 0 || isOverdue(boot)) {
+            long now = clock.getAsLong();
+            Detour detour = new Detour(boot, from.boot(), now);
+            latest = now - direct.getOrDefault(boot, now - FORGOTTEN) < FORGOTTEN ? latest : detour;
+            known.remove(boot);
+            known.put(boot, detour);
+            trim(known.keySet(), MAX_KNOWN);
+        }
+        waitingSince.remove(boot);
+        return members.deliver(other, type, payload);
+    }
+
+    private static byte[] wrap(int flags, FrameType type, Contact other, byte[] payload) {
+        return ByteBuffer.allocate(HEADER_BYTES + payload.length)
+                .put((byte) flags)
+                .put((byte) type.code)
+                .putLong(other.boot())
+                .putInt(other.ip().bits())
+                .putShort((short) other.port())
+                .put(payload)
+                .array();
+    }
+
+    private static void trim(Set<?> oldestFirst, int most) {
+        if (oldestFirst.size() > most) {
+            oldestFirst.remove(oldestFirst.iterator().next());
+        }
+    }
+}

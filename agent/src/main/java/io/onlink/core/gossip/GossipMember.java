@@ -1,0 +1,117 @@
+package io.onlink.core.gossip;
+
+import io.atomix.cluster.Member;
+import io.atomix.cluster.MemberId;
+import io.atomix.utils.net.Address;
+import io.onlink.base.thread.InputFaults;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.wire.AdvertisementCodec;
+import io.onlink.core.mesh.Advertisement;
+import java.util.HexFormat;
+import java.util.Properties;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** A member in the form of Atomix, with its decoded advertisement. */
+final class GossipMember extends Member {
+    final io.onlink.core.gossip.swim.Member held;
+
+    /** Null if it cannot be decoded; {@link #malformed} has the reason. */
+    final @Nullable Advertisement advertisement;
+
+    final String malformed;
+
+    /** Whether it has been a suspect ever since this node learned of it. */
+    final boolean alwaysSuspected;
+
+    /** Atomix computes it from all fields, for each member in each report. */
+    private final int hash;
+
+    private GossipMember(
+            io.onlink.core.gossip.swim.Member held,
+            @Nullable Advertisement advertisement,
+            String malformed,
+            boolean neverAlive) {
+        super(id(held.boot()), address(held.contact()), "", "", "", new Properties());
+        this.held = held;
+        this.advertisement = advertisement;
+        this.malformed = malformed;
+        this.alwaysSuspected = neverAlive && !isReachable();
+        this.hash = super.hashCode();
+    }
+
+    /** Converts a member. Reuses the former object if nothing has changed, and its advertisement if that is the same. */
+    static GossipMember of(io.onlink.core.gossip.swim.Member held, @Nullable GossipMember before) {
+        return of(held, before, UnaryOperator.identity());
+    }
+
+    /** The same; {@code localize} gets each new advertisement. */
+    static GossipMember of(
+            io.onlink.core.gossip.swim.Member held,
+            @Nullable GossipMember before,
+            UnaryOperator<Advertisement> localize) {
+        if (before != null && before.held.equals(held)) {
+            return before;
+        }
+        if (before != null
+                && before.held.boot() == held.boot()
+                && before.held.payload().equals(held.payload())) {
+            return new GossipMember(held, before.advertisement, before.malformed, before.alwaysSuspected);
+        }
+        return read(held, before == null || before.alwaysSuspected, localize);
+    }
+
+    private static GossipMember read(
+            io.onlink.core.gossip.swim.Member held, boolean neverAlive, UnaryOperator<Advertisement> localize) {
+        Advertisement read = null;
+        String reason = "";
+        try {
+            Advertisement said = AdvertisementCodec.decode(held.payload().toArray());
+            if (said.boot() == held.boot()) {
+                read = localize.apply(said);
+            } else {
+                reason = "it is that of " + said.name();
+            }
+        } catch (IllegalArgumentException e) {
+            reason = String.valueOf(e.getMessage());
+        } catch (RuntimeException | Error fault) {
+            InputFaults.GOSSIP.dropped("the advertisement of " + held.contact(), fault);
+            reason = "it could not be read; see the log";
+        }
+        return new GossipMember(held, read, reason, neverAlive);
+    }
+
+    /** The form for Atomix, with the boot id in the host name: {@code 172.16.165.33~00c0ffee00c0ffee}. */
+    static Address address(Contact contact) {
+        return Address.from(contact.ip() + "~" + id(contact.boot()).id(), contact.port());
+    }
+
+    static MemberId id(long boot) {
+        return MemberId.from(HexFormat.of().toHexDigits(boot));
+    }
+
+    /** For messages about a member without a name: {@code 00c0ffee00c0ffee at 172.16.165.33:5114}. */
+    String text() {
+        return id().id() + " at " + held.contact().ip() + ":" + held.contact().port();
+    }
+
+    @Override
+    public boolean isActive() {
+        return true;
+    }
+
+    @Override
+    public boolean isReachable() {
+        return held.state() == io.onlink.core.gossip.swim.State.ALIVE;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return super.equals(other);
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
+    }
+}

@@ -1,0 +1,47 @@
+package io.onlink.core.gossip;
+
+import io.onlink.base.config.Seed;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Site;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of gossip, already validated.
+ *
+ * @param bind local address of both sockets, or 0.0.0.0 for all addresses; peers then use the node IP
+ * @param port of UDP and TCP, 1 to 65535
+ * @param seeds the nodes to join the mesh through; this node may be among them
+ * @param self this node's first advertisement
+ * @param keyring the mesh keys at the start
+ * @param remembered peers of the previous run, which are contacted in addition to the seeds
+ * @param keys sign the advertisements; empty if they have no node key
+ */
+public record GossipSettings(
+        Ipv4 bind,
+        int port,
+        List<Seed> seeds,
+        Advertisement self,
+        Keyring keyring,
+        List<Advertisement> remembered,
+        Optional<RunKeys> keys) {
+
+    /** The address of this node's gossip on its link. */
+    public Contact endpoint() {
+        return new Contact(bind.equals(Ipv4.ANY) ? self.nodeIp() : bind, port, self.boot());
+    }
+
+    /** The address in this node's member record. */
+    public Contact advertised() {
+        return site().nat()
+                .map(nat -> new Contact(nat.publicIp(), port, self.boot()))
+                .orElseGet(this::endpoint);
+    }
+
+    public Site site() {
+        return self.attachment().site();
+    }
+}

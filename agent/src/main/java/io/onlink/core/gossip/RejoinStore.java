@@ -1,0 +1,17 @@
+package io.onlink.core.gossip;
+
+import io.onlink.core.gossip.swim.Contact;
+import java.util.List;
+
+/**
+ * Keeps addresses of members over a restart of the agent. They are contacted in addition to the seeds, because after a
+ * network partition the two halves of a mesh may have no seed in common.
+ */
+public interface RejoinStore {
+
+    /** The addresses that the previous run has kept. */
+    List<Contact> last();
+
+    /** Replaces the kept addresses. Does not block. */
+    void keep(List<Contact> members);
+}

@@ -1,0 +1,73 @@
+package io.onlink.core.gossip;
+
+import io.atomix.cluster.Member;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.MembershipSnapshot;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Converts Atomix members to a {@link MembershipSnapshot}. */
+final class SnapshotBuilder {
+    private static final Comparator<Advertisement> BY_NAME = (one, other) -> {
+        int names = one.name().compareTo(other.name());
+        return names != 0 ? names : Long.compare(one.boot(), other.boot());
+    };
+
+    private SnapshotBuilder() {}
+
+    /**
+     * Builds a snapshot without this node. It may contain several agents with the same name; {@code mesh} decides
+     * between them.
+     *
+     * @param left the tokens of the members that have left, by boot id
+     * @param before the live members of the last snapshot. Their order saves most of the sorting
+     */
+    static MembershipSnapshot of(
+            Collection<Member> members, Map<Long, String> left, boolean complete, List<Advertisement> before) {
+        List<Advertisement> alive = new ArrayList<>();
+        List<Advertisement> doubtful = new ArrayList<>();
+        List<MembershipSnapshot.Malformed> malformed = new ArrayList<>();
+        for (Member member : members) {
+            if (member instanceof GossipMember other) {
+                Advertisement advertisement = other.advertisement;
+                if (advertisement == null) {
+                    malformed.add(new MembershipSnapshot.Malformed(other.text(), other.malformed));
+                } else {
+                    (other.alwaysSuspected ? doubtful : alive).add(advertisement);
+                }
+            }
+        }
+        doubtful.removeIf(run -> hasMoved(run, alive));
+        alive.addAll(doubtful);
+        Set<Advertisement> added = Collections.newSetFromMap(new IdentityHashMap<>(alive.size()));
+        added.addAll(alive);
+        List<Advertisement> sorted = new ArrayList<>(alive.size());
+        for (Advertisement run : before) {
+            if (added.remove(run)) {
+                sorted.add(run);
+            }
+        }
+        sorted.addAll(added);
+        sorted.sort(BY_NAME);
+        malformed.sort((a, b) -> a.member().compareTo(b.member()));
+        return new MembershipSnapshot(sorted, left.keySet(), malformed, complete, left);
+    }
+
+    /**
+     * Whether the node of this run claims its subnets at another address now. Agents that restart one after the other pass an
+     * ended run on as a suspect, and it must not get the routes back.
+     */
+    private static boolean hasMoved(Advertisement run, List<Advertisement> alive) {
+        return alive.stream()
+                .anyMatch(other -> other.name().equals(run.name())
+                        && !other.nodeIp().equals(run.nodeIp())
+                        && other.established()
+                        && other.subnets().equals(run.subnets()));
+    }
+}

@@ -1,0 +1,35 @@
+package io.onlink.core.gossip.swim;
+
+import io.onlink.base.inet.Ipv4;
+
+/**
+ * The gossip address of a member, and which run of its agent is meant.
+ *
+ * @param ip address
+ * @param port for datagrams and streams, 1 to 65535
+ * @param boot boot id: a random number for each run of an agent; 0 for any run at this address
+ */
+public record Contact(Ipv4 ip, int port, long boot) {
+    /** The same address, for any run. */
+    public Contact anyBoot() {
+        return boot == 0 ? this : new Contact(ip, port, 0);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Contact contact
+                && contact.ip.equals(ip)
+                && contact.port == port
+                && contact.boot == boot;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * (31 * ip.hashCode() + port) + Long.hashCode(boot);
+    }
+
+    @Override
+    public String toString() {
+        return ip + ":" + port + "~" + Long.toHexString(boot);
+    }
+}

@@ -1,0 +1,36 @@
+package io.onlink.core.gossip.swim;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The longest recent delay of a loop. It is reported for 30 to 60 seconds, so that every scrape of the metrics sees it.
+ * Thread-safe. Times are nanoseconds of one monotonic clock.
+ */
+public final class Lag {
+    private static final long WINDOW = TimeUnit.SECONDS.toNanos(30);
+
+    private long windowStart;
+    private long worst;
+    private long worstBefore;
+
+    /** The loop woke at {@code now}, {@code nanos} later than planned. A negative delay counts as 0. */
+    public synchronized void late(long now, long nanos) {
+        advance(now);
+        worst = Math.max(worst, nanos);
+    }
+
+    /** The longest delay of this window and the one before, in nanoseconds. */
+    public synchronized long worst(long now) {
+        advance(now);
+        return Math.max(worst, worstBefore);
+    }
+
+    private void advance(long now) {
+        long age = now - windowStart;
+        if (age >= WINDOW) {
+            worstBefore = age < 2 * WINDOW ? worst : 0;
+            worst = 0;
+            windowStart = now;
+        }
+    }
+}

@@ -1,0 +1,351 @@
+package io.onlink.core.gossip.swim;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All present members, this node included, the tombstones of former ones, and the addresses of lost ones.
+ *
+ * <p>The list is divided into buckets by boot id. Each has a hash, the sum of its members' fingerprints, so that two nodes
+ * can find the differences between their lists without sending them. Tombstones are in no hash.
+ */
+final class MemberList {
+    /** Number of buckets; a set of buckets is a bit mask in a {@code long}. */
+    static final int BUCKETS = 64;
+
+    /** Most present members; further ones are ignored. It is more than get routes, so that the first ones too many are told why. */
+    static final int MAX_MEMBERS = 12_000;
+
+    /** Most bytes of all payloads together; updates beyond it are ignored. */
+    static final int MAX_PAYLOADS = 4 << 20;
+
+    /**
+     * With this many runs of an agent known at one address, further ones are not added if they are already suspects. Every
+     * member that has just started gives a suspect its full timeout again. So in a mesh whose agents all crash soon after
+     * their start, former runs would pile up.
+     */
+    static final int MAX_RUNS = 4;
+
+    /** Most tombstones; the oldest is removed first. */
+    static final int MAX_TOMBSTONES = 1024;
+
+    /** Most addresses of lost members; the oldest is removed first. */
+    static final int MAX_LOST = 1024;
+
+    /** Most members that {@link #leftSince} returns. */
+    static final int MAX_LEFT = 256;
+
+    private static final class Entry {
+        Member member;
+        int index;
+        long confirmedIncarnation;
+        boolean commitmentConfirmed;
+
+        Entry(Member member, int index) {
+            this.member = member;
+            this.index = index;
+        }
+    }
+
+    /**
+     * A former member.
+     *
+     * @param since when it was declared dead, or left
+     * @param confirmedIncarnation see {@link #confirmedIncarnation}
+     * @param commitmentConfirmed see {@link #isCommitmentConfirmed}
+     */
+    record Tombstone(Member member, long since, long confirmedIncarnation, boolean commitmentConfirmed) {}
+
+    private final Map<Long, Entry> entries = new HashMap<>();
+    private final List<Member> present = new ArrayList<>();
+
+    /** Present members by the hash of their boot id. */
+    private final TreeMap<Long, Member> ring = new TreeMap<>();
+
+    /** How many present members there are at each address; more than one if agents have restarted there. */
+    private final Map<Contact, Integer> addresses = new HashMap<>();
+
+    private final Map<Long, Tombstone> tombstones = new LinkedHashMap<>();
+    private final Map<Contact, Long> lost = new LinkedHashMap<>();
+    private final long[] bucketHashes = new long[BUCKETS];
+    private long hash;
+    private int payloadBytes;
+
+    static int bucket(long boot) {
+        return (int) (Hash64.of(~boot) & BUCKETS - 1);
+    }
+
+    /** What is known about that boot id: a present member or a tombstone. */
+    @Nullable
+    Member get(long boot) {
+        Entry entry = entries.get(boot);
+        Tombstone tombstone = entry == null ? tombstones.get(boot) : null;
+        return entry != null ? entry.member : tombstone != null ? tombstone.member : null;
+    }
+
+    /** The tombstone of that boot id, if it has one. */
+    @Nullable
+    Tombstone tombstone(long boot) {
+        return tombstones.get(boot);
+    }
+
+    /** The highest incarnation that this node has heard from the member itself; 0 before the first. */
+    long confirmedIncarnation(long boot) {
+        Entry entry = entries.get(boot);
+        Tombstone tombstone = tombstones.get(boot);
+        return entry != null ? entry.confirmedIncarnation : tombstone != null ? tombstone.confirmedIncarnation : 0;
+    }
+
+    /** Whether this node has heard the stored commitment from the member itself, and not only from others. */
+    boolean isCommitmentConfirmed(long boot) {
+        Entry entry = entries.get(boot);
+        Tombstone tombstone = tombstones.get(boot);
+        return entry != null ? entry.commitmentConfirmed : tombstone != null && tombstone.commitmentConfirmed;
+    }
+
+    /** This record came from the member itself. */
+    void confirm(Member own) {
+        Entry entry = entries.get(own.boot());
+        if (entry != null) {
+            entry.confirmedIncarnation = Math.max(entry.confirmedIncarnation, own.incarnation());
+            entry.commitmentConfirmed |= entry.member.proof().equals(own.proof());
+        }
+    }
+
+    /** Whether the limits allow this record, in place of the one that is stored. */
+    boolean hasRoomFor(Member member) {
+        Entry entry = entries.get(member.boot());
+        int before = entry == null ? 0 : entry.member.payload().size();
+        int more = member.payload().size() - before;
+        if (entry != null && more <= 0) {
+            return true;
+        }
+        return payloadBytes + more <= MAX_PAYLOADS
+                && (entry != null || (present.size() < MAX_MEMBERS && !isFormerRun(member)));
+    }
+
+    boolean isFull() {
+        return present.size() >= MAX_MEMBERS || payloadBytes + Member.MAX_PAYLOAD > MAX_PAYLOADS;
+    }
+
+    private boolean isFormerRun(Member heard) {
+        return heard.state() == State.SUSPECT
+                && addresses.getOrDefault(heard.contact().anyBoot(), 0) >= MAX_RUNS;
+    }
+
+    /** Stores this record in place of the former one. */
+    void put(Member member, long now) {
+        Entry entry = entries.get(member.boot());
+        long confirmedIncarnation = confirmedIncarnation(member.boot());
+        boolean commitmentConfirmed = isCommitmentConfirmed(member.boot());
+        if (entry != null) {
+            count(entry.member, -1);
+        }
+        tombstones.remove(member.boot());
+        if (member.state().present()) {
+            if (entry == null) {
+                Entry added = new Entry(member, present.size());
+                added.confirmedIncarnation = confirmedIncarnation;
+                added.commitmentConfirmed = commitmentConfirmed;
+                entries.put(member.boot(), added);
+                present.add(member);
+            } else {
+                entry.member = member;
+                present.set(entry.index, member);
+            }
+            ring.put(Hash64.of(member.boot()), member);
+            count(member, 1);
+            lost.remove(member.contact().anyBoot());
+        } else {
+            if (entry != null) {
+                remove(entry);
+            }
+            add(new Tombstone(member, now, confirmedIncarnation, commitmentConfirmed));
+        }
+    }
+
+    private void remove(Entry entry) {
+        entries.remove(entry.member.boot());
+        ring.remove(Hash64.of(entry.member.boot()));
+        Member last = present.remove(present.size() - 1);
+        if (last.boot() != entry.member.boot()) {
+            present.set(entry.index, last);
+            Entry moved = entries.get(last.boot());
+            if (moved != null) {
+                moved.index = entry.index;
+            }
+        }
+    }
+
+    private void add(Tombstone tombstone) {
+        tombstones.put(tombstone.member.boot(), tombstone);
+        if (tombstones.size() > MAX_TOMBSTONES) {
+            tombstones.remove(tombstones.keySet().iterator().next());
+        }
+        Contact address = tombstone.member.contact().anyBoot();
+        lost.remove(address);
+        if (tombstone.member.state() == State.DEAD) {
+            addLost(address, tombstone.since);
+        }
+    }
+
+    /** A member was at this address, and has been lost since that time. Ignored if a member is present there. */
+    void addLost(Contact address, long since) {
+        if (!isPresentAt(address)) {
+            lost.put(address.anyBoot(), since);
+            if (lost.size() > MAX_LOST) {
+                lost.remove(lost.keySet().iterator().next());
+            }
+        }
+    }
+
+    private void count(Member member, int sign) {
+        payloadBytes += sign * member.payload().size();
+        long fingerprint = sign * member.fingerprint();
+        hash += fingerprint;
+        bucketHashes[bucket(member.boot())] += fingerprint;
+        addresses.merge(member.contact().anyBoot(), sign, (a, b) -> a + b == 0 ? null : Integer.valueOf(a + b));
+    }
+
+    /** Removes tombstones older than {@link Timing#TOMBSTONE}. */
+    void expireTombstones(long now) {
+        tombstones.values().removeIf(tombstone -> now - tombstone.since > Timing.TOMBSTONE);
+    }
+
+    /**
+     * Addresses of members that were declared dead, and since when. They outlive the tombstones, because a network partition
+     * can last for days.
+     */
+    Map<Contact, Long> lost() {
+        return lost;
+    }
+
+    /**
+     * Addresses of present members, followed by those of the latest lost ones: at most {@value #MAX_LOST}, each once. Neither kind
+     * displaces the other from its half.
+     */
+    List<Contact> rejoinTargets() {
+        int ofLost = Math.min(lost.size(), MAX_LOST - Math.min(addresses.size(), MAX_LOST / 2));
+        return Stream.concat(
+                        addresses.keySet().stream().limit(MAX_LOST - ofLost),
+                        lost.keySet().stream().skip(lost.size() - ofLost))
+                .toList();
+    }
+
+    /** Equal on all nodes that know the same present members. */
+    long hash() {
+        return hash;
+    }
+
+    /** The hash of one bucket. */
+    long hash(int bucket) {
+        return bucketHashes[bucket];
+    }
+
+    /** Number of present members, this node included. */
+    int size() {
+        return present.size();
+    }
+
+    /** The present members, this node included; changes with this list. */
+    List<Member> present() {
+        return present;
+    }
+
+    Collection<Tombstone> tombstones() {
+        return tombstones.values();
+    }
+
+    /**
+     * The last {@value #MAX_LEFT} members that have left since then. A member whose next run is present is left out:
+     * a receiver that hears of the leave before it hears of the new run would remove the routes for a moment.
+     */
+    List<Member> leftSince(long since) {
+        List<Member> left = tombstones.values().stream()
+                .filter(tombstone -> tombstone.member.state() == State.LEFT && tombstone.since - since >= 0)
+                .filter(tombstone -> !isPresentAt(tombstone.member.contact()))
+                .map(Tombstone::member)
+                .toList();
+        return left.subList(Math.max(0, left.size() - MAX_LEFT), left.size());
+    }
+
+    boolean isPresentAt(Contact address) {
+        return addresses.containsKey(address.anyBoot());
+    }
+
+    /** All members and tombstones in these buckets, by bucket. */
+    SortedMap<Integer, List<Member>> inBuckets(long mask) {
+        SortedMap<Integer, List<Member>> found = new TreeMap<>();
+        Stream.concat(present.stream(), tombstones.values().stream().map(Tombstone::member))
+                .filter(member -> (mask >>> bucket(member.boot()) & 1) != 0)
+                .forEach(member -> found.computeIfAbsent(bucket(member.boot()), bucket -> new ArrayList<>())
+                        .add(member));
+        return found;
+    }
+
+    /** The next member on the ring after {@code self} that is alive and not in {@code skip}; null if there is none. */
+    @Nullable
+    Member successor(long self, Set<Long> skip) {
+        Map.Entry<Long, Member> next = ring.higherEntry(Hash64.of(self));
+        for (int step = 0; step < present.size(); step++) {
+            next = next == null ? ring.firstEntry() : next;
+            if (next == null || next.getValue().boot() == self) {
+                return null;
+            }
+            Member member = next.getValue();
+            if (member.state() == State.ALIVE && !skip.contains(member.boot())) {
+                return member;
+            }
+            next = ring.higherEntry(next.getKey());
+        }
+        return null;
+    }
+
+    /** Whether {@code self} is one of the {@code nearest} members before {@code other} on the ring, not counting suspects. */
+    boolean isPredecessor(long self, long other, int nearest) {
+        Map.Entry<Long, Member> before = ring.lowerEntry(Hash64.of(other));
+        int alive = 0;
+        for (int step = 0; step < present.size() && alive < nearest; step++) {
+            before = before == null ? ring.lastEntry() : before;
+            if (before == null || before.getValue().boot() == other) {
+                return false;
+            }
+            if (before.getValue().boot() == self) {
+                return true;
+            }
+            alive += before.getValue().state() == State.ALIVE ? 1 : 0;
+            before = ring.lowerEntry(before.getKey());
+        }
+        return false;
+    }
+
+    /**
+     * Random members, each once, without these two. Usually {@code count}; all others if there are at most two more, and
+     * sometimes fewer.
+     */
+    List<Member> random(int count, long self, long other, RandomGenerator random) {
+        if (present.size() <= count + 2) {
+            return present.stream()
+                    .filter(member -> member.boot() != self && member.boot() != other)
+                    .toList();
+        }
+        Map<Long, Member> chosen = new LinkedHashMap<>();
+        for (int tries = 0; tries < 8 * count && chosen.size() < count; tries++) {
+            Member member = present.get(random.nextInt(present.size()));
+            if (member.boot() != self && member.boot() != other) {
+                chosen.put(member.boot(), member);
+            }
+        }
+        return List.copyOf(chosen.values());
+    }
+}

@@ -1,0 +1,348 @@
+package io.onlink.core.gossip.swim;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's knowledge of the mesh, and the rules by which received records change it (SWIM section 4.2; memberlist's
+ * {@code aliveNode}, {@code suspectNode}, {@code deadNode}).
+ *
+ * <p>Between two records of one boot id, the higher incarnation wins. No received record removes a member at once: a report
+ * that it is suspect or dead starts a suspicion here, and the member has that time to refute it. The exception is a leave
+ * with the member's token. SWIM trusts all members; these rules also limit what a member can achieve with forged records.
+ */
+final class MembershipRules {
+    /**
+     * A record from another member is accepted up to this many incarnations above what the member itself has sent. The
+     * member refutes everything that can be accepted, and need not use up its incarnations for anything else.
+     */
+    static final long MAX_INCARNATION_STEP = 1L << 10;
+
+    /** Most members to verify at one time. Others are added when a doubtful record about them arrives again. */
+    private static final int MAX_TO_VERIFY = 16;
+
+    /** Most returned members to remember; beyond it the oldest are not told which members have left. */
+    private static final int MAX_RETURNED = 1024;
+
+    final MemberList members = new MemberList();
+    final BroadcastQueue broadcasts = new BroadcastQueue(members);
+    final UnconfirmedMembers unconfirmed = new UnconfirmedMembers();
+    final LocalHealth health = new LocalHealth();
+    final Counts counts = new Counts();
+    private final Map<Long, Suspicion> suspicions = new LinkedHashMap<>();
+    private final Map<Long, Member> toVerify = new LinkedHashMap<>();
+    private final Bytes leaveToken;
+
+    /** Tombstones of members that were declared dead here, are alive again, and have not sent anything since. */
+    private final Map<Long, MemberList.Tombstone> returned = new LinkedHashMap<>();
+
+    /** Members that have left, and that the current sender still reports as suspect or dead. */
+    private final List<Member> missedLeaves = new ArrayList<>();
+
+    private Member self;
+    private long version;
+    private SuspicionStats suspicionStats = SuspicionStats.NONE;
+    private long changedAt;
+
+    MembershipRules(long now, Member self, Bytes leaveToken) {
+        this.self = self;
+        this.leaveToken = leaveToken;
+        this.changedAt = now;
+        members.put(self, now);
+    }
+
+    /** This node's own record. */
+    Member self() {
+        return self;
+    }
+
+    /** Grows with every change of the member list. */
+    long version() {
+        return version;
+    }
+
+    /** When the member list last changed. */
+    long changedAt() {
+        return changedAt;
+    }
+
+    /** Whether no other member is present. */
+    boolean isAlone() {
+        return members.size() <= 1;
+    }
+
+    /**
+     * Applies received records.
+     *
+     * @param from the sender
+     * @param rebroadcast whether to pass on what is new here
+     */
+    void merge(long now, List<Member> records, Contact from, boolean rebroadcast) {
+        for (Member record : records) {
+            boolean own = from.boot() == record.boot();
+            boolean outdated = unconfirmed.isCatchingUp(now) && record.state().present();
+            boolean changed = record.boot() == self.boot() ? mergeSelf(now, record) : mergeOther(now, record, own);
+            if (record.state() == State.ALIVE && record.boot() != self.boot() && members.get(record.boot()) != null) {
+                unconfirmed.heard(now, record.boot());
+            }
+            if (own) {
+                members.confirm(record);
+            }
+            if (changed && rebroadcast && !outdated) {
+                broadcasts.add(record.boot());
+            }
+        }
+    }
+
+    /** This process was paused for long: its queued updates about other members are out of date. */
+    void afterLongStall(long now) {
+        unconfirmed.afterLongStall(now, self.boot(), members.present());
+        broadcasts.removeIf(boot -> unconfirmed.contains(now, boot));
+    }
+
+    /** Publishes a new record of this node, with the next incarnation after {@code above}. */
+    void updateSelf(long now, Bytes payload, long above) {
+        self = new Member(self.contact(), above + 1, State.ALIVE, payload, self.proof(), List.of());
+        replace(self, now);
+        broadcasts.add(self.boot());
+    }
+
+    /** Publishes this node's leave, proved by its token. */
+    void leave(long now) {
+        self = asLeft(self, leaveToken);
+        replace(self, now);
+    }
+
+    /** A record about this node itself: refutes it unless it is what this node says too. */
+    private boolean mergeSelf(long now, Member heard) {
+        boolean left = self.state() == State.LEFT || heard.state() == State.LEFT;
+        long step = heard.incarnation() - self.incarnation();
+        boolean same = heard.state() == State.ALIVE && step == 0 && heard.fingerprint() == self.fingerprint();
+        if (left || step < 0 || step > MAX_INCARNATION_STEP || same || heard.incarnation() >= Member.MAX_INCARNATION) {
+            return false;
+        }
+        if (heard.state() == State.SUSPECT) {
+            health.worse();
+        }
+        updateSelf(now, self.payload(), heard.incarnation());
+        return true;
+    }
+
+    /** @param own whether the record comes from the member itself */
+    private boolean mergeOther(long now, Member heard, boolean own) {
+        Member known = members.get(heard.boot());
+        if (known != null && (known.state() == State.LEFT || heard.state() == State.LEFT)) {
+            return mergeLeave(now, known, heard);
+        }
+        boolean canAdd = heard.state().present() && !heard.isBrief() && members.hasRoomFor(heard);
+        if (known == null && !canAdd) {
+            return false;
+        }
+        if (!own && heard.incarnation() > members.confirmedIncarnation(heard.boot()) + MAX_INCARNATION_STEP) {
+            verify(known == null ? heard : known);
+            return false;
+        }
+        if (known == null) {
+            addMember(now, heard);
+            return true;
+        }
+        boolean newer = !heard.isBrief() && heard.incarnation() > known.incarnation();
+        boolean sameCommitment = heard.isBrief() || heard.proof().equals(known.proof());
+        if (!sameCommitment && !members.isCommitmentConfirmed(known.boot())) {
+            // One of the two commitments is forged. Only the member itself can tell which.
+            sameCommitment = own && newer;
+            if (!sameCommitment) {
+                verify(known);
+            }
+        }
+        boolean updated = newer && sameCommitment && updateMember(now, known, heard);
+        return mergeSuspicion(now, heard) || updated;
+    }
+
+    private boolean mergeLeave(long now, Member known, Member heard) {
+        if (known.state() == State.LEFT) {
+            if (isAccusation(heard) && missedLeaves.size() < MemberList.MAX_LEFT) {
+                missedLeaves.add(known);
+            }
+            return false;
+        }
+        if (!heard.proof().commitment().equals(known.proof())) {
+            return false;
+        }
+        counts.count(Counts.Event.LEAVE);
+        replace(asLeft(known, heard.proof()), now);
+        return true;
+    }
+
+    private static boolean isAccusation(Member heard) {
+        return heard.state() == State.SUSPECT || heard.state() == State.DEAD;
+    }
+
+    /** Others say something that only the member itself can confirm: it is to be pinged. */
+    private void verify(Member member) {
+        if (toVerify.size() < MAX_TO_VERIFY) {
+            toVerify.putIfAbsent(member.boot(), member.forBroadcast());
+        }
+    }
+
+    /** Members to ping with their own record, so that their ack contains the true one. Each is returned once. */
+    List<Member> takeToVerify() {
+        List<Member> taken = List.copyOf(toVerify.values());
+        toVerify.clear();
+        return taken;
+    }
+
+    /** Whether {@link #takeToVerify} would return any. */
+    boolean hasToVerify() {
+        return !toVerify.isEmpty();
+    }
+
+    /** Members that have left, but are suspect or dead according to messages received since the last call. */
+    List<Member> takeMissedLeaves() {
+        List<Member> taken = List.copyOf(missedLeaves);
+        missedLeaves.clear();
+        return taken;
+    }
+
+    /** The former tombstone of a member that was declared dead and has now sent its first message since; null otherwise. */
+    MemberList.@Nullable Tombstone takeReturned(long boot) {
+        return returned.remove(boot);
+    }
+
+    private static Member asLeft(Member member, Bytes token) {
+        return new Member(member.contact(), member.incarnation(), State.LEFT, Bytes.EMPTY, token, List.of());
+    }
+
+    /** Without the payload: if the member is alive after all, it sends it again. */
+    private static Member asDead(Member member) {
+        return new Member(
+                member.contact(), member.incarnation(), State.DEAD, Bytes.EMPTY, member.proof(), member.accusers());
+    }
+
+    private void addMember(long now, Member heard) {
+        counts.count(Counts.Event.JOIN);
+        replace(heard.withState(State.ALIVE, List.of()), now);
+        mergeSuspicion(now, heard);
+    }
+
+    /** Applies a record with a higher incarnation: an update, or the refutation of a suspicion or of a death. */
+    private boolean updateMember(long now, Member known, Member heard) {
+        if (!members.hasRoomFor(heard)) {
+            return false;
+        }
+        if (!known.state().present()) {
+            counts.count(Counts.Event.FLAP);
+            MemberList.Tombstone tombstone = members.tombstone(known.boot());
+            if (tombstone != null) {
+                if (returned.size() >= MAX_RETURNED) {
+                    returned.remove(returned.keySet().iterator().next());
+                }
+                returned.put(known.boot(), tombstone);
+            }
+        } else if (known.state() == State.SUSPECT) {
+            counts.count(Counts.Event.REFUTE);
+        }
+        if (known.state().present() && !heard.payload().equals(known.payload())) {
+            counts.count(Counts.Event.UPDATE);
+        }
+        replace(heard.withState(State.ALIVE, List.of()), now);
+        return true;
+    }
+
+    /** Applies a report that a member is suspect or dead. Returns whether it contains anything new. */
+    private boolean mergeSuspicion(long now, Member heard) {
+        Member known = members.get(heard.boot());
+        if (!isAccusation(heard)
+                || known == null
+                || !known.state().present()
+                || heard.incarnation() < known.incarnation()) {
+            return false;
+        }
+        boolean news = suspect(now, known, heard.accusers());
+        Suspicion suspicion = suspicions.get(known.boot());
+        boolean newlyDead = heard.state() == State.DEAD && suspicion != null && suspicion.declaredDeadElsewhere();
+        return newlyDead || news;
+    }
+
+    /** Starts a suspicion, or adds accusers to an existing one. Returns whether that is new. */
+    private boolean suspect(long now, Member known, List<Long> accusers) {
+        Suspicion suspicion = suspicions.get(known.boot());
+        boolean started = suspicion == null;
+        if (suspicion == null) {
+            suspicion = new Suspicion(now + 2 * health.overload.delay(), members.size());
+            suspicions.put(known.boot(), suspicion);
+            boolean own = accusers.equals(List.of(self.boot()));
+            suspicionStats = own ? suspicionStats.plusOwn() : suspicionStats.plusReported();
+        }
+        boolean news = suspicion.accuse(accusers) || started;
+        if (news) {
+            store(known.withState(State.SUSPECT, suspicion.accusers()), now);
+        }
+        if (started && members.isPredecessor(self.boot(), known.boot(), Suspicion.CONFIRMATIONS + 1)) {
+            suspicion.pingAt = now;
+            suspicion.confirmAt = now + health.scaled(Timing.CONFIRM_AFTER);
+        }
+        return news;
+    }
+
+    /** This node's own probe of the member has failed. */
+    void suspectUnanswered(long now, long boot) {
+        Member known = members.get(boot);
+        if (known == null || !known.state().present()) {
+            return;
+        }
+        if (suspect(now, known, List.of(self.boot()))) {
+            broadcasts.add(boot);
+        }
+        Suspicion suspicion = suspicions.get(boot);
+        if (suspicion != null) {
+            suspicion.confirmAt = Timing.NEVER;
+            suspicion.pingAt = suspicion.pingAt == Timing.NEVER ? now : suspicion.pingAt;
+        }
+    }
+
+    /** Declares dead the suspects whose timeout is over. */
+    void expireSuspicions(long now) {
+        List<Long> due = new ArrayList<>();
+        suspicions.forEach((boot, suspicion) -> {
+            if (Timing.due(suspicion.deadline(), now)) {
+                due.add(boot);
+            }
+        });
+        for (long boot : due) {
+            Member known = members.get(boot);
+            if (known != null && known.state() == State.SUSPECT) {
+                replace(asDead(known), now);
+                broadcasts.add(boot);
+                suspicionStats = suspicionStats.plusDeclaredDead();
+                counts.count(Counts.Event.FAIL);
+            }
+        }
+    }
+
+    /** Numbers of suspicions so far. */
+    SuspicionStats suspicionStats() {
+        return suspicionStats;
+    }
+
+    /** Current suspicions, by the boot id of the suspect. */
+    Set<Map.Entry<Long, Suspicion>> suspicions() {
+        return suspicions.entrySet();
+    }
+
+    /** Stores a record that ends a suspicion of that member. */
+    private void replace(Member member, long now) {
+        suspicions.remove(member.boot());
+        store(member, now);
+    }
+
+    private void store(Member member, long now) {
+        members.put(member, now);
+        version++;
+        changedAt = now;
+    }
+}

@@ -1,0 +1,135 @@
+package io.onlink.core.gossip.swim;
+
+import java.util.List;
+
+/** The messages of the protocol. Each is one-way; an answer is a message of its own. */
+public sealed interface Message {
+    /** Most members in one message. */
+    int MAX_MEMBERS = 4096;
+
+    /** The kinds of messages, in the order of the records below. Their names are metric labels. */
+    enum Kind {
+        PING,
+        ACK,
+        NACK,
+        PING_REQUEST,
+        NEWS,
+        DIGEST,
+        RECORDS
+    }
+
+    /** The kind of this message. */
+    Kind kind();
+
+    /**
+     * Asks for an {@link Ack} (SWIM section 3.1).
+     *
+     * @param seq number that the ack repeats
+     * @param news piggybacked membership updates (SWIM section 4.1)
+     */
+    record Ping(int seq, List<Member> news) implements Message {
+        public Ping {
+            news = List.copyOf(news);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.PING;
+        }
+    }
+
+    /**
+     * Answers a ping. It comes from the member itself, or from a helper that pinged the member for us.
+     *
+     * @param view hash of the sender's member list; equal hashes mean equal lists
+     * @param news piggybacked membership updates
+     */
+    record Ack(int seq, long view, List<Member> news) implements Message {
+        public Ack {
+            news = List.copyOf(news);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.ACK;
+        }
+    }
+
+    /**
+     * A helper's answer to a {@link PingRequest} whose target has not answered yet (Lifeguard section IV-A). A node whose
+     * probe gets neither an ack nor a nack is probably isolated itself.
+     */
+    record Nack(int seq) implements Message {
+        @Override
+        public Kind kind() {
+            return Kind.NACK;
+        }
+    }
+
+    /** SWIM's ping-req: asks a helper to ping the target and to pass the ack on. */
+    record PingRequest(int seq, Contact target) implements Message {
+        @Override
+        public Kind kind() {
+            return Kind.PING_REQUEST;
+        }
+    }
+
+    /** Membership updates in a message of their own, sent by gossip rounds. */
+    record News(List<Member> news) implements Message {
+        public News {
+            news = List.copyOf(news);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.NEWS;
+        }
+    }
+
+    /**
+     * First message of a push/pull sync: introduces the sender and summarizes its member list. The answer is
+     * {@link Records}. A join attempt is the same message, sent to an address at which no member is known.
+     *
+     * @param self the sender's own record
+     * @param buckets which of the {@value MemberList#BUCKETS} buckets of the member list are not empty, one bit each
+     * @param hashes of those buckets, in ascending order
+     */
+    record Digest(Member self, long buckets, List<Long> hashes) implements Message {
+        public Digest {
+            hashes = List.copyOf(hashes);
+            if (hashes.size() != Long.bitCount(buckets)) {
+                throw new IllegalArgumentException(
+                        hashes.size() + " hashes for " + Long.bitCount(buckets) + " buckets");
+            }
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.DIGEST;
+        }
+    }
+
+    /**
+     * Everything that the sender knows in some buckets of its member list, tombstones included.
+     *
+     * @param buckets the buckets, one bit each
+     * @param more whether messages with other buckets follow
+     * @param ask whether the receiver is to send back what it knows in these buckets and the sender does not
+     * @param partial whether the sender has not received a complete member list itself yet
+     */
+    record Records(long buckets, boolean more, boolean ask, List<Member> members, boolean partial) implements Message {
+        public Records {
+            members = List.copyOf(members);
+        }
+
+        /** From a sender with a complete member list. */
+        public Records(long buckets, boolean more, boolean ask, List<Member> members) {
+            this(buckets, more, ask, members, false);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.RECORDS;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.onlink.core.gossip.transport;
+
+import io.netty.channel.IoEvent;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.nio.NioIoHandle;
+import io.netty.channel.nio.NioIoOps;
+import io.onlink.base.thread.EventLoops;
+import io.onlink.base.thread.InputFaults;
+import io.onlink.core.gossip.wire.FrameCodec;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectableChannel;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The UDP socket of gossip, on a Netty event loop.
+ *
+ * <p>It receives all datagrams into one buffer, so that a foreign datagram can be rejected without allocating memory.
+ * Netty's own datagram channel allocates several objects for each.
+ */
+final class GossipSocket implements NioIoHandle {
+    /** Maximum number of datagrams received before the event loop handles other sockets and timers. */
+    static final int MAX_BATCH = 256;
+
+    /** Size of the kernel's receive buffer in bytes. The kernel limits it to net.core.rmem_max. */
+    private static final int RECEIVE_BUFFER = 1 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(GossipSocket.class);
+
+    /** Handles received datagrams, on the event loop. */
+    interface Reader {
+        /** The array is reused for the next datagram. */
+        void datagram(byte[] packet, int length, InetSocketAddress source);
+    }
+
+    private final DatagramChannel channel;
+    private final Reader reader;
+
+    /** One byte longer than the maximum, so that longer datagrams can be recognised. */
+    private final ByteBuffer in = ByteBuffer.allocateDirect(FrameCodec.MAX_DATAGRAM + 1);
+
+    private final ByteBuffer out = ByteBuffer.allocateDirect(FrameCodec.MAX_DATAGRAM);
+    private final byte[] packet = new byte[FrameCodec.MAX_DATAGRAM + 1];
+
+    private GossipSocket(DatagramChannel channel, Reader reader) {
+        this.channel = channel;
+        this.reader = reader;
+    }
+
+    /** Binds a socket and registers it with the event loop. */
+    static GossipSocket open(InetSocketAddress local, IoEventLoop loop, Reader reader) throws IOException {
+        DatagramChannel channel = DatagramChannel.open(StandardProtocolFamily.INET);
+        try {
+            channel.configureBlocking(false);
+            channel.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER);
+            channel.bind(local);
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+        GossipSocket socket = new GossipSocket(channel, reader);
+        EventLoops.onDone(loop.register(socket), done -> {
+            if (done.isSuccess()) {
+                done.getNow().submit(NioIoOps.READ);
+            } else if (!loop.isShuttingDown()) {
+                throw new IllegalStateException("cannot receive gossip on " + local, done.cause());
+            }
+        });
+        return socket;
+    }
+
+    @Override
+    public SelectableChannel selectableChannel() {
+        return channel;
+    }
+
+    @Override
+    public void handle(IoRegistration registration, IoEvent readable) {
+        for (int i = 0; i < MAX_BATCH; i++) {
+            in.clear();
+            SocketAddress source;
+            try {
+                source = channel.receive(in);
+            } catch (IOException e) {
+                LOG.debug("cannot receive gossip: {}", e.toString());
+                return;
+            }
+            if (source == null) {
+                return;
+            }
+            in.flip();
+            int length = in.remaining();
+            in.get(packet, 0, length);
+            read(length, (InetSocketAddress) source);
+        }
+    }
+
+    /** An unexpected exception must not close the socket. */
+    private void read(int length, InetSocketAddress source) {
+        try {
+            reader.datagram(packet, length, source);
+        } catch (RuntimeException | Error fault) {
+            InputFaults.GOSSIP.dropped("a datagram from " + source, fault);
+        }
+    }
+
+    /**
+     * Sends a datagram. Must be called on the event loop. Errors are only logged, as a lost datagram would not cause
+     * one either.
+     */
+    void send(InetSocketAddress to, byte[] datagram) {
+        out.clear().put(datagram).flip();
+        try {
+            int unused = channel.send(out, to);
+        } catch (IOException e) {
+            LOG.debug("cannot send to {}: {}", to, e.toString());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,207 @@
+package io.onlink.core.gossip.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.util.concurrent.Future;
+import io.onlink.base.thread.EventLoops;
+import io.onlink.base.thread.FatalErrors;
+import io.onlink.core.gossip.GossipIo.Answer;
+import io.onlink.core.mesh.member.LivenessTiming;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import jdk.net.ExtendedSocketOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks a host's kernel for a sign of life by TCP connection attempts. A refused attempt proves as much as an accepted one.
+ *
+ * <p>Attempts begin {@value #APART_MILLIS} ms apart, because the kernel repeats a lost SYN only after a second. With its
+ * repetitions six SYNs reach the host within the shortest waiting time.
+ *
+ * <p>Each step schedules the next one. If all were scheduled at the start, a delayed event loop would run them at once and
+ * end the question before it has read the answer.
+ *
+ * <p>An attempt is reset before the handshake ends, so it never waits in the accept queue of a stopped agent, whose kernel
+ * would stop answering once that queue is full.
+ *
+ * <p>An ICMP error from a router is not an answer. An attempt that fails on this host (no route, no address, no permission,
+ * no file descriptor) makes the whole question {@link Answer#NOT_SENT}.
+ */
+final class HostReachability {
+    static final int ATTEMPTS = 5;
+    static final int APART_MILLIS = 250;
+
+    /** Off: the kernel waits 200 ms for data before it sends the last packet of a handshake. */
+    private static final ChannelOption<Boolean> QUICKACK = NioChannelOption.of(ExtendedSocketOptions.TCP_QUICKACK);
+
+    /** How often it is checked whether the waiting time is over. */
+    private static final int STEP_MILLIS = 100;
+
+    /**
+     * If one step is this late, this process was paused and may have missed the answer. Delays do not add up: a busy host
+     * would discard every question, and stay busy with asking again.
+     */
+    static final int LATE_MILLIS = 300;
+
+    private final EventLoop loop;
+    private final Supplier<Bootstrap> sockets;
+    private final InetSocketAddress host;
+    private final IntSupplier patience;
+    private final LongConsumer took;
+    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final List<ChannelFuture> attempts = new ArrayList<>();
+    private boolean paused;
+
+    /** Milliseconds that would have passed until now if no step had been late. */
+    private int waited;
+
+    /** Whether an attempt failed on this host. A socket that cannot be made fails on a thread of Netty's. */
+    private volatile boolean failedHere;
+
+    private HostReachability(
+            EventLoop loop,
+            Supplier<Bootstrap> sockets,
+            InetSocketAddress host,
+            IntSupplier patience,
+            LongConsumer took) {
+        this.loop = loop;
+        this.sockets = sockets;
+        this.host = host;
+        this.patience = patience;
+        this.took = took;
+    }
+
+    /** Asks as {@code GossipIo.connect} says; never fails. */
+    static CompletableFuture<Answer> ask(
+            EventLoop loop,
+            Supplier<Bootstrap> sockets,
+            InetSocketAddress host,
+            IntSupplier patience,
+            LongConsumer took) {
+        HostReachability question = new HostReachability(loop, sockets, host, patience, took);
+        FatalErrors.onDone(question.answer, (answer, failure) -> question.then(0, () -> question.close(answer)));
+        question.then(0, question::attempt);
+        return question.answer;
+    }
+
+    private void then(int millis, Runnable step) {
+        long scheduled = System.nanoTime();
+        Future<?> timer = EventLoops.schedule(loop, TimeUnit.MILLISECONDS.toNanos(millis), () -> {
+            waited += millis;
+            paused |= millisSince(scheduled) > millis + LATE_MILLIS;
+            step.run();
+        });
+        if (timer.cause() != null) {
+            answer.complete(Answer.NOT_SENT);
+        }
+    }
+
+    private void attempt() {
+        if (answer.isDone()) {
+            return;
+        }
+        long asked = System.nanoTime();
+        try {
+            Bootstrap socket = sockets.get()
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, LivenessTiming.MOST_MILLIS)
+                    .option(QUICKACK, false)
+                    .option(ChannelOption.SO_LINGER, 0)
+                    .handler(new ChannelInboundHandlerAdapter());
+            ChannelFuture attempt = socket.connect(host);
+            attempts.add(attempt);
+            EventLoops.onDone(attempt, done -> {
+                if (done.isSuccess()) {
+                    answered(millisSince(asked));
+                    var unusedClose = attempt.channel().close();
+                } else {
+                    failed(done.cause(), millisSince(asked), socket.config().localAddress());
+                }
+            });
+        } catch (RejectedExecutionException closing) {
+            answer.complete(Answer.NOT_SENT);
+        }
+        then(APART_MILLIS, attempts.size() < ATTEMPTS ? this::attempt : this::listen);
+    }
+
+    private void failed(@Nullable Throwable cause, long tookMillis, @Nullable SocketAddress from) {
+        boolean router =
+                cause instanceof NoRouteToHostException || (says(cause, "Network is unreachable") && hasRoute(from));
+        boolean timeout = cause instanceof ConnectTimeoutException || says(cause, "timed out");
+        if (router || timeout) {
+            return;
+        }
+        if (cause instanceof ConnectException) {
+            answered(tookMillis);
+        } else {
+            failedHere = true;
+        }
+    }
+
+    /**
+     * Java tells ETIMEDOUT and ENETUNREACH only by the text of the exception, whose language the launcher sets. The kernel
+     * times out before Netty does where tcp_syn_retries is 1.
+     */
+    private static boolean says(@Nullable Throwable cause, String error) {
+        String text = cause == null ? null : cause.getMessage();
+        return text != null && text.contains(error);
+    }
+
+    /** Whether this host has a route to the peer. Connecting a UDP socket only looks it up. */
+    private boolean hasRoute(@Nullable SocketAddress from) {
+        try (DatagramChannel lookUp = DatagramChannel.open(StandardProtocolFamily.INET)) {
+            lookUp.bind(from).connect(host);
+            return true;
+        } catch (IOException none) {
+            return false;
+        }
+    }
+
+    private void answered(long tookMillis) {
+        took.accept(tookMillis);
+        answer.complete(Answer.ACCEPTED_OR_REFUSED);
+    }
+
+    private void listen() {
+        int left = patience.getAsInt() - waited;
+        if (answer.isDone()) {
+            return;
+        }
+        if (left > 0) {
+            then(Math.min(left, STEP_MILLIS), this::listen);
+        } else {
+            answer.complete(failedHere || paused ? Answer.NOT_SENT : Answer.SILENT);
+        }
+    }
+
+    /** Closes the attempts. One stays open if the host is silent, to learn how late it answers. */
+    private void close(@Nullable Answer result) {
+        attempts.stream().skip(result == Answer.SILENT ? 1 : 0).forEach(attempt -> {
+            // An attempt that got no socket has no event loop either.
+            if (attempt.channel().isRegistered()) {
+                var unused = attempt.channel().close();
+            }
+        });
+    }
+
+    private static long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    }
+}

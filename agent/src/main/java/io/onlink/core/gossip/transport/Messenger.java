@@ -1,0 +1,87 @@
+package io.onlink.core.gossip.transport;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.message.Attempt;
+import io.onlink.core.gossip.GossipDriver;
+import io.onlink.core.gossip.RunKeys;
+import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.mesh.Advertisement;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Carries the messages of subsystems between agents, in the sealed sessions of gossip. Each protocol has its own format and signature, and
+ * repeats what is lost. Any thread.
+ */
+public final class Messenger {
+    /** Most bytes of one type that wait for their receiver's thread. A short message counts as {@link #LEAST_BYTES}. */
+    static final int MAX_WAITING_BYTES = 4 << 20;
+
+    static final int LEAST_BYTES = 1024;
+
+    /** Most waiting messages of a type whose messages are all short. */
+    private static final int MAX_WAITING_SHORT = 1000;
+
+    private final GossipSockets sockets;
+    private final GossipDriver driver;
+
+    /** Takes the messages of one type. */
+    public interface Receiver {
+        /**
+         * Takes a message from the run with this boot id. If another member has forwarded the message, {@code from} and {@code boot}
+         * are not authenticated.
+         *
+         * @return false if the message is malformed
+         */
+        boolean receive(Ipv4 from, long boot, byte[] payload);
+    }
+
+    public Messenger(GossipSockets sockets, GossipDriver driver) {
+        this.sockets = sockets;
+        this.driver = driver;
+    }
+
+    /** The secrets with which this run signs its messages. */
+    public RunKeys keys() {
+        return sockets.keys().orElseThrow();
+    }
+
+    /** Sends a message to the run with this boot id, if that run is a member. Other members may forward it. The message can be lost. */
+    public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
+        driver.send(boot, type, payload, attempt);
+    }
+
+    /**
+     * Sends a message only to the address that the peer has signed, so that no other member can redirect it. The message takes no detour, and
+     * can be lost.
+     */
+    public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
+        sockets.execute(() -> sockets.send(GossipDriver.signedAddress(peer), type, payload));
+    }
+
+    /** Sets a receiver that runs on the thread of gossip. It must not wait. */
+    public void listen(FrameType type, Receiver receiver) {
+        listen(type, Runnable::run, receiver);
+    }
+
+    /** Sets a receiver that runs on the thread of {@code owner}. While that thread is far behind, new messages are dropped. */
+    public void listen(FrameType type, Executor owner, Receiver receiver) {
+        Semaphore room =
+                new Semaphore(type.maxBytes <= LEAST_BYTES ? MAX_WAITING_SHORT * LEAST_BYTES : MAX_WAITING_BYTES);
+        sockets.handle(type, (from, boot, payload) -> {
+            if (payload.length > type.maxBytes) {
+                return false;
+            }
+            int size = Math.max(LEAST_BYTES, payload.length);
+            if (room.tryAcquire(size)) {
+                owner.execute(() -> {
+                    room.release(size);
+                    if (!receiver.receive(from, boot, payload)) {
+                        sockets.countMalformed();
+                    }
+                });
+            }
+            return true;
+        });
+    }
+}

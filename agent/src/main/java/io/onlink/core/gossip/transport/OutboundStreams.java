@@ -1,0 +1,132 @@
+package io.onlink.core.gossip.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.onlink.base.crypto.Session;
+import io.onlink.base.thread.EventLoops;
+import io.onlink.base.thread.FatalErrors;
+import io.onlink.base.thread.InputFaults;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Outbound TCP connections, for messages that do not fit into a datagram. There is at most one for each peer, and it is
+ * closed when idle. Used by the event loop only.
+ */
+final class OutboundStreams {
+    /** Called once, when a message was passed to the kernel or could not be sent. */
+    interface Callback {
+        /** Takes null if the message was sent. */
+        void done(@Nullable Throwable error);
+    }
+
+    private final Transport transport;
+    private final Supplier<Bootstrap> bootstrap;
+
+    /** By the peer's boot id. */
+    private final Map<Long, ChannelFuture> connections = new HashMap<>();
+
+    OutboundStreams(Transport transport, Supplier<Bootstrap> bootstrap) {
+        this.transport = transport;
+        this.bootstrap = bootstrap;
+    }
+
+    /** Encrypts and sends a text. Opens a connection if there is none. */
+    void send(Session to, byte[] text, Callback callback) {
+        EventLoops.onDone(connection(to), connected -> {
+            if (connected.isSuccess()) {
+                write(connected.channel(), () -> transport.sessions.seal(to, text), callback);
+            } else {
+                // If no socket could be created, Netty calls this on another thread.
+                EventLoops.execute(transport.loop(), () -> callback.done(connected.cause()));
+            }
+        });
+    }
+
+    private ChannelFuture connection(Session to) {
+        ChannelFuture existing = connections.get(to.boot());
+        if (existing != null && (!existing.isDone() || existing.channel().isActive())) {
+            return existing;
+        }
+        ChannelFuture connecting = bootstrap.get().handler(new Setup()).connect(to.address());
+        connections.put(to.boot(), connecting);
+        EventLoops.onDone(connecting.channel().closeFuture(), closed -> connections.remove(to.boot(), connecting));
+        // Listeners run in the order in which they were added, so the opener is the first packet.
+        EventLoops.onDone(connecting, connected -> {
+            if (connected.isSuccess()) {
+                write(connecting.channel(), () -> transport.sessions.opener(to), error -> {});
+            }
+        });
+        return connecting;
+    }
+
+    /**
+     * Writes a packet, or fails if earlier ones are still waiting for a slow peer.
+     *
+     * @param packet encrypts the packet when it is written, so that sequence numbers are in order
+     */
+    private void write(Channel stream, Supplier<byte[]> packet, Callback callback) {
+        if (!stream.isWritable()) {
+            callback.done(new ConnectException("peer reads too slowly"));
+            return;
+        }
+        byte[] bytes = packet.get();
+        transport.stats.bytesSent.add(bytes.length);
+        ByteBuf frame = stream.alloc()
+                .buffer(Integer.BYTES + bytes.length)
+                .writeInt(bytes.length)
+                .writeBytes(bytes);
+        EventLoops.onDone(stream.writeAndFlush(frame), sent -> callback.done(sent.cause()));
+    }
+
+    /** Closes the connection if it is idle, or if the peer sends anything on it. */
+    private static final class Setup extends ChannelInitializer<SocketChannel> {
+        @Override
+        protected void initChannel(SocketChannel channel) {
+            FatalErrors.run(() -> addHandlers(channel));
+        }
+
+        private static void addHandlers(SocketChannel channel) {
+            channel.pipeline()
+                    .addLast(new IdleStateHandler(0, 0, InboundStream.IDLE_SECONDS, TimeUnit.SECONDS))
+                    .addLast(new ChannelInboundHandlerAdapter() {
+                        @Override
+                        public void channelRead(ChannelHandlerContext context, Object unexpected) {
+                            ReferenceCountUtil.release(unexpected);
+                            close(context);
+                        }
+
+                        @Override
+                        public void userEventTriggered(ChannelHandlerContext context, Object idle) {
+                            close(context);
+                        }
+
+                        @Override
+                        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                            if (!(cause instanceof IOException)) {
+                                InputFaults.GOSSIP.dropped(
+                                        "a connection to " + context.channel().remoteAddress(), cause);
+                            }
+                            close(context);
+                        }
+                    });
+        }
+
+        private static void close(ChannelHandlerContext context) {
+            var unused = context.close();
+        }
+    }
+}

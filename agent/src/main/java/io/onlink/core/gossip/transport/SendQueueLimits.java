@@ -1,0 +1,44 @@
+package io.onlink.core.gossip.transport;
+
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.wire.FrameCodec;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Limits the memory of messages that wait for a session, a connection or a slow peer. Used by the event loop only.
+ *
+ * <p>Necessary because a faulty member can name any number of peers to send to.
+ */
+final class SendQueueLimits {
+    /** Maximum for all peers together, in bytes. */
+    static final int MAX_BYTES = 4 << 20;
+
+    /** Maximum for one peer, in bytes. Enough for two frames of maximum length. */
+    static final int MAX_BYTES_PER_PEER = 2 * FrameCodec.MAX_FRAME;
+
+    /** Approximate memory of a message in addition to its text, in bytes. */
+    static final int OVERHEAD = 256;
+
+    private final Map<Contact, Integer> bytesByPeer = new HashMap<>();
+    private long totalBytes;
+
+    /** Adds a message of this length. Returns false if it exceeds a limit and must not be sent. */
+    boolean add(Contact to, int length) {
+        int size = length + OVERHEAD;
+        int queued = bytesByPeer.getOrDefault(to, 0);
+        if (queued + size > MAX_BYTES_PER_PEER || totalBytes + size > MAX_BYTES) {
+            return false;
+        }
+        bytesByPeer.put(to, queued + size);
+        totalBytes += size;
+        return true;
+    }
+
+    /** Removes a message that was sent or has failed. */
+    void remove(Contact to, int length) {
+        int size = length + OVERHEAD;
+        bytesByPeer.computeIfPresent(to, (peer, queued) -> queued > size ? queued - size : null);
+        totalBytes -= size;
+    }
+}

@@ -1,0 +1,367 @@
+package io.onlink.core.gossip.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.concurrent.ThreadAwareExecutor;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.crypto.PacketSink;
+import io.onlink.base.crypto.RejectReason;
+import io.onlink.base.crypto.SealedPacket;
+import io.onlink.base.crypto.Session;
+import io.onlink.base.crypto.SessionCallback;
+import io.onlink.base.crypto.Sessions;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.thread.AcceptErrors;
+import io.onlink.base.thread.EventLoops;
+import io.onlink.base.thread.InputFaults;
+import io.onlink.core.gossip.GossipSettings;
+import io.onlink.core.gossip.MembershipException;
+import io.onlink.core.gossip.Sockets;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.wire.Frame;
+import io.onlink.core.gossip.wire.FrameCodec;
+import io.onlink.core.gossip.wire.MalformedGossipException;
+import io.onlink.linux.PathMtuDiscovery;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends and receives frames, encrypted, over one UDP and one TCP port. The event loop owns the sockets and the
+ * sessions.
+ *
+ * <p>A frame that fits into a datagram is sent by UDP, a longer one by TCP. Packets from outside the mesh are counted
+ * and dropped without an answer.
+ */
+final class Transport implements PacketSink {
+    /** Timeout of a TCP connection attempt, in milliseconds. */
+    static final int CONNECT_TIMEOUT_MILLIS = 1000;
+
+    /** The datagram that tests a new ESP key. It has done its job when the kernel has decrypted it. */
+    static final byte[] KEY_TEST = "onlink key test".getBytes(StandardCharsets.US_ASCII);
+
+    /** Receives all frames, on the event loop. */
+    interface Inbox {
+        /** Handles a frame. Its {@link Frame#source} is not null. */
+        void frame(Frame frame);
+    }
+
+    final GossipStats stats;
+    final ConnectionLimits limits = new ConnectionLimits();
+    final Sessions sessions;
+
+    /** Of the event loop, in nanoseconds. Handshakes add it twice, because the answer may be delayed too. */
+    private long overloadDelay;
+
+    private final Inbox inbox;
+    private final GossipSettings settings;
+    private final CompletableFuture<IoHandler> io = new CompletableFuture<>();
+    private final IoEventLoopGroup group = EventLoops.create("onlink-gossip", this::ioHandler);
+    private final IoEventLoop loop = group.next();
+    private final ByteBufAllocator heap = new UnpooledByteBufAllocator(false);
+
+    private final SendQueueLimits queued = new SendQueueLimits();
+    private final OutboundStreams streams = new OutboundStreams(this, this::outgoing);
+
+    /**
+     * Calls {@link Sessions#tick}; null if no handshake is under way. The fields from here on belong to the event loop.
+     */
+    private @Nullable Future<?> timer;
+
+    private long timerAt;
+
+    /** Addresses of seeds and members, including those that have not answered yet. */
+    private Predicate<InetAddress> expected = address -> false;
+
+    /** Null unless open. Read by any thread. */
+    private volatile @Nullable GossipSocket udp;
+
+    Transport(GossipSettings settings, GossipStats stats, Inbox inbox) {
+        this.settings = settings;
+        this.stats = stats;
+        this.inbox = inbox;
+
+        Contact self = settings.endpoint();
+        // NAT changes the addresses that a HELLO names. A host without a node IP is about to find out whether there is
+        // one.
+        boolean anyAddress = settings.bind().equals(Ipv4.ANY)
+                || settings.site().nat().isPresent()
+                || settings.self().nodeIp().equals(Ipv4.ANY);
+        this.sessions = new Sessions(
+                new Sessions.Self(self.boot(), Sockets.address(self), anyAddress),
+                settings.keyring(),
+                this,
+                new SecureRandom(),
+                System.nanoTime());
+    }
+
+    private IoHandler ioHandler(ThreadAwareExecutor executor) {
+        io.complete(NioIoHandler.newFactory().newHandler(executor));
+        return io.join();
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    /** Binds both sockets and starts the event loop's thread. */
+    void open() throws MembershipException {
+        InetSocketAddress local = Sockets.address(settings.bind(), settings.port());
+        Channel unused = bound(
+                new ServerBootstrap()
+                        .group(group)
+                        .channelFactory(Sockets::listening)
+                        .handler(new AcceptErrors(InputFaults.GOSSIP))
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.ALLOCATOR, heap)
+                        .childHandler(new ChannelInitializer<SocketChannel>() {
+                            @Override
+                            protected void initChannel(SocketChannel channel) {
+                                channel.pipeline().addLast(new InboundStream(Transport.this));
+                            }
+
+                            @Override
+                            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                                InputFaults.GOSSIP.dropped("a new connection", cause);
+                                var unusedClose = context.close();
+                            }
+                        })
+                        .bind(local),
+                "TCP");
+        try {
+            GossipSocket socket = GossipSocket.open(local, loop, this::datagram);
+            PathMtuDiscovery.allowFragmentation(socket.selectableChannel());
+            udp = socket;
+        } catch (IOException e) {
+            throw failed("UDP", e);
+        }
+    }
+
+    private Channel bound(ChannelFuture binding, String protocol) throws MembershipException {
+        if (binding.awaitUninterruptibly(10, TimeUnit.SECONDS) && binding.isSuccess()) {
+            return binding.channel();
+        }
+        throw failed(protocol, binding.cause());
+    }
+
+    private MembershipException failed(String protocol, @Nullable Throwable cause) {
+        close();
+        return new GossipPort(settings.bind(), settings.port()).failed(protocol, cause);
+    }
+
+    /** Replaces the mesh keys. Any thread. */
+    void keyring(Keyring keyring) {
+        EventLoops.execute(loop, () -> sessions.keyring(keyring));
+    }
+
+    /**
+     * Sends a frame, after a handshake if there is no session with the peer. Any thread.
+     *
+     * @param failed called if the frame could not be sent, on the event loop or before this method returns
+     */
+    void send(Contact to, Frame frame, Consumer<Throwable> failed) {
+        byte[] text;
+        try {
+            text = FrameCodec.encode(frame);
+        } catch (IllegalArgumentException tooLarge) {
+            failed.accept(tooLarge);
+            return;
+        }
+        boolean fits = text.length + SealedPacket.OVERHEAD <= FrameCodec.MAX_DATAGRAM;
+        if (udp == null || loop.isShuttingDown()) {
+            failed.accept(new ConnectException("gossip is closed"));
+        } else if (loop.inEventLoop()) {
+            send(to, text, fits, failed);
+        } else {
+            EventLoops.execute(loop, () -> send(to, text, fits, failed));
+        }
+    }
+
+    private void send(Contact to, byte[] text, boolean fits, Consumer<Throwable> failed) {
+        if (!queued.add(to, text.length)) {
+            failed.accept(new ConnectException("too many messages are waiting to be sent"));
+            return;
+        }
+        OutboundStreams.Callback callback = error -> {
+            queued.remove(to, text.length);
+            if (error != null) {
+                failed.accept(error);
+            }
+        };
+        sessions.reach(Sockets.address(to), to.boot(), System.nanoTime(), new SessionCallback() {
+            @Override
+            public void ready(Session session) {
+                if (fits) {
+                    sessions.send(session, text, System.nanoTime());
+                    callback.done(null);
+                } else {
+                    streams.send(session, text, callback);
+                }
+            }
+
+            @Override
+            public void failed(String reason) {
+                callback.done(new ConnectException(reason));
+            }
+        });
+        updateTimer();
+    }
+
+    /** See {@code GossipIo.overloaded}. */
+    void overloaded(long delay) {
+        boolean ended = delay == 0 && overloadDelay > 0;
+        overloadDelay = delay;
+        if (ended) {
+            updateTimer();
+        }
+    }
+
+    /** Sets the timer for the next {@link Sessions#tick}, if a handshake is under way. */
+    private void updateTimer() {
+        if (!sessions.isWaiting()) {
+            return;
+        }
+        long deadline = sessions.deadline() + 2 * overloadDelay;
+        Future<?> current = timer;
+        if (current != null) {
+            if (deadline - timerAt >= 0) {
+                return;
+            }
+            current.cancel(false);
+        }
+        timerAt = deadline;
+        timer = EventLoops.schedule(loop, Math.max(0, deadline - System.nanoTime()), () -> {
+            timer = null;
+            sessions.tick(System.nanoTime());
+            updateTimer();
+        });
+    }
+
+    private void datagram(byte[] packet, int length, InetSocketAddress source) {
+        stats.datagramsReceived.increment();
+        stats.bytesReceived.add(length);
+        if (length > FrameCodec.MAX_DATAGRAM) {
+            stats.refused(RejectReason.SIZE);
+        } else if (!Arrays.equals(packet, 0, length, KEY_TEST, 0, KEY_TEST.length)) {
+            sessions.datagram(packet, length, source, System.nanoTime());
+            startTimer();
+        }
+    }
+
+    /** Handles a packet received on a stream. Returns the sender's session, or null if the stream must be closed. */
+    @Nullable
+    Session frame(byte[] packet, InetSocketAddress source, long now) {
+        Session sender = sessions.frame(packet, source, now);
+        startTimer();
+        return sender;
+    }
+
+    /** A received packet can start a handshake too. */
+    private void startTimer() {
+        if (timer == null) {
+            updateTimer();
+        }
+    }
+
+    @Override
+    public void datagram(InetSocketAddress to, byte[] packet) {
+        GossipSocket socket = udp;
+        if (socket != null) {
+            stats.datagramsSent.increment();
+            stats.bytesSent.add(packet.length);
+            socket.send(to, packet);
+        }
+    }
+
+    @Override
+    public void message(Session from, byte[] text) {
+        Frame frame;
+        try {
+            frame = FrameCodec.decode(text).from(Sockets.sender(from.address(), from.boot()));
+        } catch (MalformedGossipException e) {
+            stats.refused(RejectReason.CONTENT);
+            return;
+        }
+        try {
+            inbox.frame(frame);
+        } catch (RuntimeException | Error fault) {
+            InputFaults.GOSSIP.dropped("a message from " + from.address(), fault);
+        }
+    }
+
+    /** Replaces the addresses at which seeds and members are expected. Called on the event loop. */
+    void expect(Predicate<InetAddress> addresses) {
+        expected = addresses;
+    }
+
+    /** Whether a member has used this address or is expected there. */
+    boolean knows(InetAddress address) {
+        return sessions.knows(address) || expected.test(address);
+    }
+
+    @Override
+    public void refused(RejectReason why, InetSocketAddress source, int keyId) {
+        stats.refused(why);
+        if (why == RejectReason.UNKNOWN_KEY) {
+            InetAddress address = source.getAddress();
+            stats.unknownKeys.retired.packet(address, keyId, System.nanoTime());
+            if (knows(address)) {
+                stats.unknownKeys.member(address, keyId, System.nanoTime());
+            } else {
+                stats.unknownKeys.stranger(address, keyId, System.nanoTime());
+            }
+        }
+    }
+
+    @Override
+    public void opened(Session session) {
+        stats.sessions.increment();
+        stats.unknownKeys.retired.cured(session.address().getAddress());
+    }
+
+    /** Prepares a TCP connection from this node's address. The caller sets the handler. */
+    Bootstrap outgoing() {
+        Bootstrap bootstrap = new Bootstrap()
+                .group(group)
+                .channelFactory(Sockets::outgoing)
+                .option(ChannelOption.ALLOCATOR, heap)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
+        return settings.bind().equals(Ipv4.ANY)
+                ? bootstrap
+                : bootstrap.localAddress(Sockets.address(settings.bind(), 0));
+    }
+
+    /** Closes all sockets and ends the event loop. Takes at most 2 s. */
+    synchronized void close() {
+        udp = null;
+        if (!loop.isShuttingDown()) {
+            // Closes all sockets. Netty 4.2 leaves them open if the shutdown begins while the loop runs a task.
+            EventLoops.execute(loop, io.join()::prepareToDestroy);
+        }
+        var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,141 @@
+package io.onlink.core.gossip.transport;
+
+import io.onlink.base.crypto.MeshKey;
+import io.onlink.core.status.Problem;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns about hosts that use a mesh key that this host does not have, and counts the packets of members among them.
+ *
+ * <p>The cause is usually a rotation that the host has missed. The source addresses may be forged, so they are
+ * logged at a limited rate and have no other effect.
+ */
+final class UnknownKeyLog {
+    /** Maximum number of members that are counted separately. */
+    static final int MAX_MEMBERS = 256;
+
+    /** Maximum number of members logged per minute. The metric names them all. */
+    static final int MAX_LOGGED = 8;
+
+    private static final Logger LOG = LoggerFactory.getLogger(UnknownKeyLog.class);
+
+    /** Minimum time between two log lines about the same member, and between two about other hosts. */
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A member without packets for this long is removed. */
+    private static final long EXPIRY_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private static final class Count {
+        final LongAdder packets = new LongAdder();
+        volatile long lastPacketAt;
+        long loggedAt;
+    }
+
+    final RetiredKeyUsers retired = new RetiredKeyUsers();
+    private final Map<InetAddress, Count> members = new ConcurrentHashMap<>();
+
+    /**
+     * Start of the current minute, and the members logged in it. Used by the event loop only, like the fields below.
+     */
+    private long minuteStart;
+
+    private int logged;
+
+    private boolean strangerLogged;
+    private long strangerLoggedAt;
+
+    /** Counts and logs a packet from the address of a member. Called by the event loop. */
+    void member(InetAddress source, int keyId, long now) {
+        if (retired.isRetired(keyId)) {
+            // The rotation has named that host, and anyone can forge its packets. They must raise no alert.
+            stranger(source, keyId, now);
+            return;
+        }
+        Count count = members.get(source);
+        if (count == null) {
+            if (members.size() >= MAX_MEMBERS) {
+                removeExpired(now);
+            }
+            if (members.size() >= MAX_MEMBERS) {
+                return;
+            }
+            count = new Count();
+            count.loggedAt = now - LOG_INTERVAL_NANOS;
+            count.lastPacketAt = now;
+            members.put(source, count);
+        }
+        count.lastPacketAt = now;
+        count.packets.increment();
+        if (now - count.loggedAt >= LOG_INTERVAL_NANOS && mayLog(now)) {
+            count.loggedAt = now;
+            LOG.warn(
+                    "member {} uses key {}, {} (packets rejected: {})",
+                    source.getHostAddress(),
+                    MeshKey.fingerprint(keyId),
+                    explain(keyId),
+                    count.packets.sum());
+        }
+    }
+
+    /**
+     * Logs a packet from any other address, once a minute for all of them. Allocates nothing else. Called by the event
+     * loop.
+     */
+    void stranger(InetAddress source, int keyId, long now) {
+        if (!strangerLogged || now - strangerLoggedAt >= LOG_INTERVAL_NANOS) {
+            strangerLogged = true;
+            strangerLoggedAt = now;
+            LOG.warn(
+                    "unknown host {} uses key {}, {}",
+                    source.getHostAddress(),
+                    MeshKey.fingerprint(keyId),
+                    explain(keyId));
+        }
+    }
+
+    private String explain(int keyId) {
+        return retired.isRetired(keyId)
+                ? "which is retired; if that is a host of yours, run " + Problem.INVITE
+                : "which this host does not have; the host with the wrong key needs " + Problem.INVITE + ". "
+                        + Problem.COPY_KEY;
+    }
+
+    private void removeExpired(long now) {
+        members.values().removeIf(count -> now - count.lastPacketAt >= EXPIRY_NANOS);
+    }
+
+    private boolean mayLog(long now) {
+        if (logged == 0 || now - minuteStart >= LOG_INTERVAL_NANOS) {
+            minuteStart = now;
+            logged = 0;
+        }
+        if (logged > MAX_LOGGED) {
+            return false;
+        }
+        logged++;
+        if (logged > MAX_LOGGED) {
+            LOG.warn("more members use keys that this host does not have; the metric onlink_gossip_unknown_key_total"
+                    + " names them");
+        }
+        return logged <= MAX_LOGGED;
+    }
+
+    /**
+     * Rejected packets by member address. Any thread.
+     *
+     * @param now {@link System#nanoTime}
+     */
+    Map<String, Long> counts(long now) {
+        removeExpired(now);
+        Map<String, Long> counts = new TreeMap<>();
+        members.forEach((address, count) -> counts.put(address.getHostAddress(), count.packets.sum()));
+        return counts;
+    }
+}

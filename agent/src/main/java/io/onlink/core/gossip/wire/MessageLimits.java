@@ -1,0 +1,147 @@
+package io.onlink.core.gossip.wire;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.onlink.core.gossip.swim.Member;
+import io.onlink.core.gossip.swim.Message;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the number of elements in a message of {@code onlink/v1/gossip.proto} before protobuf parses it.
+ *
+ * <p>Protection against exhausted memory: an empty member takes 4 bytes in a frame but 200 bytes as an object.
+ */
+final class MessageLimits {
+    /** Maximum number of fields unknown to this version, which later versions may add. Allows four for each member. */
+    static final int MAX_UNKNOWN = 4 * Message.MAX_MEMBERS;
+
+    /** Maximum number of list elements: the accusers of all members and the 64 hashes of a digest. */
+    static final int MAX_ELEMENTS = Member.MAX_ACCUSERS * Message.MAX_MEMBERS + Long.SIZE;
+
+    /**
+     * The message types. Each character describes a field, in the order of the field numbers:
+     *
+     * <pre>
+     * 4  fixed32          b  bytes       B  the message type whose ordinal is the field number
+     * 8  fixed64          c  CONTACT     *  list of fixed64
+     * v  variable length  m  MEMBER
+     * </pre>
+     */
+    private enum Shape {
+        GOSSIP("BBBBBBB"),
+        PING("4m"),
+        ACK("48m"),
+        NACK("4"),
+        PING_REQUEST("4c"),
+        NEWS("m"),
+        DIGEST("m8*"),
+        RECORDS("8vvmv"),
+        CONTACT("4v8"),
+        MEMBER("cvvbb*");
+
+        private final String fields;
+
+        Shape(String fields) {
+            this.fields = fields;
+        }
+
+        /** The character of the field with this tag, or a blank if this version does not have it. */
+        char kind(int tag) {
+            int number = WireFormat.getTagFieldNumber(tag);
+            char kind = number > fields.length() ? ' ' : fields.charAt(number - 1);
+            int wire = WireFormat.getTagWireType(tag);
+            boolean matches = switch (kind) {
+                case '4' -> wire == WireFormat.WIRETYPE_FIXED32;
+                case '8' -> wire == WireFormat.WIRETYPE_FIXED64;
+                case 'v' -> wire == WireFormat.WIRETYPE_VARINT;
+                case '*' -> wire == WireFormat.WIRETYPE_FIXED64 || wire == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+                default -> wire == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            };
+            return matches ? kind : ' ';
+        }
+
+        /** The message type of a field of this kind, or null if the field is not a message. */
+        static @Nullable Shape nested(char kind, int tag) {
+            return switch (kind) {
+                case 'B' -> values()[WireFormat.getTagFieldNumber(tag)];
+                case 'c' -> CONTACT;
+                case 'm' -> MEMBER;
+                default -> null;
+            };
+        }
+    }
+
+    private final CodedInputStream in;
+    private int messages;
+    private int members;
+    private int elements;
+    private int unknown;
+
+    private MessageLimits(byte[] bytes) {
+        this.in = CodedInputStream.newInstance(bytes);
+    }
+
+    /**
+     * Checks an encoded message.
+     *
+     * @return the number of fields unknown to this version
+     * @throws IllegalArgumentException if it exceeds a limit. The message names the limit.
+     * @throws IOException if it is not a valid protobuf message
+     */
+    static int check(byte[] bytes) throws IOException {
+        MessageLimits limits = new MessageLimits(bytes);
+        limits.message(Shape.GOSSIP);
+        return limits.unknown;
+    }
+
+    private void message(Shape shape) throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            char kind = shape.kind(tag);
+            count(kind, tag);
+            Shape nested = Shape.nested(kind, tag);
+            if (nested != null) {
+                int outerLimit = in.pushLimit(in.readRawVarint32());
+                message(nested);
+                in.popLimit(outerLimit);
+            } else if (kind == '*' && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                int length = in.readRawVarint32();
+                elements += length / Long.BYTES;
+                atMost(elements, MAX_ELEMENTS, "list elements");
+                in.skipRawBytes(length);
+            } else {
+                in.skipField(tag);
+            }
+        }
+    }
+
+    private void count(char kind, int tag) {
+        switch (kind) {
+            case 'B' -> atMost(++messages, 1, "messages in one frame");
+            case 'm' -> atMost(++members, Message.MAX_MEMBERS, "members");
+            case '*' -> {
+                boolean one = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_FIXED64;
+                atMost(elements += one ? 1 : 0, MAX_ELEMENTS, "list elements");
+            }
+            case ' ' -> unknownField(tag);
+            default -> {
+                // Not a list: if the field is repeated, protobuf keeps only the last one.
+            }
+        }
+    }
+
+    /** Groups could be nested without limit, and no version uses them. */
+    private void unknownField(int tag) {
+        int wire = WireFormat.getTagWireType(tag);
+        if (wire == WireFormat.WIRETYPE_START_GROUP || wire == WireFormat.WIRETYPE_END_GROUP) {
+            throw new IllegalArgumentException("groups are not allowed");
+        }
+        atMost(++unknown, MAX_UNKNOWN, "unknown fields");
+    }
+
+    private static void atMost(int count, int max, String what) {
+        if (count > max) {
+            throw new IllegalArgumentException(count + " " + what + " are more than " + max);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.onlink.core.liveness;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Advertisement;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The way to a peer's host through the tunnel. With the defaults, no host answers that way. Any thread. */
+public interface TunnelQuestions {
+    TunnelQuestions NONE = new TunnelQuestions() {};
+
+    /** The IPv4 tunnel addresses of this host and of a peer. */
+    record Ends(Ipv4 here, Ipv4 there) {}
+
+    /**
+     * Sends probes, which the host's kernel answers even without an agent. The result completes with true at the first answer, on any thread.
+     * It never completes if this host has no route to the peer. Cancelling it ends the probes.
+     */
+    default CompletableFuture<Boolean> probe(Advertisement peer) {
+        return new CompletableFuture<>();
+    }
+
+    /** Empty if this host has no IPv4 route to the peer. */
+    default Optional<Ends> ends(Advertisement peer) {
+        return Optional.empty();
+    }
+
+    /** Whether the traffic with this peer goes through a relay. */
+    default boolean isRelayed(Advertisement peer) {
+        return false;
+    }
+}

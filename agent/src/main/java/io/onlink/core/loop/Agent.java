@@ -1,0 +1,490 @@
+package io.onlink.core.loop;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.gossip.swim.Lag;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.LocalClaim;
+import io.onlink.core.mesh.claim.LocalConstraints;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.claim.RecentDuplicates;
+import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.mesh.claim.ViewHash;
+import io.onlink.core.mesh.member.Departure;
+import io.onlink.core.mesh.member.MemberTable;
+import io.onlink.core.mesh.member.NodeKeyCheck;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Hop;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.KernelException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The loop: takes events, runs one reconcile pass, reports the result. It owns all state and runs on one thread.
+ *
+ * <p>An event only triggers a pass. Each pass compares everything again, so start, join, leave, drift, resync and retry
+ * all take the same path.
+ */
+public final class Agent {
+    private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
+
+    /** If a pass starts this much later than it was due, the process was paused and has missed gossip. */
+    private static final Duration PAUSED = Duration.ofSeconds(1);
+
+    /** How long gossip needs after a pause to hear who is alive. */
+    private static final Duration CATCH_UP = Duration.ofSeconds(5);
+
+    /** Above this many peers, news that changes no claim can wait for its pass. Only the status is late then. */
+    static final int LARGE_MESH = 1000;
+
+    private final NodeSettings settings;
+    private final Set<Ipv4> seedAddresses = new HashSet<>();
+    private final AgentContext context;
+    private final MemberTable members;
+    private final LocalClaim claim;
+    private final NodeKeyCheck keyCheck;
+    private final RecentDuplicates duplicates;
+    private final PassSchedule schedule;
+    private final Drift drift;
+    private final Adoption adoption = new Adoption();
+    private final RepairBackoff backoff = new RepairBackoff();
+    private final ChangeLog changeLog = new ChangeLog();
+    private final LoopProblems problems = new LoopProblems();
+    private final Lag lag = new Lag();
+    private final long startedAt;
+
+    /** What gossip has reported last. */
+    private MembershipSnapshot unchecked = MembershipSnapshot.NONE;
+
+    /** The part of it that passes the {@link NodeKeyCheck}. */
+    private MembershipSnapshot authentic = MembershipSnapshot.NONE;
+
+    /** The same without this node's own runs, and without newcomers that use a known name. */
+    private MembershipSnapshot others = MembershipSnapshot.NONE;
+
+    /** When the first gossip that led to this pass arrived. */
+    private OptionalLong gossipAt = OptionalLong.empty();
+
+    // The state after the previous pass.
+    private Status status = Status.STARTING;
+    private PeerView view = PeerView.EMPTY;
+    private List<Hop> hops = List.of();
+    private PeerIndex index = PeerIndex.NONE;
+
+    private LongSupplier viewHash = Status.STARTING.viewHash();
+
+    private @Nullable List<Advertisement> storedPeers;
+    private @Nullable Decided decided;
+
+    /** Most passes have the same claims as the one before. */
+    private record Decided(LocalConstraints here, List<Advertisement> claims, PeerView view) {}
+
+    /** Starts with the advertisement {@code self}. A seeded random generator makes a run repeatable. */
+    public Agent(NodeSettings settings, Advertisement self, AgentContext context, RandomGenerator random) {
+        this.settings = settings;
+        this.context = context;
+        settings.seeds().forEach(seed -> seed.address().ifPresent(seedAddresses::add));
+        long now = context.clock.getAsLong();
+        this.startedAt = now;
+        this.claim = new LocalClaim(self, settings.rules());
+        this.duplicates = new RecentDuplicates(self);
+        this.members = new MemberTable(
+                new MemberTable.Policy(
+                        settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible),
+                context.keyProofs);
+        this.keyCheck = new NodeKeyCheck(members, settings.rules(), context.exclusions, context.membership::confirm);
+        List<Advertisement> cached = context.cachedPeers.stream()
+                .filter(peer ->
+                        !peer.name().equals(self.name()) && isCredible(peer) && !context.exclusions.isRemoved(peer))
+                .toList();
+        members.restore(cached, settings.cachedPeersMaxAge(), now);
+        this.drift = new Drift(settings.links().tunnel());
+        this.schedule = new PassSchedule(settings.resync(), random, now);
+        if (members.cached() > 0) {
+            LOG.info(
+                    "routing to the peers of the previous run until another host answers; peers: {}", members.cached());
+        }
+    }
+
+    private boolean isCredible(Advertisement peer) {
+        return !peer.nodeIp().equals(settings.links().nodeIp())
+                && settings.rules().refuse(peer).isEmpty();
+    }
+
+    /** Runs until a stop or leave event. Returns true for leave. */
+    public boolean run() throws InterruptedException {
+        pass(Trigger.STARTUP, false);
+        while (true) {
+            long now = context.clock.getAsLong();
+            long due = now + Math.max(idle(now), schedule.rest(now));
+            context.events.rest(schedule.rest(now));
+            now = context.clock.getAsLong();
+            EventQueue.Batch batch = context.events.take(due - now, pause(now));
+            if (batch.leave() || batch.stop()) {
+                return batch.leave();
+            }
+            measureLag(batch, due);
+            resumed(due);
+            handle(batch);
+        }
+    }
+
+    /** Kernel notifications may be delayed on purpose, so their waiting time does not count. */
+    private void measureLag(EventQueue.Batch batch, long due) {
+        long now = context.clock.getAsLong();
+
+        long since = batch.times().queuedAt().orElse(batch.fromKernel() ? now : due);
+        lag.late(now, Math.min(now - since, -schedule.rest(now)));
+    }
+
+    /**
+     * Extends a deadline if the process was paused. A peer may be back while its gossip is still unread, so its routes must
+     * not expire first.
+     *
+     * @param due when the next pass should have started at the latest
+     */
+    void resumed(long due) {
+        long now = context.clock.getAsLong();
+        if (now - due > PAUSED.toNanos()) {
+            if (now - due > CATCH_UP.toNanos()) {
+                members.interrupted(now);
+            }
+            adoption.extend(CATCH_UP, now);
+        }
+    }
+
+    /** How late the loop was recently. Any thread. */
+    public Lag lag() {
+        return lag;
+    }
+
+    /** Takes in a batch of events, and runs a pass if that is needed. */
+    void handle(EventQueue.Batch batch) {
+        gossipAt = batch.times().gossipAt();
+        long now = context.clock.getAsLong();
+        boolean judge = batch.gossip() != null || !batch.confirmed().isEmpty() || untilUpdate(now) <= 0;
+        boolean news = judge && judgeGossip(batch, now);
+        news |= takeAnswers(batch, now);
+        if (news && !batch.pathsChanged() && !batch.fromKernel() && changesNoClaim(now)) {
+            schedule.passLater(now);
+            passOnlyIfDue(Trigger.EVENT, now);
+        } else if (news || batch.pathsChanged()) {
+            pass(Trigger.EVENT, batch.overrun());
+        } else if (batch.fromKernel()) {
+            pass(Trigger.NETLINK, batch.overrun());
+        } else if (judge || !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0) {
+            passOnlyIfDue(Trigger.TIMER, now);
+        } else {
+            pass(Trigger.TIMER, false);
+        }
+    }
+
+    /** Decides which of the runs that gossip hears count. Returns whether there is news. */
+    private boolean judgeGossip(EventQueue.Batch batch, long now) {
+        unchecked = batch.gossip() != null ? batch.gossip() : unchecked;
+        MembershipSnapshot before = others;
+        List<Rejection> doubted = keyCheck.rejections();
+        update(keyCheck.filter(unchecked, batch.confirmed(), now));
+        return problems.unconfirmed(keyCheck.unconfirmed())
+                || batch.gossip() != null
+                || !batch.confirmed().isEmpty()
+                || !others.equals(before)
+                || !doubted.equals(keyCheck.rejections());
+    }
+
+    /** Takes what is known about the hosts of silent peers. Returns whether the state of a peer has changed. */
+    private boolean takeAnswers(EventQueue.Batch batch, long now) {
+        boolean changed = false;
+        for (EventQueue.Answer answer : batch.answers()) {
+            changed |= members.answered(answer.name(), answer.boot(), answer.reachability(), now);
+        }
+        for (Advertisement peer : batch.deleted()) {
+            changed |= members.deleted(peer, now);
+        }
+        return changed;
+    }
+
+    /** Silent hosts are asked every two seconds. That alone is not worth a pass. */
+    private void passOnlyIfDue(Trigger trigger, long now) {
+        if (untilPass(now) <= 0) {
+            pass(trigger, false);
+        } else {
+            members.due(now).forEach(context.askHost);
+            schedule.skipped(view.peers().size(), now);
+        }
+    }
+
+    private boolean changesNoClaim(long now) {
+        return view.peers().size() > LARGE_MESH
+                && status.viewComplete() == others.complete()
+                && decided != null
+                && decided.claims.equals(members.claims(now));
+    }
+
+    private void update(MembershipSnapshot snapshot) {
+        long now = context.clock.getAsLong();
+        authentic = snapshot;
+        duplicates.waitLonger(context.membership.agreementDelay());
+        boolean wasComplete = others.complete();
+        others = claim.others(snapshot, duplicates.among(snapshot.alive(), now));
+        if (others.complete() && !wasComplete) {
+            adoption.endAfter(settings.hold(), now);
+            int count = others.alive().size();
+            LOG.info(
+                    "connected to the mesh; {}", count == 0 ? "no other host has joined yet" : "other hosts: " + count);
+        }
+
+        members.gossip(others, now);
+    }
+
+    /** How long the loop may wait for events, in nanoseconds. The clock may start anywhere, also below 0. */
+    long idle(long now) {
+        return Math.min(
+                Math.min(untilPass(now), untilUpdate(now)),
+                members.untilDue(now).orElse(Long.MAX_VALUE));
+    }
+
+    /** Nanoseconds until the last snapshot of gossip has to be judged again. */
+    private long untilUpdate(long now) {
+        return LongStream.concat(duplicates.until().stream(), keyCheck.dueAt(now).stream())
+                .map(at -> at - now)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Nanoseconds until a pass is due without any event. */
+    private long untilPass(long now) {
+        return Math.min(
+                Math.min(schedule.untilPass(now), adoption.untilEnd(now)),
+                members.untilChange(now).orElse(Long.MAX_VALUE));
+    }
+
+    /** How long kernel notifications alone must wait, in nanoseconds. */
+    long pause(long now) {
+        return backoff.pause(now);
+    }
+
+    private void pass(Trigger trigger, boolean overrun) {
+        long start = context.clock.getAsLong();
+
+        members.expire(start);
+        Map<NodeName, Departure> departures = members.departures();
+        boolean adoptionEnds = adoption.endIfDue(
+                context.keyProofs.isPending(), hosts -> others.complete() || members.expelsUnknown(hosts), start);
+        List<Advertisement> claims = updateMembers(departures, start);
+
+        PathFacts paths = context.paths.get();
+        ReconcileResult result = null;
+        List<Change> repairs = List.of();
+        Optional<Change.SetMtu> newMtu = Optional.empty();
+        List<Rejection> rejections = List.of();
+        try {
+            result = context.reconciler.reconcile(
+                    dump -> admit(dump, claims), this::mayDelete, paths, OptionalLong.of(start));
+            newMtu = drift.newMtu(result);
+            repairs = adoptionEnds
+                            || !result.view().equals(view)
+                            || !result.hops().equals(hops)
+                    ? List.of()
+                    : drift.repairs(result, newMtu);
+            remember(result.view());
+            hops = result.hops();
+            String reason = repairs.isEmpty() ? trigger.label() : "drift";
+            rejections = changeLog.pass(reason, result, context.clock.getAsLong());
+            status = status(result, "");
+            storePeers();
+
+        } catch (KernelException e) {
+
+            status = status(null, e.text());
+        }
+
+        index = index.updated(hops, authentic.alive());
+        long end = context.clock.getAsLong();
+        schedule.passed(result, context.reconciler.dueAt(), view.peers().size(), end);
+        slowDownRepairs(trigger, result, end - start, end);
+        PassReport report = new PassReport(
+                trigger,
+                end - start,
+                result,
+                status,
+                new PassReport.Members(members.alive(), members.lost().size(), members.isolated(), members.left()),
+                overrun,
+                repairs,
+                newMtu,
+                new PassReport.News(
+                        authentic.alive(), members.peers(), authentic.left(), gossipAt, departures, rejections),
+                index,
+                paths,
+                context.paths);
+        drift.passed(report);
+        context.reports.accept(report);
+        context.keyProofs.afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), end);
+    }
+
+    /** Asks the hosts of lost peers and ranks this node's claim. Returns all claims that count now. */
+    private List<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
+        ChangeLog.members(members, departures);
+        members.due(now).forEach(context.askHost);
+        adoption.claim(view.peers().stream().filter(peer -> departures.containsKey(peer.name())));
+        List<Advertisement> claims = members.claims(now);
+        schedule.wants(claims);
+        if (now - startedAt > LocalClaim.TRIAL.toNanos()) {
+            claim.keepName();
+        }
+        boolean changed = claim.reconsider(members.peers(), others.complete());
+        changed |= claim.answer(
+                members.held(view.peers(), claim.now().reservations().held()));
+        if (changed) {
+            context.claimStore.accept(claim.local());
+            context.membership.advertise(claim.now());
+        }
+        return claims;
+    }
+
+    /** Decides which claims get routes, given the addresses and links that this host has now. */
+    private PeerView admit(Dump dump, List<Advertisement> claims) {
+        if (claim.attach(settings.attachment(dump))) {
+            context.membership.advertise(claim.now());
+        }
+        Set<Ipv4> reserved = seedsInUse();
+        reserved.addAll(dump.gateways());
+        LocalConstraints here = new LocalConstraints(
+                claim.local(),
+                settings.rules(),
+                dump.networksWithout(
+                        List.of(settings.links().tunnel(), settings.links().bridge())),
+                reserved,
+                dump.addresses());
+        if (decided == null || !decided.here.equals(here) || !decided.claims.equals(claims)) {
+            decided = new Decided(here, claims, PeerView.of(here, claims, members::advertised));
+        }
+        PeerView admitted = others.complete() ? decided.view : adoption.withoutConflicts(decided.view, dump);
+
+        List<Rejection> rejections = new ArrayList<>();
+        admitted.rejections().forEach(rejection -> rejections.add(withAdvice(rejection)));
+        rejections.addAll(keyCheck.rejections());
+        others.malformed()
+                .forEach(m -> rejections.add(new Rejection(m.member(), Rejection.Reason.MALFORMED, m.reason())));
+        return new PeerView(admitted.peers(), rejections, admitted.lans());
+    }
+
+    /** If this node's own claim is refused, adds what to change on this host. */
+    private Rejection withAdvice(Rejection rejection) {
+        String advice = switch (rejection.reason()) {
+            case CONTESTED, OWN_SUBNET -> context.subnetAdvice;
+            case NODE_IP -> "choose another --node-ip";
+            default -> "";
+        };
+        boolean own = rejection.member().equals(settings.name().text());
+        return own && !advice.isEmpty()
+                ? new Rejection(
+                        rejection.member(),
+                        rejection.reason(),
+                        rejection.text() + "; no host routes to this one, " + advice,
+                        rejection.subnets())
+                : rejection;
+    }
+
+    private boolean mayDelete(Prefix dst) {
+        return !adoption.protects(dst) || coversAMember(dst);
+    }
+
+    /** A host may have joined from inside a LAN while this agent was stopped. */
+    private boolean coversAMember(Prefix dst) {
+        return settings.rules().lans().stream().anyMatch(lan -> lan.contains(dst))
+                && members.peers().stream().anyMatch(member -> dst.contains(member.nodeIp()));
+    }
+
+    /**
+     * Seed addresses that no claim may cover. A resolved name counts only if a member has that address: DNS alone must not
+     * remove a route.
+     */
+    private Set<Ipv4> seedsInUse() {
+        Set<Ipv4> seeds = new HashSet<>(context.membership.seeds());
+        seeds.addAll(seedAddresses);
+        seeds.remove(settings.links().nodeIp());
+        Set<Ipv4> unused = new HashSet<>(seeds);
+        unused.removeAll(seedAddresses);
+        if (!unused.isEmpty()) {
+            members.peers().forEach(member -> unused.remove(member.nodeIp()));
+        }
+        seeds.removeAll(unused);
+        return seeds;
+    }
+
+    private void slowDownRepairs(Trigger trigger, @Nullable ReconcileResult result, long nanos, long now) {
+        boolean changed = result != null && (!result.applied().isEmpty() || context.reconciler.filterRepaired());
+        if (backoff.after(trigger == Trigger.NETLINK && changed, nanos, now)) {
+            LOG.warn("another program keeps changing Onlink's routes; limiting repairs to one per second"
+                    + " ('ip -ts monitor all' shows which program)");
+        }
+    }
+
+    private void remember(PeerView now) {
+        adoption.claim(now.peers().stream().filter(peer -> !members.isCached(peer.name())));
+        Advertisement self = claim.now();
+        Set<NodeName> lost = members.lost().keySet();
+        Collection<Advertisement> claims = settings.site().network().isEmpty() ? List.of() : members.peers();
+        viewHash = () -> ViewHash.of(self, now, lost, claims);
+        view = now;
+    }
+
+    /**
+     * Keeps the last peers if all are lost, because this host may be isolated. Peers that left are removed, and so
+     * are all lost ones after the deletion of a key: the next run must not take them back.
+     */
+    private void storePeers() {
+        boolean keyDeleted = context.keyProofs.isPending();
+        if (!others.complete() && !keyDeleted) {
+            return;
+        }
+        List<Advertisement> peers = view.peers().stream()
+                .map(peer -> members.peer(peer.name()))
+                .filter(member -> member != null && context.keyProofs.mayStore(member))
+                .toList();
+        if (!peers.equals(storedPeers) && (!peers.isEmpty() || members.left() > 0 || keyDeleted)) {
+            storedPeers = peers;
+            context.peerStore.accept(peers);
+        }
+    }
+
+    /** Without a result the kernel could not be read or written. The status then shows its last known state. */
+    private Status status(@Nullable ReconcileResult result, String broken) {
+        boolean up = result == null ? context.reconciler.tunnelUp() : result.tunnelUp();
+        int before = up ? status.routesInstalled() : 0;
+        return new Status(
+                up,
+                others.complete(),
+                result == null
+                        ? status.routesDesired()
+                        : result.desired().routes().size(),
+                result == null ? before : result.installed(),
+                members.isolated(),
+                result == null ? status.view() : result.view(),
+                viewHash,
+                problems.after(result, broken, members, claim),
+                members.cached(),
+                result != null,
+                members.lost());
+    }
+}

@@ -1,0 +1,84 @@
+package io.onlink.core.loop;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.mesh.member.Departure;
+import io.onlink.core.mesh.member.MemberTable;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.linux.model.Change;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the changes of each pass, one line each. */
+final class ChangeLog {
+    /** Changes of one pass that get their own line. The rest is logged as a number. */
+    private static final int MAX_LINES = 50;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
+
+    private final RejectionLog rejections = new RejectionLog();
+
+    /** Peers by node IP, from the previous pass: a route may be deleted when its peer is gone from the view. */
+    private Map<Ipv4, NodeName> names = Map.of();
+
+    /**
+     * Logs a pass.
+     *
+     * @return the rejected claims that got a line, with the text of that line
+     */
+    List<Rejection> pass(String reason, ReconcileResult result, long nowNanos) {
+        Map<Ipv4, NodeName> now = new HashMap<>();
+        result.view().peers().forEach(peer -> now.put(peer.nodeIp(), peer.name()));
+        List<Change> applied = result.applied();
+        applied.stream().limit(MAX_LINES).forEach(change -> LOG.info("{} ({}{})", change, peerOf(change, now), reason));
+        if (applied.size() > MAX_LINES) {
+            LOG.info("and {} more changes ({})", applied.size() - MAX_LINES, reason);
+        }
+        names = now;
+        return rejections.pass(result.view().rejections(), nowNanos);
+    }
+
+    private String peerOf(Change change, Map<Ipv4, NodeName> now) {
+        Ipv4 gateway = change.gateway().orElse(Ipv4.ANY);
+        NodeName name = now.getOrDefault(gateway, names.get(gateway));
+        return name == null ? "" : "peer " + name + ", ";
+    }
+
+    /** Logs what has happened to peers with silent agents since the last call. */
+    static void members(MemberTable members, Map<NodeName, Departure> departures) {
+        for (MemberTable.Change change : members.changes()) {
+            switch (change.state()) {
+                case REACHABLE ->
+                    LOG.info(
+                            "{}: its agent is silent, but its host answers through the tunnel; routes stay",
+                            change.name());
+                case UNDERLAY ->
+                    LOG.warn(
+                            "{}: its agent is silent, and its host answers, but not through the tunnel; its routes stay"
+                                    + " for 'hold'",
+                            change.name());
+                default -> {}
+            }
+        }
+        departures.forEach(ChangeLog::departed);
+    }
+
+    private static void departed(NodeName name, Departure departure) {
+        switch (departure.cause()) {
+            case LEFT -> LOG.info("{} left the mesh; removing its routes", name);
+            case SILENT -> LOG.info("{}: neither its agent nor its host answers; removing its routes", name);
+            case EXPIRED -> LOG.warn("{}: not heard for too long; removing its routes", name);
+            case EXPELLED -> LOG.warn("{}: does not answer under a remaining mesh key; removing its routes", name);
+            case DELETED -> LOG.info("{}: its agent is silent, and its Node was deleted; removing its routes", name);
+            case REMOVED ->
+                LOG.info(
+                        "{}: removed or forgotten by a command, or left behind by a rotation; it has no routes any more",
+                        name);
+            case REPLACED -> LOG.info("{}: another node has its address; removing its routes", name);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.onlink.core.loop;
+
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.LocalClaim;
+import io.onlink.core.mesh.member.MemberTable;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.linux.model.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the loop knows to be wrong after a pass. */
+final class LoopProblems {
+    /** A kernel that refuses one change often refuses thousands. */
+    private static final int MAX_FAILURES = 16;
+
+    private List<Problem> refused = List.of();
+    private List<NodeName> unconfirmed = List.of();
+
+    /**
+     * The problems after a pass.
+     *
+     * @param result null if the kernel could not be read or written. The earlier refusals then still count
+     * @param broken the reason for that
+     */
+    List<Problem> after(@Nullable ReconcileResult result, String broken, MemberTable members, LocalClaim claim) {
+        List<Problem> problems = new ArrayList<>();
+        if (result == null) {
+            problems.add(Code.KERNEL.error(broken));
+        } else if (result.failures().isEmpty() && !result.tunnelUp()) {
+            refused = List.of(Code.KERNEL.error("the tunnel is not up"));
+        } else {
+            refused = result.failures().stream()
+                    .limit(MAX_FAILURES)
+                    .map(LoopProblems::of)
+                    .toList();
+        }
+        problems.addAll(refused);
+        claim.nameUsedBy()
+                .ifPresent(other -> problems.add(Code.NAME_IN_USE
+                        .error("the name " + claim.now().name() + " is in use by " + other + "; this host, "
+                                + claim.now().nodeIp() + ", gets no traffic")
+                        .advise("give one of them another --node-name")));
+        if (members.keyMayBeWrong()) {
+            problems.add(Code.WRONG_KEY
+                    .error(
+                            "a mesh key was deleted, and no peer answers under a remaining one; this host may have the wrong key")
+                    .advise("compare the line 'gossip' of 'onlink status' with that of another host"));
+        }
+        if (!unconfirmed.isEmpty()) {
+            problems.add(
+                    Code.UNCONFIRMED.note(
+                            "no routes to " + Problem.some(unconfirmed)
+                                    + " yet: for a minute after a change of the mesh key, a new host must show that key on the direct path"));
+        }
+        if (members.isolated() > 0) {
+            problems.add(Code.ISOLATED
+                    .error("this host may be isolated: no other node is heard, so all routes stay")
+                    .advise("check 'ip link' and 'ip route get PEER'; mass-departure-share 100 removes them"));
+        }
+        return problems;
+    }
+
+    /** See {@code NodeKeyCheck.unconfirmed}. Returns whether the names have changed. */
+    boolean unconfirmed(List<NodeName> names) {
+        boolean changed = !names.equals(unconfirmed);
+        unconfirmed = names;
+        return changed;
+    }
+
+    private static Problem of(Failure failure) {
+        return failure.foreign()
+                ? Code.ROUTE_CONFLICT
+                        .error(failure.change() + ": EEXIST, another program has a route to this destination")
+                        .run(
+                                "choose another subnet, or delete that route",
+                                "ip route del " + failure.change().destination().orElseThrow())
+                : Code.KERNEL.error(failure.toString());
+    }
+}

@@ -1,0 +1,78 @@
+package io.onlink.core.loop;
+
+import io.onlink.base.config.Seed;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Site;
+import io.onlink.core.mesh.claim.ClaimPolicy;
+import io.onlink.core.mesh.grant.GrantToken;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Link;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a node is and how it behaves. The values are validated.
+ *
+ * @param bind address for the gossip sockets
+ * @param links the node IP, and the desired state of the tunnel and the bridge
+ * @param lans the existing networks that it offers while it has a link to them
+ * @param rules what a node of this mesh may claim
+ * @param hold how long routes stay when a peer's host answers on the underlay only. Also how long routes of the previous
+ *     run stay after the first complete view
+ * @param holdLimitsTunnel whether {@code hold} also limits hosts that answer through the tunnel
+ * @param keepWhenIsolated whether all routes stay while no other node is heard
+ * @param resync longest time between two passes
+ * @param cachedPeersMaxAge how long peers of the previous run stay without news; zero to ignore them
+ * @param version shown to other nodes
+ * @param features advertised to other nodes, besides those of the carriers
+ * @param httpPort at which it serves metrics on its node IP; 0 if it does not
+ * @param site as in {@link Attachment}
+ * @param nodeKey empty only in tests of agents without one
+ * @param cluster as in {@link Attachment}
+ */
+public record NodeSettings(
+        NodeName name,
+        Ipv4 bind,
+        int gossipPort,
+        List<Seed> seeds,
+        Keyring keyring,
+        TunnelSettings links,
+        List<Prefix> subnets,
+        List<Prefix> lans,
+        GrantToken grant,
+        ClaimPolicy rules,
+        Duration hold,
+        boolean holdLimitsTunnel,
+        boolean keepWhenIsolated,
+        Duration resync,
+        Duration cachedPeersMaxAge,
+        boolean nexthops,
+        String version,
+        Set<Feature> features,
+        int httpPort,
+        int cluster,
+        Site site,
+        Optional<NodeKeyPair> nodeKey) {
+    /**
+     * What this node tells about its links. IPv4 needs no MTU: its probes find a smaller one at the peer. Those of IPv6 may not,
+     * because routers may fragment their outer packets.
+     */
+    public Attachment attachment(Dump dump) {
+        int mtu = links.subnet(Family.IPV6)
+                .flatMap(any -> dump.link(links.tunnel()))
+                .map(Link::mtu)
+                .orElse(0);
+        return new Attachment(
+                lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535), httpPort, cluster, site);
+    }
+}

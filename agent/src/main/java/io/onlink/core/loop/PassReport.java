@@ -1,0 +1,102 @@
+package io.onlink.core.loop;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.mesh.member.Departure;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one reconcile pass did.
+ *
+ * @param nanos how long the pass took
+ * @param result changes to the kernel; null if the kernel could not be read or written
+ * @param status the state after the pass
+ * @param members number of members by state
+ * @param overrun whether the kernel had dropped notifications before the pass
+ * @param repairs changes that undid what another program did
+ * @param newMtu the tunnel's new MTU, if the underlay's MTU has changed
+ * @param news what gossip reported before the pass
+ * @param peers the peers and their agents; after a failed pass, with the hops of the pass before
+ * @param paths the facts by which the pass has chosen carriers and MTUs
+ * @param latestPaths the same facts at the time of the call, on any thread. A change that affects no route causes no pass
+ */
+public record PassReport(
+        Trigger trigger,
+        long nanos,
+        @Nullable ReconcileResult result,
+        Status status,
+        Members members,
+        boolean overrun,
+        List<Change> repairs,
+        Optional<Change.SetMtu> newMtu,
+        News news,
+        PeerIndex peers,
+        PathFacts paths,
+        Supplier<PathFacts> latestPaths) {
+    /** Subnets without a route because another program has a route to the same destination. */
+    public Set<Prefix> conflicts() {
+        if (result == null) {
+            return Set.of();
+        }
+        return result.failures().stream()
+                .filter(Failure::foreign)
+                .flatMap(failure -> failure.change().destination().stream())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Peers whose routes are all in the kernel. A route that the kernel refused to add or replace is missing. */
+    public Set<NodeName> routedPeers() {
+        if (result == null || !result.tunnelUp()) {
+            return Set.of();
+        }
+        Set<Prefix> missing = result.missing().keySet();
+        return result.view().peers().stream()
+                .filter(peer -> peer.subnets().stream().noneMatch(missing::contains))
+                .map(Peer::name)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * News from gossip.
+     *
+     * @param alive the advertisements of all other members that gossip considers alive
+     * @param known those of the members whose claims count, heard or not; one for each name
+     * @param left the boot ids of the runs that gossip has seen leave
+     * @param eventAt when the first of it arrived, by {@link System#nanoTime}; empty if there is none
+     * @param departed members that left or were removed
+     * @param rejections claims whose rejection was logged in this pass: at most one a minute for each member and reason
+     */
+    public record News(
+            List<Advertisement> alive,
+            Collection<Advertisement> known,
+            Set<Long> left,
+            OptionalLong eventAt,
+            Map<NodeName, Departure> departed,
+            List<Rejection> rejections) {}
+
+    /**
+     * Number of members, without this node.
+     *
+     * @param alive members that gossip considers alive
+     * @param held lost members whose routes stay
+     * @param guarded of those, the ones that stay because this host may be isolated
+     * @param left members that announced their leave
+     */
+    public record Members(int alive, int held, int guarded, int left) {}
+}

@@ -1,0 +1,57 @@
+package io.onlink.core.loop;
+
+import java.time.Duration;
+
+/**
+ * Delays passes that only kernel notifications ask for. A busy routing daemon, or a program that keeps undoing Onlink's
+ * changes, must not keep the loop busy. The first notification after a quiet time is handled at once.
+ *
+ * <p>Times are nanoseconds of a monotonic clock, passed in.
+ */
+final class RepairBackoff {
+    static final Duration SHORTEST = Duration.ofMillis(20);
+
+    /** Longest delay between repairs. It doubles up to this while another program keeps undoing them. */
+    static final Duration LONGEST = Duration.ofSeconds(1);
+
+    /** Longest delay after a slow pass. A pass may be slow by chance, for example while the process was paused. */
+    static final Duration LONGEST_AFTER_SLOW_PASS = Duration.ofSeconds(5);
+
+    /** Passes use at most this fraction of the time: one in five. */
+    private static final int SHARE = 5;
+
+    /** A repair this long after the previous one starts again with the shortest delay. */
+    private static final long QUIET = Duration.ofSeconds(5).toNanos();
+
+    private long delay = SHORTEST.toNanos();
+    private long repairedAt;
+    private boolean repaired;
+    private long notBefore;
+    private boolean started;
+
+    /** How long notifications must wait from now on, 0 if not at all. */
+    long pause(long now) {
+        return started ? Math.max(0, notBefore - now) : 0;
+    }
+
+    /**
+     * Takes a pass into account.
+     *
+     * @param repair whether only notifications asked for the pass, and it had to change something
+     * @param tookNanos duration of the pass
+     * @return whether the delay has just reached its maximum: another program keeps undoing the changes
+     */
+    boolean after(boolean repair, long tookNanos, long now) {
+        long before = delay;
+        if (repair) {
+            boolean again = repaired && now - repairedAt < QUIET;
+            delay = again ? Math.min(delay * 2, LONGEST.toNanos()) : SHORTEST.toNanos();
+            repairedAt = now;
+            repaired = true;
+        }
+        long afterSlowPass = Math.min(LONGEST_AFTER_SLOW_PASS.toNanos(), tookNanos * (SHARE - 1));
+        notBefore = now + Math.max(delay, afterSlowPass);
+        started = true;
+        return delay == LONGEST.toNanos() && before != delay;
+    }
+}

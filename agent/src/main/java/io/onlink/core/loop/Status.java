@@ -1,0 +1,50 @@
+package io.onlink.core.loop;
+
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * State after a pass, for other threads. Immutable.
+ *
+ * @param tunnelUp whether the tunnel exists, is up and has its address
+ * @param viewComplete whether another host has told this one about the whole mesh, or there is no other host
+ * @param routesDesired routes there should be
+ * @param routesInstalled of those, the routes in the kernel
+ * @param guarded lost peers whose routes stay because this host may be isolated
+ * @param view peers and refused claims
+ * @param viewHash computes the hash of all nodes and subnets, this node included: equal on nodes that agree
+ * @param problems why the last pass is not finished, and what is wrong with this node's name, key or connection
+ * @param cachedPeers peers that are known from the previous run only
+ * @param current whether the last pass could read and write the kernel; if not, tunnel and routes are as before
+ * @param lost peers that gossip does not hear, whose routes stay
+ */
+public record Status(
+        boolean tunnelUp,
+        boolean viewComplete,
+        int routesDesired,
+        int routesInstalled,
+        int guarded,
+        PeerView view,
+        LongSupplier viewHash,
+        List<Problem> problems,
+        int cachedPeers,
+        boolean current,
+        Map<NodeName, PeerState> lost) {
+    public static final Status STARTING =
+            new Status(false, false, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
+
+    /** Whether this host can carry traffic: the tunnel is up, the view is complete and every route is installed. */
+    public boolean ready() {
+        return current
+                && tunnelUp
+                && viewComplete
+                && problems.stream().noneMatch(problem -> problem.code() == Code.NAME_IN_USE)
+                && routesDesired == routesInstalled;
+    }
+}

@@ -1,0 +1,150 @@
+package io.onlink.core.loop;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.Reservations;
+import io.onlink.core.mesh.claim.SubnetChoice;
+import io.onlink.linux.model.KernelException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The loop of an agent with {@code subnet: auto} before it has a subnet. It ends when {@link SubnetChoice} is settled. Then
+ * the tunnel is created and the {@link Agent} starts.
+ */
+public final class SubnetSearch {
+    /** The longest time between two steps. A step that is this late too was paused, and has missed gossip. */
+    private static final Duration STEP = Duration.ofSeconds(1);
+
+    /** Problems of the first seconds are normal. */
+    private static final Duration REPORT = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(SubnetSearch.class);
+
+    /** Finds the prefixes that this host uses for something else. */
+    public interface LocalUse {
+        Collection<Prefix> read() throws KernelException;
+    }
+
+    private final Advertisement self;
+    private final SubnetChoice choice;
+    private final Membership membership;
+    private final LocalUse usedHere;
+    private final LongSupplier clock;
+    private volatile MembershipSnapshot mesh = MembershipSnapshot.NONE;
+    private volatile Optional<Prefix> told = Optional.empty();
+    private volatile String problem = "starting";
+    private long problemAt;
+    private boolean reported;
+    private long due;
+
+    /** The clock is monotonic and counts nanoseconds. */
+    public SubnetSearch(
+            SubnetChoice.Options options,
+            Optional<Prefix> former,
+            Membership membership,
+            LocalUse usedHere,
+            LongSupplier clock) {
+        this.self = options.self();
+        this.choice = new SubnetChoice(options, former, clock.getAsLong());
+        this.membership = membership;
+        this.usedHere = usedHere;
+        this.clock = clock;
+        this.due = clock.getAsLong();
+    }
+
+    /**
+     * Runs until this node has a subnet. Empty if the agent is to stop before.
+     *
+     * @param stepped called after each step
+     */
+    public Optional<Prefix> run(EventQueue events, Runnable stepped) throws InterruptedException {
+        while (true) {
+            EventQueue.Batch batch = events.take(idle());
+            if (batch.leave() || batch.stop()) {
+                return Optional.empty();
+            }
+            Optional<Prefix> chosen = step(batch);
+            if (chosen.isPresent()) {
+                return chosen;
+            }
+            stepped.run();
+        }
+    }
+
+    /** How long the next step may wait for events, in nanoseconds. */
+    long idle() {
+        long now = clock.getAsLong();
+        long idle = Math.max(0, Math.min(STEP.toNanos(), choice.untilSettled(now)));
+        due = now + idle;
+        return idle;
+    }
+
+    /** Takes in a batch of events. Returns the subnet once this node has it. */
+    Optional<Prefix> step(EventQueue.Batch batch) {
+        long now = clock.getAsLong();
+        if (now - due > STEP.toNanos()) {
+            choice.restart(now);
+        }
+        choice.waitLonger(membership.agreementDelay(), now);
+        mesh = batch.gossip() == null ? mesh : batch.gossip();
+        String trouble = "";
+        try {
+            choice.update(mesh, usedHere.read(), now);
+            trouble = trouble();
+        } catch (KernelException e) {
+            trouble = e.text();
+            choice.restart(now);
+        }
+        if (!trouble.equals(problem)) {
+            problem = trouble;
+            problemAt = now;
+            reported = false;
+        }
+        if (!trouble.isEmpty() && !reported && now - problemAt >= REPORT.toNanos()) {
+            reported = true;
+            LOG.warn("this host has no subnet yet: {}", trouble);
+        }
+        Optional<Prefix> wanted = choice.wanted();
+        if (!wanted.equals(told)) {
+            wanted.ifPresent(subnet -> LOG.info("choosing the subnet {}, unless another host has it", subnet));
+            membership.advertise(self.reserving(new Reservations(wanted, List.of())));
+            told = wanted;
+        }
+        return choice.untilSettled(now) <= 0 ? wanted : Optional.empty();
+    }
+
+    private String trouble() {
+        if (choice.nameUsedBy().isPresent()) {
+            return "the name " + self.name() + " is in use by "
+                    + choice.nameUsedBy().get() + "; give one of them another --node-name";
+        }
+        if (choice.wanted().isPresent()) {
+            return "";
+        }
+        return mesh.complete() ? choice.exhausted() : "waiting for a seed, which knows the subnets of the other hosts";
+    }
+
+    /** Whether no seed has answered yet. Any thread. */
+    public boolean isAlone() {
+        return !mesh.complete();
+    }
+
+    /** Whether it only waits for objections to the subnet that it wants. Any thread. */
+    public boolean isSettling() {
+        return told.isPresent() && problem.isEmpty();
+    }
+
+    /** Why this node has no subnet yet. Any thread. */
+    public String text() {
+        Optional<Prefix> wanted = told;
+        return wanted.isPresent() && problem.isEmpty() ? "checking that no other host has " + wanted.get() : problem;
+    }
+}

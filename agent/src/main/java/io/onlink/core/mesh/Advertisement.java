@@ -1,0 +1,136 @@
+package io.onlink.core.mesh;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKey;
+import io.onlink.core.mesh.grant.GrantToken;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What a node tells all other nodes about itself. The constructor throws an {@link IllegalArgumentException} for values out of range. */
+public record Advertisement(NodeName name, Run run, Claim claim, Capabilities capabilities) {
+    /** Most subnets of one node. */
+    public static final int MAX_SUBNETS = 64;
+
+    /** Most subnets of a node that has an IPv6 subnet. */
+    public static final int MAX_SUBNETS_WITH_IPV6 = 16;
+
+    public Advertisement {
+        run.check(name);
+        claim.check(name);
+    }
+
+    public long boot() {
+        return run.boot();
+    }
+
+    public long generation() {
+        return run.generation();
+    }
+
+    public int gossipPort() {
+        return run.gossipPort();
+    }
+
+    public Ipv4 nodeIp() {
+        return claim.nodeIp();
+    }
+
+    public List<Prefix> subnets() {
+        return claim.subnets();
+    }
+
+    public long seniority() {
+        return claim.seniority();
+    }
+
+    public GrantToken grant() {
+        return claim.grant();
+    }
+
+    public boolean established() {
+        return claim.established();
+    }
+
+    public Reservations reservations() {
+        return claim.reservations();
+    }
+
+    public Set<Feature> features() {
+        return capabilities.features();
+    }
+
+    public Attachment attachment() {
+        return capabilities.attachment();
+    }
+
+    public Optional<NodeKey> key() {
+        return run.identity().map(Identity::key);
+    }
+
+    public boolean isEphemeral() {
+        return features().contains(Feature.EPHEMERAL);
+    }
+
+    /** The advertised address. It differs from {@link #nodeIp} on a host behind NAT, and on the others in its private network. */
+    public Ipv4 publicIp() {
+        return attachment().site().nat().map(Site.Nat::publicIp).orElse(nodeIp());
+    }
+
+    /** The address at which this host reaches the node's gossip. */
+    public Ipv4 gossipIp() {
+        return run.identity()
+                .map(Identity::gossipIp)
+                .filter(ip -> !ip.equals(Ipv4.ANY) && attachment().site().nat().isEmpty())
+                .orElse(nodeIp());
+    }
+
+    /** The address at which hosts outside the node's private network reach its gossip. */
+    public Ipv4 publicGossipIp() {
+        return attachment().site().nat().isPresent() ? publicIp() : gossipIp();
+    }
+
+    /** Whether both come from the same node, perhaps from different runs: same name, node IP and subnets. */
+    public boolean isRunOf(Advertisement other) {
+        return name.equals(other.name)
+                && nodeIp().equals(other.nodeIp())
+                && subnets().equals(other.subnets());
+    }
+
+    /** Whether this advertisement is from a later run. */
+    public boolean supersedes(Advertisement other) {
+        return run.supersedes(other.run);
+    }
+
+    public Advertisement attached(Attachment now) {
+        return new Advertisement(name, run, claim, new Capabilities(features(), now));
+    }
+
+    public Advertisement identified(Identity by) {
+        return new Advertisement(name, run.withIdentity(by), claim, capabilities);
+    }
+
+    public Advertisement ranked(long generation, long seniority) {
+        return new Advertisement(name, run.withGeneration(generation), claim.withSeniority(seniority), capabilities);
+    }
+
+    public Advertisement reserving(Reservations others) {
+        return new Advertisement(name, run, claim.withReservations(others), capabilities);
+    }
+
+    public Advertisement claiming(List<Prefix> subnets, boolean established) {
+        return new Advertisement(name, run, claim.withSubnets(subnets, established), capabilities);
+    }
+
+    /** The same with another of the node's {@link Site.Nat} addresses. */
+    Advertisement at(Ipv4 address) {
+        return new Advertisement(name, run, claim.at(address), capabilities);
+    }
+
+    /** The same run without subnets, LANs and seniority. */
+    public Advertisement withoutRights() {
+        Claim nothing = new Claim(nodeIp(), List.of(), 0, grant(), false, Reservations.NONE);
+        return new Advertisement(name, run, nothing, new Capabilities(features(), Attachment.NONE));
+    }
+}

@@ -1,0 +1,74 @@
+package io.onlink.core.mesh;
+
+import org.jspecify.annotations.Nullable;
+
+/** A node's name. It should be unique in the mesh. */
+public final class NodeName implements Comparable<NodeName> {
+    /** Longest name, in characters: a DNS label (RFC 1035 section 2.3.4). */
+    public static final int MAX_LENGTH = 63;
+
+    /** The ending with which other programs resolve a name. */
+    public static final String DOMAIN = ".onlink";
+
+    private final String text;
+
+    /** Names are hash keys in every pass, and reading the text is a cache miss. */
+    private final int hash;
+
+    /**
+     * @param text 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}, safe in logs and metric labels
+     * @throws IllegalArgumentException with a message for people
+     */
+    public NodeName(String text) {
+        if (text.isEmpty() || text.length() > MAX_LENGTH || !text.chars().allMatch(NodeName::allowed)) {
+            throw new IllegalArgumentException("a node name has 1 to " + MAX_LENGTH
+                    + " characters of A-Z a-z 0-9 . _ - , not '" + printable(text) + "'");
+        }
+        this.text = text;
+        // Numbered names would form long runs in Map.copyOf.
+        this.hash = text.hashCode() * 0x9e3779b9;
+    }
+
+    public String text() {
+        return text;
+    }
+
+    /** Whether a person means this name by the word, which may end with {@link #DOMAIN}. */
+    public boolean isCalled(String word) {
+        return word.equals(text) || word.equals(text + DOMAIN);
+    }
+
+    private static boolean allowed(int c) {
+        return (c >= 'a' && c <= 'z')
+                || (c >= 'A' && c <= 'Z')
+                || (c >= '0' && c <= '9')
+                || c == '.'
+                || c == '_'
+                || c == '-';
+    }
+
+    private static String printable(String text) {
+        String start = text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text;
+        return start.replaceAll("[^\\x20-\\x7e]", "?");
+    }
+
+    @Override
+    public int compareTo(NodeName other) {
+        return text.compareTo(other.text);
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeName name && name.hash == hash && name.text.equals(text);
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

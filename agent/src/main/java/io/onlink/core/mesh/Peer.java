@@ -1,0 +1,86 @@
+package io.onlink.core.mesh;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Another node with at least one accepted subnet, to which this host has routes.
+ *
+ * @param name its name
+ * @param nodeIp the gateway of its routes
+ * @param subnets the accepted subnets, ascending, not empty
+ * @param mtu path MTU through the tunnel, in bytes; 0 for the tunnel's own MTU
+ * @param features what it advertises
+ * @param tunnelMtu the MTU of its own tunnel in bytes; 0 if it does not tell
+ * @param lanRoutes the destinations by which this host routes {@code Lan}s to it
+ */
+public record Peer(
+        NodeName name,
+        Ipv4 nodeIp,
+        List<Prefix> subnets,
+        int mtu,
+        Set<Feature> features,
+        int tunnelMtu,
+        List<Prefix> lanRoutes) {
+    /** A peer with the tunnel's own MTU and no features. */
+    public Peer(NodeName name, Ipv4 nodeIp, List<Prefix> subnets) {
+        this(name, nodeIp, subnets, 0, Set.of());
+    }
+
+    /** A peer without an {@link Attachment}. */
+    public Peer(NodeName name, Ipv4 nodeIp, List<Prefix> subnets, int mtu, Set<Feature> features) {
+        this(name, nodeIp, subnets, mtu, features, 0, List.of());
+    }
+
+    public Peer {
+        subnets = List.copyOf(subnets);
+        features = Set.copyOf(features);
+        lanRoutes = List.copyOf(lanRoutes);
+    }
+
+    /** The destinations of all routes to it. They are also the sources that it may send from. */
+    public List<Prefix> destinations() {
+        return lanRoutes.isEmpty()
+                ? subnets
+                : Stream.concat(subnets.stream(), lanRoutes.stream()).toList();
+    }
+
+    /**
+     * The address at which the host itself answers: that of its bridge, or else that of its tunnel. It is always in one of its subnets.
+     *
+     * @param isProbed says which of several subnets has the tunnel address
+     */
+    public Optional<Ip> address(Family family, Predicate<Ip> isProbed) {
+        return family.among(subnets).stream()
+                .reduce((one, next) -> isProbed.test(next.tunnelAddress()) ? next : one)
+                .map(subnet -> features.contains(Feature.BRIDGE) ? subnet.firstHost() : subnet.tunnelAddress());
+    }
+
+    /** The same peer with another path MTU. */
+    public Peer withMtu(int bytes) {
+        return bytes == mtu ? this : new Peer(name, nodeIp, subnets, bytes, features, tunnelMtu, lanRoutes);
+    }
+
+    /** The same peer with other subnets, and with the LAN routes of their families only. */
+    public Peer withSubnets(List<Prefix> others) {
+        return others.equals(subnets) ? this : with(others, lanRoutes);
+    }
+
+    public Peer withLanRoutes(List<Prefix> routes) {
+        return with(subnets, routes);
+    }
+
+    private Peer with(List<Prefix> own, List<Prefix> routes) {
+        List<Prefix> carried = routes.stream()
+                .filter(route -> !route.family().among(own).isEmpty())
+                .toList();
+        return new Peer(name, nodeIp, own, mtu, features, tunnelMtu, carried);
+    }
+}

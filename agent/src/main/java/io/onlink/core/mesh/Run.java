@@ -1,0 +1,56 @@
+package io.onlink.core.mesh;
+
+import java.util.Optional;
+
+/**
+ * The part of an {@link Advertisement} that describes the agent's process, from its start to its end.
+ *
+ * @param boot the boot id, which identifies the run; never 0
+ * @param generation grows with each start of the node's agent
+ * @param gossipPort TCP and UDP, 1 to 65535
+ * @param version of the agent, for display; up to {@value #MAX_VERSION_LENGTH} printable ASCII characters
+ * @param identity empty for an agent without node keys
+ */
+public record Run(long boot, long generation, int gossipPort, String version, Optional<Identity> identity) {
+    public static final int MAX_VERSION_LENGTH = 64;
+
+    /** Throws an {@link IllegalArgumentException} that names the node, if a value is out of range. */
+    void check(NodeName name) {
+        if (boot == 0) {
+            throw new IllegalArgumentException("boot id 0 of node " + name + " is reserved");
+        }
+        if (gossipPort < 1 || gossipPort > 65535) {
+            throw new IllegalArgumentException("gossip port " + gossipPort + " of node " + name + " is not 1 to 65535");
+        }
+        if (version.length() > MAX_VERSION_LENGTH || !version.chars().allMatch(c -> c > 0x20 && c < 0x7f)) {
+            throw new IllegalArgumentException("version text of node " + name + " is too long or not plain text");
+        }
+    }
+
+    Run withGeneration(long number) {
+        return new Run(boot, number, gossipPort, version, identity);
+    }
+
+    Run withIdentity(Identity key) {
+        return new Run(boot, generation, gossipPort, version, Optional.of(key));
+    }
+
+    /** Whether this run has started later: it has the higher generation, or else the higher boot id. */
+    boolean supersedes(Run other) {
+        return generation != other.generation
+                ? Long.compareUnsigned(generation, other.generation) > 0
+                : Long.compareUnsigned(boot, other.boot) > 0;
+    }
+
+    /**
+     * Whether an advertisement of this run may replace the other advertisement. An equal revision may, because an earlier release
+     * stores an advertisement without the parts that it does not know.
+     */
+    public boolean follows(Run other) {
+        return boot == other.boot ? revision() >= other.revision() : supersedes(other);
+    }
+
+    private long revision() {
+        return identity.map(Identity::revision).orElse(0L);
+    }
+}

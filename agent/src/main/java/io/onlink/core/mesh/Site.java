@@ -1,0 +1,44 @@
+package io.onlink.core.mesh;
+
+import io.onlink.base.inet.Ipv4;
+import java.util.Optional;
+
+/**
+ * Where a node is, if there is NAT between it and others.
+ *
+ * @param network the name of its private network, up to {@value #MAX_NAME} characters; empty for none
+ * @param nat its two addresses, if it is behind 1:1 NAT
+ */
+public record Site(String network, Optional<Nat> nat) {
+    public static final int MAX_NAME = 15;
+    public static final Site NONE = new Site("", Optional.empty());
+
+    /** @param privateIp on its link */
+    public record Nat(Ipv4 privateIp, Ipv4 publicIp) {
+        public Nat {
+            if (!privateIp.isUnicast() || !publicIp.isUnicast()) {
+                throw new IllegalArgumentException("an address of a node behind NAT is not unicast");
+            }
+        }
+    }
+
+    public Site {
+        if (!network.isEmpty() && !network.matches("[A-Za-z0-9._-]{1," + MAX_NAME + "}")) {
+            throw new IllegalArgumentException("the name of a private network is invalid");
+        }
+    }
+
+    /**
+     * Another node's claim as a node at this site uses it: its node IP is the address at which this one reaches it. The rest of the agent
+     * knows nothing of NAT.
+     */
+    public Advertisement localize(Advertisement claim) {
+        Site other = claim.attachment().site();
+        if (other.nat.isEmpty()) {
+            return claim;
+        }
+        Nat addresses = other.nat.get();
+        boolean near = (!network.isEmpty() && network.equals(other.network)) || nat.equals(other.nat);
+        return claim.at(near ? addresses.privateIp : addresses.publicIp);
+    }
+}

@@ -1,0 +1,30 @@
+package io.onlink.core.mesh.claim;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
+import java.util.List;
+
+/**
+ * An existing network that nodes offer to the mesh, as this host sees it.
+ *
+ * @param gateways the nodes that offer it, not empty. The first one gets the traffic, and the others stand by
+ */
+public record Lan(Prefix prefix, List<NodeName> gateways, Use use) {
+    /** What this host does with a LAN. */
+    public enum Use {
+        /** It has routes through the gateway. */
+        ROUTED,
+        /** It is on that network itself, or on one with the same addresses. */
+        CONNECTED,
+        /** A network of this host is a part of the LAN, so it gets no route. */
+        COVERS_LOCAL,
+        /** The LAN is outside {@code accept-lans}. */
+        NOT_ACCEPTED,
+        /** The LAN overlaps the overlay or an older LAN, or the grant of the node does not cover it. */
+        INVALID
+    }
+
+    public Lan {
+        gateways = List.copyOf(gateways);
+    }
+}

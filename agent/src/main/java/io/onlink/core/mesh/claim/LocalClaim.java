@@ -1,0 +1,180 @@
+package io.onlink.core.mesh.claim;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.Reservations;
+import io.onlink.core.mesh.Reservations.Held;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * This node's own advertisement.
+ *
+ * <p>Its generation is kept above that of former runs, and its seniority records when this node claimed its subnets
+ * relative to other nodes. While another host keeps the name of a new node, that claims no subnets.
+ */
+public final class LocalClaim {
+    /** How long a new host still gives way to another one with its name. Both may have joined at the same moment. */
+    public static final Duration TRIAL = Duration.ofMinutes(1);
+
+    /** A node with a key follows no higher generation. At the highest one, its runs could not be told from replays. */
+    private static final long MAX_FOLLOWED = 1L << 40;
+
+    private final ClaimPolicy rules;
+    private final List<Prefix> subnets;
+    private Advertisement now;
+
+    /** Whether it keeps its subnets if another host uses its name. Peers tell the two apart by their node keys. */
+    private boolean keepsName;
+
+    /** Advertisements of this node's former runs that gossip still has. */
+    private List<Advertisement> formerRuns = List.of();
+
+    /** Other live hosts with this node's name. */
+    private List<Advertisement> namesakes = List.of();
+
+    /** Those of them that do not count yet. */
+    private List<Advertisement> recent = List.of();
+
+    public LocalClaim(Advertisement first, ClaimPolicy rules) {
+        this.now = first;
+        this.subnets = first.subnets();
+        this.rules = rules;
+        this.keepsName = first.key().isPresent() && first.seniority() != 0;
+    }
+
+    /** {@link #TRIAL} is over. */
+    public void keepName() {
+        keepsName |= now.key().isPresent() && now.established();
+    }
+
+    /** What the other nodes are told. */
+    public Advertisement now() {
+        return now;
+    }
+
+    /** What this host has, whether or not it may claim it now. */
+    public Advertisement local() {
+        return now.claiming(subnets, now.established());
+    }
+
+    /** The address of the host that has or may have this node's name; empty if this node has it. */
+    public Optional<Ipv4> nameUsedBy() {
+        Advertisement keeper = nameKeeper();
+        if (!keeper.nodeIp().equals(now.nodeIp())) {
+            return now.subnets().isEmpty() || (keepsName && !now.established())
+                    ? Optional.of(keeper.nodeIp())
+                    : Optional.empty();
+        }
+        return now.established()
+                ? Optional.empty()
+                : recent.stream().map(Advertisement::nodeIp).findFirst();
+    }
+
+    /**
+     * The snapshot without former runs of this node, that is members with its name and node IP. They are remembered for
+     * {@link #reconsider}. As members they would be wrong: their host always answers, even if this host is isolated.
+     *
+     * @param recent members that do not count yet ({@link RecentDuplicates}); the result is without them too
+     */
+    public MembershipSnapshot others(MembershipSnapshot news, Collection<Advertisement> recent) {
+        List<Advertisement> sameName = news.alive().stream()
+                .filter(one ->
+                        one.name().equals(now.name()) && rules.refuse(one).isEmpty())
+                .toList();
+        formerRuns = sameName.stream().filter(this::isSelf).toList();
+        namesakes = sameName.stream().filter(one -> !isSelf(one)).toList();
+        this.recent = namesakes.stream().filter(recent::contains).toList();
+        List<Advertisement> others = news.alive().stream()
+                .filter(one -> !isSelf(one) && !recent.contains(one))
+                .toList();
+        return new MembershipSnapshot(others, news.left(), news.malformed(), news.complete());
+    }
+
+    private Advertisement nameKeeper() {
+        List<Advertisement> all = new ArrayList<>(namesakes);
+        all.removeAll(recent);
+        all.add(local());
+        return Objects.requireNonNull(DuplicateNames.resolve(all).keepers().get(now.name()));
+    }
+
+    private boolean isSelf(Advertisement member) {
+        return member.name().equals(now.name()) && member.nodeIp().equals(now.nodeIp());
+    }
+
+    /**
+     * Updates generation, seniority and the claim. The generation becomes higher than that of every former run, and of every
+     * other host that uses this node's name wrongly: agents of version 0.1.0 believe the highest. A claim without seniority
+     * takes that of a former run with the same subnets, or one more than all others as soon as they are known.
+     *
+     * <p>Both stop at {@link ClaimPolicy#MAX_COUNT}, because other nodes refuse anything above. Two claims with the same
+     * seniority are ordered by name.
+     *
+     * @param others members with valid claims; an invalid one must not influence this node
+     * @param complete whether all members are known
+     * @return whether the advertisement has changed and needs to be sent
+     */
+    public boolean reconsider(Collection<Advertisement> others, boolean complete) {
+        Advertisement before = now;
+        long generation = now.generation();
+        long seniority = now.seniority();
+        for (Advertisement run : formerRuns) {
+            generation = isToFollow(run) ? Math.max(generation, after(run.generation())) : generation;
+            seniority = seniority == 0 && run.isRunOf(local()) ? run.seniority() : seniority;
+        }
+        if (seniority == 0 && complete) {
+            long last =
+                    others.stream().mapToLong(Advertisement::seniority).max().orElse(0);
+            seniority = after(last);
+        }
+        now = now.ranked(generation, seniority);
+        if (complete) {
+            boolean nameIsFree = nameKeeper().nodeIp().equals(now.nodeIp());
+            boolean established = now.established() ? nameIsFree || keepsName : nameIsFree && recent.isEmpty();
+            now = now.claiming(nameIsFree || keepsName ? subnets : List.of(), established);
+            if (established) {
+                namesakes.stream()
+                        .filter(this::isToFollow)
+                        .forEach(other -> now = now.ranked(after(other.generation()), now.seniority()));
+            }
+        }
+        return !now.equals(before);
+    }
+
+    /**
+     * Answers nodes that choose their subnet.
+     *
+     * @return whether the advertisement has changed and needs to be sent
+     */
+    public boolean answer(List<Held> held) {
+        boolean changed = !held.equals(now.reservations().held());
+        now = changed ? now.reserving(new Reservations(Optional.empty(), held)) : now;
+        return changed;
+    }
+
+    /**
+     * Follows this host's links.
+     *
+     * @return whether the advertisement has changed and needs to be sent
+     */
+    public boolean attach(Attachment attachment) {
+        boolean changed = !attachment.equals(now.attachment());
+        now = changed ? now.attached(attachment) : now;
+        return changed;
+    }
+
+    private boolean isToFollow(Advertisement run) {
+        return run.supersedes(now) && (now.key().isEmpty() || run.generation() < MAX_FOLLOWED);
+    }
+
+    private static long after(long count) {
+        return Math.min(count + 1, ClaimPolicy.MAX_COUNT);
+    }
+}

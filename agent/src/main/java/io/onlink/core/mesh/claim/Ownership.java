@@ -1,0 +1,184 @@
+package io.onlink.core.mesh.claim;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.Rejection.Reason;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which node owns which subnet. It depends on the mesh's rules and the set of claims only, so every node gets the same result.
+ *
+ * <p>Of several claims under one name, one counts ({@link DuplicateNames}). Claims are then handled by seniority, those without one last, and
+ * by name if it is equal. The first claim to an address keeps it, whether as a node IP or as part of a subnet. So a newer
+ * claim can neither take over a subnet, nor split or cover it, nor make it unusable by placing a node IP in it.
+ *
+ * @param owners the nodes with a valid node IP, and the subnets that each owns, perhaps none; ordered by name
+ * @param rejections the claims, or parts of claims, that lost or are invalid
+ */
+public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) {
+    public static final Comparator<Advertisement> BY_SENIORITY = (a, b) -> {
+        int order = Long.compareUnsigned(a.seniority() - 1, b.seniority() - 1); // 0 (not ranked) becomes the highest
+        return order != 0 ? order : a.name().compareTo(b.name());
+    };
+
+    /**
+     * Decides about all claims.
+     *
+     * @param mine this node's own subnets; only the reason of a rejection depends on them
+     */
+    static Ownership of(ClaimPolicy rules, Collection<Advertisement> claims, Set<Prefix> mine) {
+        return new Contest(rules, mine).decide(claims);
+    }
+
+    private static final class Contest {
+        private final ClaimPolicy rules;
+        private final Set<Prefix> mine;
+        private final List<Rejection> rejections = new ArrayList<>();
+        private final Map<NodeName, Peer> owners = new HashMap<>();
+        private final TreeMap<Prefix, NodeName> subnetOwners = new TreeMap<>();
+        private final TreeMap<Ip, NodeName> nodeIps = new TreeMap<>();
+
+        Contest(ClaimPolicy rules, Set<Prefix> mine) {
+            this.rules = rules;
+            this.mine = mine;
+        }
+
+        Ownership decide(Collection<Advertisement> claims) {
+            int seen = 0;
+            List<Advertisement> valid = validClaims(claims);
+            for (Advertisement claim : valid.stream().sorted(BY_SENIORITY).toList()) {
+                if (seen++ > PeerView.MAX_MEMBERS) {
+                    reject(
+                            claim,
+                            Reason.TOO_MANY,
+                            "the mesh is full: a host can have " + PeerView.MAX_MEMBERS + " peers");
+                } else if (claimNodeIp(claim)) {
+                    List<Prefix> subnets = new ArrayList<>(claim.subnets());
+                    subnets.removeIf(subnet -> !claimSubnet(claim, subnet));
+                    owners.put(
+                            claim.name(),
+                            new Peer(
+                                    claim.name(),
+                                    claim.nodeIp(),
+                                    subnets,
+                                    0,
+                                    claim.features(),
+                                    claim.attachment().mtu(),
+                                    List.of()));
+                }
+            }
+            Map<NodeName, Peer> byName = new LinkedHashMap<>(2 * owners.size());
+            valid.stream()
+                    .map(claim -> owners.get(claim.name()))
+                    .filter(Objects::nonNull)
+                    .sorted(Comparator.comparing(Peer::name))
+                    .forEach(owner -> byName.put(owner.name(), owner));
+            return new Ownership(byName, rejections);
+        }
+
+        /** The valid claim that counts for each name. */
+        private List<Advertisement> validClaims(Collection<Advertisement> claims) {
+            List<Advertisement> valid = new ArrayList<>();
+            for (Advertisement claim : claims) {
+                Rejection refusal = rules.refuse(claim).orElse(null);
+                if (refusal != null) {
+                    rejections.add(refusal);
+                } else {
+                    valid.add(claim);
+                }
+            }
+            DuplicateNames names = DuplicateNames.resolve(valid);
+            for (Advertisement other : names.others()) {
+                Advertisement keeper = Objects.requireNonNull(names.keepers().get(other.name()));
+                reject(
+                        other,
+                        Reason.DUPLICATE_NAME,
+                        "two hosts have this name, " + keeper.nodeIp() + " and " + other.nodeIp()
+                                + "; only the first is used. Give the other one another --node-name");
+            }
+            return List.copyOf(names.keepers().values());
+        }
+
+        private boolean claimNodeIp(Advertisement claim) {
+            Map.Entry<Prefix, NodeName> around = subnetOwners.floorEntry(new Prefix(claim.nodeIp(), 32));
+            if (around != null && around.getKey().contains(claim.nodeIp())) {
+                String text = "node IP " + claim.nodeIp() + " is inside " + claimedFirst(around);
+                return reject(claim, Reason.NODE_IP, text);
+            }
+            NodeName first = nodeIps.putIfAbsent(claim.nodeIp(), claim.name());
+            return first == null || reject(claim, Reason.NODE_IP, "node IP " + claim.nodeIp() + " belongs to " + first);
+        }
+
+        private boolean claimSubnet(Advertisement claim, Prefix subnet) {
+            if (!isInOverlay(subnet)) {
+                return reject(claim, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is not inside " + rules.overlay());
+            }
+            // Agents of version 0.1.0 have no such rule for IPv4, and all nodes must agree on the owners.
+            if (subnet.family() == Family.IPV6 && !subnet.base().isUnicast()) {
+                return reject(claim, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is neither unique local nor global");
+            }
+            int shortest = rules.minPrefixLength().of(subnet.family());
+            if (subnet.length() < shortest) {
+                return reject(claim, subnet, Reason.TOO_SHORT, subnet + " is shorter than a /" + shortest);
+            }
+            Map.Entry<Prefix, NodeName> owned = overlapping(subnet);
+            if (owned != null) {
+                Reason reason = mine.contains(owned.getKey()) ? Reason.OWN_SUBNET : Reason.CONTESTED;
+                return reject(claim, subnet, reason, subnet + " overlaps " + claimedFirst(owned));
+            }
+            Ip inside = nodeIps.ceilingKey(subnet.base());
+            if (inside != null && subnet.contains(inside)) {
+                return reject(claim, subnet, Reason.UNDERLAY, subnet + " contains the node IP " + inside);
+            }
+            subnetOwners.put(subnet, claim.name());
+            return true;
+        }
+
+        private boolean isInOverlay(Prefix subnet) {
+            for (Prefix allowed : rules.overlay()) {
+                if (allowed.contains(subnet)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private static String claimedFirst(Map.Entry<Prefix, NodeName> owned) {
+            return owned.getKey() + ", which " + owned.getValue() + " claimed first";
+        }
+
+        /** Owned subnets never overlap each other, so only the neighbours in order can overlap a new one. */
+        private Map.@Nullable Entry<Prefix, NodeName> overlapping(Prefix subnet) {
+            Map.Entry<Prefix, NodeName> below = subnetOwners.floorEntry(subnet);
+            if (below != null && below.getKey().overlaps(subnet)) {
+                return below;
+            }
+            Map.Entry<Prefix, NodeName> above = subnetOwners.higherEntry(subnet);
+            return above != null && above.getKey().overlaps(subnet) ? above : null;
+        }
+
+        private boolean reject(Advertisement claim, Reason reason, String text) {
+            rejections.add(new Rejection(claim.name().text(), reason, text, claim.subnets()));
+            return false;
+        }
+
+        private boolean reject(Advertisement claim, Prefix subnet, Reason reason, String text) {
+            rejections.add(new Rejection(claim.name().text(), reason, text, List.of(subnet)));
+            return false;
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.onlink.core.mesh.claim;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.Rejection.Reason;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/**
+ * The accepted peers, and the claims that were rejected.
+ *
+ * <p>{@code Ownership} first decides which node owns which subnet, with the same result on every node. Only then are claims
+ * checked against this host's own addresses and networks, so that these cannot change the ownership. If this node's own claim
+ * loses, it is among the rejections too.
+ *
+ * @param peers ordered by name
+ * @param rejections ordered by member
+ * @param lans those that peers or this node offer
+ */
+public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans) {
+    /** Most members with accepted claims; those with the newest claims are rejected. */
+    public static final int MAX_MEMBERS = 10_000;
+
+    /** No peers. */
+    public static final PeerView EMPTY = new PeerView(List.of(), List.of());
+
+    public PeerView {
+        peers = List.copyOf(peers);
+        rejections = List.copyOf(rejections);
+        lans = List.copyOf(lans);
+    }
+
+    /** Without LANs. */
+    public PeerView(List<Peer> peers, List<Rejection> rejections) {
+        this(peers, rejections, List.of());
+    }
+
+    /** Decides about the claims of all other nodes. */
+    public static PeerView of(LocalConstraints here, Collection<Advertisement> claims) {
+        return of(here, claims, UnaryOperator.identity());
+    }
+
+    /** The same if some claims rank last because their agents are silent; see {@code MemberTable.advertised}. */
+    public static PeerView of(
+            LocalConstraints here, Collection<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
+        List<Advertisement> all = new ArrayList<>(claims);
+        all.add(here.self());
+        Ownership ownership =
+                Ownership.of(here.rules(), all, Set.copyOf(here.self().subnets()));
+        LocalCheck local = new LocalCheck(
+                here,
+                ownership.rejections().stream()
+                        .filter(one -> one.reason() != Reason.DUPLICATE_NAME
+                                || !one.member().equals(here.self().name().text()))
+                        .toList());
+        claims.forEach(local::checkName);
+        List<Peer> peers = new ArrayList<>();
+        for (Peer owner : ownership.owners().values()) {
+            List<Prefix> subnets = local.usable(owner);
+            if (!subnets.isEmpty()) {
+                peers.add(owner.withSubnets(subnets));
+            }
+        }
+        local.rejections.sort(Comparator.comparing(Rejection::member).thenComparing(Rejection::text));
+        return Lans.add(new PeerView(peers, local.rejections), here, all, advertised);
+    }
+
+    /** Rejects what conflicts with this host's own addresses and networks, even if another node owns it. */
+    private static final class LocalCheck {
+        private final LocalConstraints here;
+        private final List<Rejection> rejections;
+        private final TreeSet<Ip> reserved;
+        private final Set<Ip> broadcasts = new HashSet<>();
+
+        LocalCheck(LocalConstraints here, List<Rejection> rejections) {
+            this.here = here;
+            this.rejections = new ArrayList<>(rejections);
+            this.reserved = new TreeSet<>(here.reserved());
+            reserved.add(here.self().nodeIp());
+            for (Prefix network : Family.IPV4.among(here.connected())) {
+                // In a /31, both addresses are hosts (RFC 3021).
+                if (network.length() < 31) {
+                    broadcasts.add(network.last());
+                }
+            }
+        }
+
+        void checkName(Advertisement claim) {
+            if (claim.name().equals(here.self().name())) {
+                rejections.add(new Rejection(
+                        claim.name().text(),
+                        Reason.OWN_NAME,
+                        "the host at " + claim.nodeIp() + " has this host's name; give one of them another --node-name",
+                        claim.subnets()));
+            }
+        }
+
+        List<Prefix> usable(Peer owner) {
+            if (owner.name().equals(here.self().name())) {
+                return List.of();
+            }
+            if (owner.nodeIp().equals(here.self().nodeIp()) || here.local().contains(owner.nodeIp())) {
+                reject(owner, owner.subnets(), Reason.NODE_IP, "node IP " + owner.nodeIp() + " belongs to this host");
+                return List.of();
+            }
+            if (broadcasts.contains(owner.nodeIp())) {
+                // The kernel would refuse it as a gateway, and this host would never be ready.
+                reject(
+                        owner,
+                        owner.subnets(),
+                        Reason.NODE_IP,
+                        "node IP " + owner.nodeIp() + " is a broadcast address here");
+                return List.of();
+            }
+            List<Prefix> usable = new ArrayList<>(owner.subnets());
+            usable.removeIf(subnet -> !isUsable(owner, subnet));
+            return usable;
+        }
+
+        private boolean isUsable(Peer owner, Prefix subnet) {
+            for (Prefix own : here.self().subnets()) {
+                if (own.overlaps(subnet)) {
+                    return reject(
+                            owner, List.of(subnet), Reason.OWN_SUBNET, subnet + " overlaps this host's subnet " + own);
+                }
+            }
+            for (Prefix connected : here.connected()) {
+                // A single address in the subnet is always local in the kernel. The route serves the others.
+                if (connected.isSingleAddress() ? connected.equals(subnet) : connected.overlaps(subnet)) {
+                    return reject(
+                            owner,
+                            List.of(subnet),
+                            Reason.UNDERLAY,
+                            subnet + " overlaps " + connected + ", which this host is connected to");
+                }
+            }
+            Ip inside = reserved.ceiling(subnet.base());
+            if (inside != null && subnet.contains(inside)) {
+                return reject(
+                        owner,
+                        List.of(subnet),
+                        Reason.UNDERLAY,
+                        subnet + " contains " + inside + ", which is this host, a gateway or a seed");
+            }
+            return true;
+        }
+
+        private boolean reject(Peer owner, List<Prefix> subnets, Reason reason, String text) {
+            rejections.add(new Rejection(owner.name().text(), reason, text, subnets));
+            return false;
+        }
+    }
+}

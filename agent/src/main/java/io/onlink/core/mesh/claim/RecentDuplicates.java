@@ -1,0 +1,102 @@
+package io.onlink.core.mesh.claim;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * Live hosts that have just begun to use the name of another one. They do not count for {@link #SETTLE}: after a network
+ * fault, gossip briefly reports former runs of a node that has moved.
+ *
+ * <p>Owned by the agent's thread. Times are arguments, in nanoseconds of a monotonic clock.
+ */
+public final class RecentDuplicates {
+    /** Longer than gossip needs to notice that a reported run has ended. */
+    static final Duration SETTLE = Duration.ofSeconds(10);
+
+    private static final class Host {
+        final Ipv4 nodeIp;
+        final long since;
+        boolean counts;
+
+        /** The number of the last snapshot that had it. */
+        long snapshot;
+
+        Host(Ipv4 nodeIp, long since) {
+            this.nodeIp = nodeIp;
+            this.since = since;
+        }
+    }
+
+    private final Advertisement self;
+
+    /** The hosts of each name, the one that was heard first at the front. */
+    private final Map<NodeName, List<Host>> hosts = new HashMap<>();
+
+    private long snapshots;
+    private long settle = SETTLE.toNanos();
+    private OptionalLong until = OptionalLong.empty();
+
+    public RecentDuplicates(Advertisement self) {
+        this.self = self;
+    }
+
+    /** Gossip needs this many nanoseconds longer at present. The time does not get shorter while a host waits for it. */
+    public void waitLonger(long nanos) {
+        settle = Math.max(until.isPresent() ? settle : 0, SETTLE.toNanos() + nanos);
+    }
+
+    /** Those of the live hosts that do not count yet. */
+    public List<Advertisement> among(Collection<Advertisement> live, long now) {
+        snapshots++;
+        List<Advertisement> uncounted = new ArrayList<>();
+        for (Advertisement run : live) {
+            Host host = host(run, now);
+            host.snapshot = snapshots;
+            if (!host.counts) {
+                uncounted.add(run);
+            }
+        }
+        Predicate<Host> gone = host -> host.snapshot != snapshots;
+        hosts.values().removeIf(named -> named.removeIf(gone) && named.isEmpty());
+        List<Advertisement> recent = new ArrayList<>();
+        for (Advertisement run : uncounted) {
+            Host host = host(run, now);
+            boolean second = run.name().equals(self.name())
+                    ? !run.nodeIp().equals(self.nodeIp())
+                    : host.since - Objects.requireNonNull(hosts.get(run.name())).get(0).since > 0;
+            host.counts = !second || now - host.since >= settle;
+            if (!host.counts) {
+                recent.add(run);
+            }
+        }
+        until = recent.stream().mapToLong(run -> host(run, now).since + settle).min();
+        return recent;
+    }
+
+    private Host host(Advertisement run, long now) {
+        List<Host> named = hosts.computeIfAbsent(run.name(), name -> new ArrayList<>(1));
+        for (Host host : named) {
+            if (host.nodeIp.equals(run.nodeIp())) {
+                return host;
+            }
+        }
+        Host added = new Host(run.nodeIp(), now);
+        named.add(added);
+        return added;
+    }
+
+    /** When the next of them counts; empty if there is none. */
+    public OptionalLong until() {
+        return until;
+    }
+}

@@ -1,0 +1,202 @@
+package io.onlink.core.mesh.claim;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Reservations.Held;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * How a node with {@code subnet: auto} gets its subnet.
+ *
+ * <p>The node tells all others which subnet it wants, and has it after {@link #SETTLE} without an objection. It wants only what
+ * no node claims, wants or still routes. Two nodes that begin at the same time can want the same subnet: the one with the
+ * lower name keeps it, and the other one chooses again.
+ *
+ * <p>Times are arguments, in nanoseconds of a monotonic clock.
+ */
+public final class SubnetChoice {
+    /** Many times longer than gossip needs to reach all nodes and to bring back an answer. */
+    public static final Duration SETTLE = Duration.ofSeconds(5);
+
+    /** The same while no other node is heard: it is the longest time between two attempts of others to join here. */
+    public static final Duration SETTLE_ALONE = Duration.ofSeconds(12);
+
+    /** If no subnet is free, those of silent nodes are tried again after this time: the nodes may be gone. */
+    private static final Duration FORGET = Duration.ofMinutes(1);
+
+    /**
+     * What this node may choose.
+     *
+     * @param self its advertisement, without subnets
+     * @param rules the mesh's rules for claims
+     * @param pool the subnets to choose from
+     */
+    public record Options(Advertisement self, ClaimPolicy rules, SubnetPool pool) {}
+
+    private final Options options;
+    private final SubnetPool pool;
+    private final NodeName name;
+
+    /** The subnet of an earlier run. */
+    private Optional<Prefix> former;
+
+    /** Subnets of silent nodes that others still route. They name each one only as long as this node wants it. */
+    private final Set<Prefix> held = new HashSet<>();
+
+    private Optional<Prefix> wanted = Optional.empty();
+    private Optional<Ipv4> nameUsedBy = Optional.empty();
+
+    /** Whether no other node has been heard. */
+    private boolean alone = true;
+
+    private boolean complete;
+
+    private long since;
+
+    /** The longest time given to {@link #waitLonger}, and when gossip was last slow. */
+    private long extra;
+
+    private long slowAt;
+
+    /** A node that has heard nothing yet. */
+    public SubnetChoice(Options options, Optional<Prefix> former, long now) {
+        this.options = options;
+        this.pool = options.pool();
+        this.name = options.self().name();
+        this.former = former.filter(pool::allows);
+        this.since = now;
+    }
+
+    /** The subnet that this node wants now. Empty if it knows too little to choose one, or if none is free. */
+    public Optional<Prefix> wanted() {
+        return wanted;
+    }
+
+    /** Why no subnet is free, and what to do. */
+    public String exhausted() {
+        return "none of the " + pool.size() + " subnets /" + pool.length()
+                + " in " + pool.ranges() + " is free: other hosts and the networks of this host use them; extend"
+                + " overlay-cidr on all hosts, or use smaller subnets, such as " + pool.smaller();
+    }
+
+    /** The address of another host with this node's name. As long as there is one, this node gets no subnet. */
+    public Optional<Ipv4> nameUsedBy() {
+        return nameUsedBy;
+    }
+
+    /** Nanoseconds until the node has the wanted subnet, if nothing changes. */
+    public long untilSettled(long now) {
+        return wanted.isEmpty() || nameUsedBy.isPresent() || !(complete || alone)
+                ? Long.MAX_VALUE
+                : since
+                        + (alone ? SETTLE_ALONE : SETTLE).toNanos()
+                        + Math.max(0, Math.min(extra, slowAt - since))
+                        - now;
+    }
+
+    /** Gossip needs this many nanoseconds longer. The time for objections starts after that, or when gossip is fast again. */
+    public void waitLonger(long nanos, long now) {
+        extra = Math.max(extra, nanos);
+        slowAt = nanos > 0 ? now : slowAt;
+    }
+
+    /** This process was paused, so objections may be unread. */
+    public void restart(long now) {
+        since = now;
+    }
+
+    /**
+     * Takes in what is known.
+     *
+     * @param usedHere prefixes that this host uses for something else
+     */
+    public void update(MembershipSnapshot mesh, Collection<Prefix> usedHere, long now) {
+        List<Advertisement> others = new ArrayList<>();
+        nameUsedBy = Optional.empty();
+        for (Advertisement member : mesh.alive()) {
+            if (options.rules().refuse(member).isPresent() || isSelfUnderFormerName(member)) {
+                continue;
+            }
+            if (!member.name().equals(name)) {
+                others.add(member);
+            } else if (member.nodeIp().equals(options.self().nodeIp())) {
+                member.subnets().forEach(this::remember);
+            } else {
+                nameUsedBy = Optional.of(member.nodeIp());
+            }
+        }
+        if ((alone && !others.isEmpty()) || complete != mesh.complete()) {
+            alone = others.isEmpty();
+            complete = mesh.complete();
+            since = now;
+        }
+        Set<Prefix> used = used(others, usedHere);
+        List<Prefix> rivals = wantedBy(others);
+        List<Prefix> stronger = wantedBy(
+                others.stream().filter(one -> one.name().compareTo(name) < 0).toList());
+        boolean keep = wanted.filter(subnet -> pool.isFree(subnet, used) && pool.isFree(subnet, stronger))
+                .isPresent();
+        used.addAll(rivals);
+        Optional<Prefix> best = former.filter(subnet -> pool.isFree(subnet, used));
+        if (best.isEmpty() && mesh.complete()) {
+            best = pool.find(name, used);
+        }
+        if (best.isEmpty() && now - since >= FORGET.toNanos()) {
+            held.clear();
+            since = now;
+        }
+        if (!keep || (former.equals(best) && best.isPresent())) {
+            since = best.equals(wanted) ? since : now;
+            wanted = best;
+        }
+    }
+
+    /** After a fast reboot, gossip may still have the run from before the host was renamed. */
+    private boolean isSelfUnderFormerName(Advertisement member) {
+        return member.nodeIp().equals(options.self().nodeIp())
+                && former.filter(member.subnets()::contains).isPresent();
+    }
+
+    private void remember(Prefix subnet) {
+        if (former.isEmpty() && pool.allows(subnet)) {
+            former = Optional.of(subnet);
+        }
+    }
+
+    private Set<Prefix> used(List<Advertisement> others, Collection<Prefix> usedHere) {
+        Set<Prefix> used = new HashSet<>(usedHere);
+        used.add(Prefix.of(options.self().nodeIp(), 32));
+        Ownership.of(options.rules(), others, Set.of())
+                .owners()
+                .values()
+                .forEach(owner -> used.addAll(owner.subnets()));
+        for (Advertisement other : others) {
+            used.add(Prefix.of(other.nodeIp(), 32));
+            for (Held one : other.reservations().held()) {
+                if (one.owner().equals(name)) {
+                    remember(one.subnet());
+                } else {
+                    held.add(one.subnet());
+                }
+            }
+        }
+        used.addAll(held);
+        return used;
+    }
+
+    private List<Prefix> wantedBy(List<Advertisement> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.reservations().wanted().stream())
+                .flatMap(subnet -> pool.subnets(subnet).stream())
+                .toList();
+    }
+}

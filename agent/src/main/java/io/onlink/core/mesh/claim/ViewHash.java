@@ -1,0 +1,57 @@
+package io.onlink.core.mesh.claim;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** One number for the nodes that gossip hears and their subnets, this node included: equal on nodes that agree. */
+public final class ViewHash {
+    private ViewHash() {}
+
+    /**
+     * The first 8 bytes of SHA-256 over one line for each node, by name. IPv6 counts only if every node has an IPv6 subnet.
+     * Otherwise one of them may run version 0.1.0, which sees neither these subnets nor the nodes that have no others.
+     */
+    public static long of(Advertisement self, PeerView view, Set<NodeName> lost) {
+        return of(self, view, lost, List.of());
+    }
+
+    /** The same on a host in a private network. All hosts have to use the public addresses of these claims. */
+    public static long of(Advertisement self, PeerView view, Set<NodeName> lost, Collection<Advertisement> claims) {
+        Map<NodeName, Ipv4> addresses = new HashMap<>(Map.of(self.name(), self.publicIp()));
+        claims.forEach(claim -> addresses.putIfAbsent(claim.name(), claim.publicIp()));
+        List<Peer> all = new ArrayList<>(view.peers());
+        all.removeIf(peer -> lost.contains(peer.name()));
+        all.add(new Peer(self.name(), self.nodeIp(), self.subnets()));
+        if (all.stream().anyMatch(peer -> Family.IPV6.among(peer.subnets()).isEmpty())) {
+            all.removeIf(
+                    peer -> !peer.subnets().isEmpty() && peer.subnets().get(0).family() == Family.IPV6);
+            all.replaceAll(peer -> peer.withSubnets(Family.IPV4.among(peer.subnets())));
+        }
+        all.sort(Comparator.comparing(Peer::name));
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            for (Peer peer : all) {
+                String line = peer.name() + " " + addresses.getOrDefault(peer.name(), peer.nodeIp()) + " "
+                        + peer.subnets() + "\n";
+                digest.update(line.getBytes(StandardCharsets.US_ASCII));
+            }
+            return ByteBuffer.wrap(digest.digest()).getLong();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.onlink.core.mesh.grant;
+
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * A signed grant as it is sent and stored. Its contents are not trusted until an {@link Authority} has verified it. Not
+ * secret.
+ *
+ * @param base64 the grant's bytes and the 64 bytes of the signature; empty if there is no grant
+ */
+public record GrantToken(String base64) {
+    /** The largest IPv4 part in bytes: a grant with the longest name and full lists, and its signature. */
+    public static final int MAX_BYTES = 4 + 63 + 4 * Grant.MAX_NODE_IPS + 5 * Grant.MAX_SUBNETS + GrantToken.SIGNATURE;
+
+    /** The largest IPv6 part in bytes, with its signature. */
+    public static final int MAX_IPV6_BYTES = 2 + 17 * Grant.MAX_IPV6_SUBNETS + GrantToken.SIGNATURE;
+
+    /** The largest grant file, in characters. */
+    public static final int MAX_FILE = 4096;
+
+    /** Length of an Ed25519 signature (RFC 8032 section 5.1.6), in bytes. */
+    static final int SIGNATURE = 64;
+
+    /** No grant. */
+    public static final GrantToken NONE = new GrantToken("");
+
+    /** The token with these bytes. No bytes mean no grant; a part that is too long is refused. */
+    public static GrantToken of(byte[] bytes) {
+        int ipv6 = GrantCodec.ipv6Offset(bytes);
+        int most = ipv6 > MAX_BYTES ? MAX_BYTES : ipv6 + MAX_IPV6_BYTES;
+        if (bytes.length > most) {
+            throw new IllegalArgumentException("a grant of " + bytes.length + " bytes is longer than " + most);
+        }
+        return bytes.length == 0 ? NONE : new GrantToken(Base64.getEncoder().encodeToString(bytes));
+    }
+
+    /**
+     * Parses a grant file: one line of base64. Blank lines and lines that start with {@code #} are ignored.
+     *
+     * @throws IllegalArgumentException with a message that continues the file name
+     */
+    public static GrantToken parse(String file) {
+        List<String> lines = file.lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+        if (file.length() > MAX_FILE || lines.size() != 1) {
+            throw new IllegalArgumentException("is not a grant file: it must contain one line of base64");
+        }
+        try {
+            return of(Base64.getDecoder().decode(lines.get(0)));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("is not a grant file: " + e.getMessage(), e);
+        }
+    }
+
+    static GrantToken of(byte[] body, byte[] signature) {
+        byte[] all = Arrays.copyOf(body, body.length + signature.length);
+        System.arraycopy(signature, 0, all, body.length, signature.length);
+        return of(all);
+    }
+
+    public boolean isNone() {
+        return base64.isEmpty();
+    }
+
+    /** The decoded bytes; an empty array if there is no grant. */
+    public byte[] bytes() {
+        return Base64.getDecoder().decode(base64);
+    }
+
+    /** The bytes before the IPv6 part. They are a complete token for the IPv4 subnets. */
+    public byte[] ipv4Part() {
+        byte[] bytes = bytes();
+        return Arrays.copyOf(bytes, GrantCodec.ipv6Offset(bytes));
+    }
+
+    /** Whether it says that it names a node key. Does not verify it. */
+    public boolean namesKey() {
+        byte[] first = ipv4Part();
+        try {
+            return GrantCodec.decode(Arrays.copyOf(first, Math.max(0, first.length - SIGNATURE)))
+                    .nodeKey()
+                    .isPresent();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** The remaining bytes; an empty array if the grant has no IPv6 subnets. */
+    public byte[] ipv6Part() {
+        byte[] bytes = bytes();
+        return Arrays.copyOfRange(bytes, GrantCodec.ipv6Offset(bytes), bytes.length);
+    }
+}

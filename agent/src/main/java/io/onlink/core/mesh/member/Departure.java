@@ -1,0 +1,26 @@
+package io.onlink.core.mesh.member;
+
+/**
+ * Why a peer is gone.
+ *
+ * @param lostAt when gossip lost it, or when its host stopped answering if that was later; monotonic clock, nanoseconds
+ */
+public record Departure(Cause cause, long lostAt) {
+    /** The event that removed the peer. */
+    public enum Cause {
+        /** Its agent announced that it leaves. */
+        LEFT,
+        /** Its host does not answer, while other peers are heard. */
+        SILENT,
+        /** Its host answered on the underlay only, for longer than {@code hold}. */
+        EXPIRED,
+        /** A live node has its node IP. */
+        REPLACED,
+        /** A mesh key was deleted, and it has not answered under a remaining one. */
+        EXPELLED,
+        /** Its agent is silent, and its Kubernetes Node was deleted. */
+        DELETED,
+        /** By {@code onlink remove}, or left behind by a rotation. */
+        REMOVED
+    }
+}

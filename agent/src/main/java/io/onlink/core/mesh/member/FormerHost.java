@@ -1,0 +1,22 @@
+package io.onlink.core.mesh.member;
+
+/**
+ * A host that the mesh does not wait for: it is short-lived, has left, or was forgotten. It may still have the mesh key, so
+ * {@code onlink remove} needs its record.
+ *
+ * @param lostAt when it was lost, in seconds since 1970; 0 if it has announced its leave, or if the mesh key was changed since
+ */
+public record FormerHost(KnownNode node, long lostAt) {
+    /** The opposite of {@link #toString}; throws {@link IllegalArgumentException}. */
+    public static FormerHost parse(String line) {
+        int end = line.lastIndexOf(' ');
+        return new FormerHost(
+                KnownNode.parse(line.substring(0, Math.max(0, end))), Long.parseLong(line.substring(end + 1)));
+    }
+
+    /** One line of ASCII. */
+    @Override
+    public String toString() {
+        return node + " " + lostAt;
+    }
+}

@@ -1,0 +1,54 @@
+package io.onlink.core.mesh.member;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKey;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.grant.GrantToken;
+import java.util.Optional;
+
+/**
+ * What identifies a host from one run to the next.
+ *
+ * @param key empty for an agent without node keys
+ * @param since when the host that has this record first saw that key, in seconds since 1970; for display only
+ */
+public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Granted grant, long since) {
+    /** In place of a missing word. */
+    public static final String NONE = "-";
+
+    /** The kind of a host's grant. The names are part of the files and the wire format. */
+    public enum Granted {
+        NO,
+        ANY_KEY,
+        OWN_KEY;
+
+        public static Granted of(GrantToken grant) {
+            return grant.isNone() ? NO : grant.namesKey() ? OWN_KEY : ANY_KEY;
+        }
+    }
+
+    public static KnownNode of(Advertisement claim, long since) {
+        return new KnownNode(claim.name(), claim.nodeIp(), claim.key(), Granted.of(claim.grant()), since);
+    }
+
+    /** The opposite of {@link #toString}; throws {@link IllegalArgumentException}. */
+    public static KnownNode parse(String line) {
+        String[] words = line.split(" ", 6);
+        if (words.length != 5) {
+            throw new IllegalArgumentException("a line does not describe a host");
+        }
+        return new KnownNode(
+                new NodeName(words[0]),
+                Ipv4.parse(words[1]),
+                words[2].equals(NONE) ? Optional.empty() : Optional.of(NodeKey.parse(words[2])),
+                Granted.valueOf(words[3]),
+                Long.parseLong(words[4]));
+    }
+
+    /** One line of ASCII. */
+    @Override
+    public String toString() {
+        return name + " " + nodeIp + " " + key.map(NodeKey::toString).orElse(NONE) + " " + grant + " " + since;
+    }
+}

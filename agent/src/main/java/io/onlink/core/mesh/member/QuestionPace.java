@@ -1,0 +1,41 @@
+package io.onlink.core.mesh.member;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/** Limits how many silent hosts are asked for a sign of life at once. Times are nanoseconds of a monotonic clock. */
+final class QuestionPace {
+    /** Most hosts asked in a {@link #ROUND}. Each question opens up to eleven sockets, and larger bursts would delay gossip. */
+    static final int MAX_ASKED = 100;
+
+    /** The same for hosts that are asked again while this host may be isolated. One answer is enough to end that. */
+    static final int MAX_ASKED_ALONE = 3;
+
+    static final Duration ROUND = Duration.ofMillis(625);
+
+    /** Each question moves this time by its share of a {@link #ROUND}. It may be one round ahead. */
+    private OptionalLong usedUntil = OptionalLong.empty();
+
+    /** Whether due hosts wait for {@link #usedUntil}. */
+    private boolean waiting;
+
+    /** The first of these hosts, as many as may be asked now. {@code alone} selects those that count against {@link #MAX_ASKED_ALONE}. */
+    <T> List<T> allowed(List<T> due, Predicate<T> alone, long now) {
+        long used = Math.max(0, usedUntil.orElse(now) - now);
+        long full = ROUND.toNanos() - ROUND.toNanos() / MAX_ASKED;
+        int count = 0;
+        for (; count < due.size() && used <= full; count++) {
+            used += ROUND.toNanos() / (alone.test(due.get(count)) ? MAX_ASKED_ALONE : MAX_ASKED);
+        }
+        usedUntil = OptionalLong.of(now + used);
+        waiting = count < due.size();
+        return due.subList(0, count);
+    }
+
+    /** When a host can be asked whose question is due at that time. */
+    long notBefore(long due) {
+        return waiting && usedUntil.orElse(due) - due > 0 ? usedUntil.getAsLong() : due;
+    }
+}

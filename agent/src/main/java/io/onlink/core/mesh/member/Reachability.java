@@ -1,0 +1,22 @@
+package io.onlink.core.mesh.member;
+
+/** What came of asking a peer's host for a sign of life, on the underlay and through the tunnel at once. */
+public enum Reachability {
+    /** The host answered through the tunnel: it is the peer's host, and it forwards. */
+    TUNNEL,
+
+    /**
+     * A host answered on the underlay, but not through the tunnel. It may be a firewall, a load balancer or a new owner of
+     * the address.
+     */
+    UNDERLAY,
+
+    /** No answer, although this host heard another node in the meantime. */
+    SILENT,
+
+    /** No answer, and no sign of any other node either: this host may be isolated. */
+    SILENT_ALONE,
+
+    /** No packet could be sent. This says nothing about the peer. */
+    NOT_ASKED
+}

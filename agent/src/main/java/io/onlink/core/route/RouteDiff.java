@@ -1,0 +1,114 @@
+package io.onlink.core.route;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Nexthop;
+import io.onlink.linux.model.Route;
+import io.onlink.linux.model.Table;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The changes from the installed routes and nexthop objects to the desired ones. */
+public final class RouteDiff {
+    private RouteDiff() {}
+
+    /**
+     * The changes in a safe order: additions before deletions, a nexthop object before the routes that use it, and its
+     * deletion after theirs.
+     *
+     * @param mayDelete which destinations that are not desired may be deleted. The others keep their routes and the
+     *     nexthop objects of these
+     */
+    public static List<Change> between(Table installed, Table desired, Predicate<Prefix> mayDelete) {
+        Map<Long, Nexthop> unusedNexthops = new LinkedHashMap<>();
+        installed.nexthops().forEach(nexthop -> unusedNexthops.put(nexthop.id(), nexthop));
+        List<Change> changes = new ArrayList<>();
+        for (Nexthop want : desired.nexthops()) {
+            Nexthop have = unusedNexthops.remove(want.id());
+            if (have == null) {
+                changes.add(new Change.AddNexthop(want));
+            } else if (!have.equals(want)) {
+                changes.add(new Change.ReplaceNexthop(have, want));
+            }
+        }
+        Set<Prefix> kept = new HashSet<>();
+        Set<Route> unusedStandby = new LinkedHashSet<>(installed.standby());
+        for (Route want : desired.standby()) {
+            if (!unusedStandby.remove(want)) {
+                changes.add(new Change.AddRoute(want));
+            }
+        }
+        for (Route route : addAndReplace(installed, desired, changes)) {
+            if (mayDelete.test(route.dst())) {
+                changes.add(new Change.DeleteRoute(route));
+            } else {
+                unusedNexthops.remove(route.nexthop());
+                kept.add(route.dst());
+            }
+        }
+        unusedStandby.stream()
+                .filter(route -> !kept.contains(route.dst()))
+                .forEach(route -> changes.add(new Change.DeleteRoute(route)));
+        unusedNexthops.values().forEach(nexthop -> changes.add(new Change.DeleteNexthop(nexthop)));
+        return changes;
+    }
+
+    /** Adds the changes for the desired destinations. Returns the installed routes to all other destinations. */
+    private static List<Route> addAndReplace(Table installed, Table desired, List<Change> changes) {
+        List<Route> have = installed.routes();
+        List<Route> others = new ArrayList<>();
+        int next = 0;
+        for (Route want : desired.routes()) {
+            while (next < have.size() && have.get(next).compareTo(want) < 0) {
+                others.add(have.get(next++));
+            }
+            int first = next;
+            while (next < have.size() && have.get(next).compareTo(want) == 0) {
+                next++;
+            }
+            if (next == first) {
+                changes.add(new Change.AddRoute(want));
+            } else if (next > first + 1 || !matches(have.get(first), want)) {
+                replace(have.subList(first, next), want, changes);
+            }
+        }
+        others.addAll(have.subList(next, have.size()));
+        return others;
+    }
+
+    /**
+     * Leaves one route to a destination. Several can exist if they differ in metric, tos or gateway. The others are
+     * deleted first, because one of them may have the key of the desired route. An altered route is deleted, not
+     * replaced: its own key may differ, and then a replacement would miss it.
+     */
+    private static void replace(List<Route> found, Route want, List<Change> changes) {
+        Optional<Route> keep = found.stream()
+                .filter(route -> matches(route, want))
+                .findFirst()
+                .or(() -> found.stream().filter(Route::intact).findFirst());
+        found.stream()
+                .filter(route -> keep.isEmpty() || !route.equals(keep.get()))
+                .forEach(route -> changes.add(new Change.DeleteRoute(route)));
+        if (keep.isEmpty()) {
+            changes.add(new Change.AddRoute(want));
+        } else if (!matches(keep.get(), want)) {
+            changes.add(new Change.ReplaceRoute(keep.get(), want));
+        }
+    }
+
+    /** Of a route with a nexthop object the gateway does not matter: that changes with the object. */
+    private static boolean matches(Route have, Route want) {
+        return have.equals(want)
+                || (have.intact()
+                        && want.nexthop() != 0
+                        && have.nexthop() == want.nexthop()
+                        && have.mtu() == want.mtu());
+    }
+}

@@ -1,0 +1,78 @@
+package io.onlink.core.route;
+
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.Plan;
+import io.onlink.core.route.plan.Trial;
+import io.onlink.core.route.plan.Way;
+import io.onlink.linux.model.Change;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+
+/**
+ * Finds the WireGuard peers whose trials keep failing while their agents run. The pass deletes them and adds them again.
+ *
+ * <p>The kernel keeps two facts for as long as a peer exists: the endpoint that it has learned, and the time of the last handshake.
+ * It refuses older handshakes, so a clock that was set back stops the pair ({@code drivers/net/wireguard/noise.c}).
+ *
+ * <p>Not thread-safe; times are in nanoseconds.
+ */
+final class StuckPeers {
+    /** WireGuard itself begins a new handshake after 15 s without an answer. */
+    private static final long FIRST = TimeUnit.SECONDS.toNanos(20);
+
+    /** The wait doubles up to this, because the path may be closed for good. */
+    private static final long LONGEST = TimeUnit.MINUTES.toNanos(5);
+
+    private record Wait(long since, long nanos) {}
+
+    private Map<Change.DeleteWireGuardPeer, Wait> waits = Map.of();
+
+    /** The deletions that are due. */
+    Set<Change.DeleteWireGuardPeer> due(Plan plan, PathFacts facts, long now) {
+        Set<Change.DeleteWireGuardPeer> due = new HashSet<>();
+        Map<Change.DeleteWireGuardPeer, Wait> next = new HashMap<>();
+        for (Change.DeleteWireGuardPeer peer : failing(plan, facts)) {
+            Wait wait = waits.getOrDefault(peer, new Wait(now, FIRST));
+            if (now - wait.since >= wait.nanos) {
+                due.add(peer);
+                wait = new Wait(now, Math.min(2 * wait.nanos, LONGEST));
+            }
+            next.put(peer, wait);
+        }
+        waits = next;
+        return due;
+    }
+
+    /** Both families share one WireGuard peer, so the trials of both must fail. */
+    private static Set<Change.DeleteWireGuardPeer> failing(Plan plan, PathFacts facts) {
+        Map<Change.DeleteWireGuardPeer, Boolean> fails = new HashMap<>();
+        for (Plan.Candidates to : plan.peers()) {
+            for (Way way : to.ways()) {
+                if (way.wireGuard().isPresent()) {
+                    NodeName name = to.peer().name();
+                    Trial trial = facts.trial(
+                            name,
+                            to.peer().subnets().get(0).family(),
+                            way.carrier().format().id());
+                    fails.merge(
+                            new Change.DeleteWireGuardPeer(
+                                    way.via().link(), way.wireGuard().get().key()),
+                            trial == Trial.FAILS && facts.hearsAgent(name),
+                            Boolean::logicalAnd);
+                }
+            }
+        }
+        fails.values().removeIf(all -> !all);
+        return fails.keySet();
+    }
+
+    /** When each of the next deletions is due. */
+    LongStream deadlines() {
+        return waits.values().stream().mapToLong(wait -> wait.since + wait.nanos);
+    }
+}

@@ -1,0 +1,131 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.route.plan.Plan.Candidates;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Route;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Chooses the carrier for each peer and family, in one pass.
+ *
+ * <p>A peer moves to a better carrier when probes pass through it. It moves to a worse one when probes fail through the
+ * present one and pass through that one. In all other cases it stays where the installed routes have it.
+ */
+final class CarrierChoice {
+    private final Carriers carriers;
+    private final TunnelSettings settings;
+    private final PathFacts facts;
+
+    CarrierChoice(Carriers carriers, TunnelSettings settings, PathFacts facts) {
+        this.carriers = carriers;
+        this.settings = settings;
+        this.facts = facts;
+    }
+
+    /** Chooses among the ways whose links are ready. */
+    List<Hop> hops(Plan plan, Dump dump, int tunnelMtu) {
+        Map<String, Link> links = new HashMap<>();
+        dump.links().forEach(link -> links.put(link.name(), link));
+        Map<Prefix, Route> routes = new HashMap<>();
+        dump.table().routes().stream().filter(Route::intact).forEach(route -> routes.put(route.dst(), route));
+        return plan.peers().stream()
+                .filter(one -> !one.ways().isEmpty())
+                .map(one -> hop(one, links, routes, tunnelMtu))
+                .toList();
+    }
+
+    private Hop hop(Candidates one, Map<String, Link> links, Map<Prefix, Route> routes, int tunnelMtu) {
+        Peer peer = one.peer();
+        Family family = peer.subnets().get(0).family();
+        Optional<Route> installed = firstRoute(one, routes);
+        List<Way> ways = ready(one.ways(), links);
+        Way way = ways.size() == 1
+                ? ways.get(0)
+                : choose(peer, family, ways, installed.map(route -> route.via().link()));
+        Link link = links.get(way.via().linkOr(settings.tunnel()));
+        boolean encrypted = way.takesEsp() && facts.encrypted(way.endpoint());
+        int linkMtu = link == null ? 0 : link.mtu();
+        // A larger IPv6 packet would arrive in fragments of the outer one, and the peer could not forward it.
+        int common = family == Family.IPV6 && peer.tunnelMtu() > 0 ? Math.min(tunnelMtu, peer.tunnelMtu()) : tunnelMtu;
+        int carried = Carriers.mtu(way.carrier(), common, encrypted);
+        // With br_netfilter, this host joins a workload's IPv6 fragments and cuts them to the route's MTU. They must
+        // fit the peer's bridge.
+        boolean bridged = family == Family.IPV6 && !settings.bridge().isEmpty();
+        int fitting = bridged ? Math.min(carried, carriers.smallestMtu(common)) : carried;
+        int max = Math.min(linkMtu, Math.max(family.minMtu(), fitting));
+        int measured = facts.mtu(peer, family, way.via().link())
+                .orElseGet(() -> installed
+                        .filter(route -> !bridged || route.mtu() != carriers.smallestMtu(common))
+                        .map(route -> inheritedMtu(route, way, ways))
+                        .orElse(0));
+        int mtu = measured == 0 ? max : Math.min(max, Math.max(family.minMtu(), measured));
+        return new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max);
+    }
+
+    private static Optional<Route> firstRoute(Candidates to, Map<Prefix, Route> routes) {
+        for (Prefix subnet : to.peer().subnets()) {
+            Route route = routes.get(subnet);
+            if (route != null && to.endpoints().contains(route.gateway())) {
+                return Optional.of(route);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Until it is measured again, a reduced MTU stays, corrected for the overhead of another carrier. */
+    private static int inheritedMtu(Route installed, Way way, List<Way> ways) {
+        if (installed.mtu() == 0) {
+            return 0;
+        }
+        int before = ways.stream()
+                .filter(one -> one.via().link().equals(installed.via().link()))
+                .mapToInt(one -> one.carrier().format().overhead())
+                .findFirst()
+                .orElse(0);
+        return installed.mtu() + before - way.carrier().format().overhead();
+    }
+
+    /** The ways whose links exist as desired, and only the first for each format. */
+    private static List<Way> ready(List<Way> ways, Map<String, Link> links) {
+        if (ways.size() == 1 && ways.get(0).device().isEmpty()) {
+            return ways;
+        }
+        Map<Integer, Way> byFormat = new LinkedHashMap<>();
+        for (Way way : ways) {
+            Link link = links.get(way.via().link());
+            if (way.device().isEmpty()
+                    || (link != null && link.up() && link.tunnel().device().equals(way.device()))) {
+                byFormat.putIfAbsent(way.carrier().format().id(), way);
+            }
+        }
+        return List.copyOf(byFormat.values());
+    }
+
+    private Way choose(Peer peer, Family family, List<Way> ways, Optional<String> installedLink) {
+        Way present = ways.stream()
+                .filter(way -> installedLink.equals(Optional.of(way.via().link())))
+                .findFirst()
+                .or(() ->
+                        ways.stream().filter(way -> !way.carrier().needsTrial()).findFirst())
+                .orElseThrow();
+        // WireGuard and the relay are tried at the same time, and the relay may pass a moment earlier.
+        boolean undecided = false;
+        for (Way way : ways) {
+            Trial trial =
+                    facts.trial(peer.name(), family, way.carrier().format().id());
+            if (way.equals(present) ? trial != Trial.FAILS : trial.passes() && !(undecided && way.isRelayed())) {
+                return way;
+            }
+            undecided |= trial == Trial.UNKNOWN && way.wireGuard().isPresent();
+        }
+        return present;
+    }
+}

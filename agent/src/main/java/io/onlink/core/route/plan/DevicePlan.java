@@ -1,0 +1,143 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Route;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Computes the changes that create and delete the links and UDP ports of carriers. */
+public final class DevicePlan {
+    /** How long an unused link stays. The peer may still send through it. */
+    static final Duration LINGER = Duration.ofSeconds(10);
+
+    /** The same for a UDP port. It stays longer, because it does not change where other packets arrive. */
+    static final Duration PORT_LINGER = Duration.ofMinutes(6);
+
+    /** When each planned deletion is due, in nanoseconds. */
+    private Map<Change, Long> deadlines = Map.of();
+
+    private OptionalLong dueAt = OptionalLong.empty();
+
+    /** The changes that make these links ready. */
+    public static List<Change> create(Dump dump, Map<Device, Carrier> wanted, TunnelSettings settings, int tunnelMtu) {
+        List<Change> changes = new ArrayList<>();
+        ports(wanted.keySet()).stream()
+                .filter(port -> !dump.udpPorts().contains(port))
+                .forEach(port -> changes.add(new Change.SetUdpPort(port, true)));
+        Map<String, Link> links = new HashMap<>();
+        dump.links().forEach(link -> links.put(link.name(), link));
+        // Unlike a peer's own ipip link, WireGuard leaves IPIP to the tunnel while the route back leads elsewhere.
+        if (wanted.keySet().stream().anyMatch(Device::isWireGuard)
+                && dump.link(settings.tunnel())
+                        .filter(link ->
+                                link.kind().equals("ipip") && !link.tunnel().loose())
+                        .isPresent()) {
+            changes.add(new Change.SetLooseFilter(settings.tunnel()));
+        }
+        Map<String, String> holders = namesByEndpoints(dump.devices());
+        wanted.forEach((device, carrier) -> {
+            if (!holders.getOrDefault(device.endpoints(), device.name()).equals(device.name())) {
+                return; // this pass deletes the other link
+            }
+            Optional<Link> link = Optional.ofNullable(links.get(device.name()));
+            Optional<Device> found = link.flatMap(there -> there.tunnel().device());
+            if (!found.equals(Optional.of(device))) {
+                // The rest follows once the link is known to be ours.
+                changes.add(new Change.WriteDevice(device, found.isPresent()));
+                return;
+            }
+            // While a pair changes its carrier, packets arrive on one link and leave by another.
+            if (!link.orElseThrow().tunnel().loose()) {
+                changes.add(new Change.SetLooseFilter(device.name()));
+            }
+            List<Link.Address> addresses =
+                    settings.tunnelAddresses(carrier.format().families());
+            int mtu = addresses.stream()
+                    .mapToInt(address -> address.ip().family().minMtu())
+                    .reduce(Carriers.mtu(carrier, tunnelMtu, false), Math::max);
+            LinkPlan.configure(device.name(), link, addresses, mtu, changes);
+        });
+        return changes;
+    }
+
+    /**
+     * The changes that delete unused links after {@link #LINGER}, or at once if a wanted link needs their endpoints.
+     *
+     * @param remaining our routes that stay although no peer wants them; they keep their links
+     * @param peers deletions of WireGuard peers, which wait as long as those of links
+     */
+    public List<Change> delete(Dump dump, Set<Device> wanted, List<Route> remaining, List<Change> peers, long now) {
+        Set<String> used = new HashSet<>();
+        wanted.forEach(device -> used.add(device.name()));
+        remaining.forEach(route -> used.add(route.via().link()));
+        Map<String, String> wantedNames = namesByEndpoints(wanted);
+        Map<Change, Duration> unused = new LinkedHashMap<>();
+        peers.forEach(change -> unused.put(change, LINGER));
+        Set<Integer> usedPorts = new HashSet<>(ports(wanted));
+        for (Device device : dump.devices()) {
+            if (!wantedNames.getOrDefault(device.endpoints(), device.name()).equals(device.name())) {
+                unused.put(new Change.DeleteLink(device.name()), Duration.ZERO);
+            } else if (!used.contains(device.name())) {
+                unused.put(new Change.DeleteLink(device.name()), LINGER);
+            } else {
+                usedPorts.add(device.udpPort());
+            }
+        }
+        dump.udpPorts().stream()
+                .filter(port -> !usedPorts.contains(port))
+                .forEach(port -> unused.put(new Change.SetUdpPort(port, false), PORT_LINGER));
+        List<Change> due = new ArrayList<>();
+        Map<Change, Long> later = new HashMap<>();
+        unused.forEach((change, linger) -> {
+            long deadline = deadlines.getOrDefault(change, now + linger.toNanos());
+            if (linger.isZero() || deadline - now <= 0) {
+                due.add(change);
+            } else {
+                later.put(change, deadline);
+            }
+        });
+        deadlines = later;
+        // A wanted link that was blocked by a deleted one follows in the next pass.
+        dueAt = unused.containsValue(Duration.ZERO)
+                ? OptionalLong.of(now + TimeUnit.SECONDS.toNanos(1))
+                : later.values().stream().mapToLong(Long::longValue).reduce((a, b) -> a - b < 0 ? a : b);
+        return due;
+    }
+
+    /** When the last call of {@link #delete} needs the next one, in nanoseconds. */
+    public OptionalLong dueAt() {
+        return dueAt;
+    }
+
+    private static Map<String, String> namesByEndpoints(Collection<Device> devices) {
+        Map<String, String> names = new HashMap<>();
+        devices.forEach(device -> names.put(device.endpoints(), device.name()));
+        return names;
+    }
+
+    /** The changes that delete the links and ports of all carriers. */
+    public static List<Change> deleteAll(Dump dump) {
+        List<Change> changes = new ArrayList<>();
+        dump.devices().forEach(device -> changes.add(new Change.DeleteLink(device.name())));
+        dump.udpPorts().forEach(port -> changes.add(new Change.SetUdpPort(port, false)));
+        return changes;
+    }
+
+    static Set<Integer> ports(Collection<Device> devices) {
+        return devices.stream().map(Device::udpPort).filter(port -> port != 0).collect(Collectors.toSet());
+    }
+}

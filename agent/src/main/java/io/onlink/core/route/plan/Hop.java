@@ -1,0 +1,60 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.base.inet.Family;
+import io.onlink.core.mesh.Peer;
+import io.onlink.linux.model.Outer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How packets of one family go to one peer.
+ *
+ * @param peer with its subnets of that family, and the MTU of their routes
+ * @param way the one in use
+ * @param ways all candidates, the best one first
+ * @param encrypted whether ESP protects the packets
+ * @param maxMtu the largest packet in bytes that the way takes if the underlay passes full packets
+ */
+public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int maxMtu) {
+    /** The codepoint ECT(1) of RFC 3168. Every carrier copies it to the outer header, and almost no other traffic has it. */
+    public static final int PROBE_ECN = 1;
+
+    public Family family() {
+        return peer.subnets().get(0).family();
+    }
+
+    /**
+     * Whether routers may fragment the outer packets: WireGuard never forbids that, and IPv6 has no flag that a tunnel could copy. Large
+     * probes then have {@link #PROBE_ECN}, by which the peer's packet guard recognizes and drops their fragments. This host cannot set Don't
+     * Fragment instead, because newer kernels do not let nftables write that flag.
+     */
+    public boolean mayFragment() {
+        return way.wireGuard().isPresent() || family() == Family.IPV6;
+    }
+
+    /** The best way that needs no trial. */
+    public Way base() {
+        return ways.stream()
+                .filter(one -> !one.carrier().needsTrial())
+                .findFirst()
+                .orElse(ways.get(0));
+    }
+
+    /** The ways that the peer moves to although the {@link #base} works. */
+    public List<Way> preferred() {
+        return ways.size() == 1 ? List.of() : ways.subList(0, ways.indexOf(base()));
+    }
+
+    /** The carrier for people, such as {@code ipip}, {@code gre+esp} or {@code relay via c}. */
+    public String carrier() {
+        return way.text() + (encrypted ? "+esp" : "");
+    }
+
+    /** What the underlay must allow, for people. */
+    public String needs() {
+        Optional<Outer> outer =
+                encrypted ? Optional.of(Outer.ESP) : way.carrier().format().outer();
+        return outer.map(Outer::toString)
+                .orElse(way.isRelayed() ? "the relay's packets" : "packets between the subnets");
+    }
+}

@@ -1,0 +1,229 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Link;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Computes the changes that configure this host's tunnel and bridge. It removes only addresses that are marked as added
+ * by an agent.
+ */
+public final class LinkPlan {
+    /** Bytes that IPIP adds to each packet: an IPv4 header without options (RFC 2003 section 3.1). */
+    public static final int OVERHEAD = 20;
+
+    /**
+     * Longest IPv4 packet in bytes (RFC 791 section 3.1). It limits the outer packet, whatever the underlay's MTU is.
+     */
+    public static final int LONGEST_PACKET = 65_535;
+
+    /** Smallest MTU of an IPv4 link in bytes (RFC 791 section 3.2). */
+    static final int MIN_MTU = 68;
+
+    private static final String REMEDY = "; choose another name (default " + Link.FALLBACK + ") or delete the link";
+
+    /** Kinds of link that may replace tunl0 on a kernel without ipip, for tests. */
+    private static final Set<String> STAND_INS = Set.of("tun", "veth", "dummy");
+
+    private LinkPlan() {}
+
+    /** Why an existing link cannot be the tunnel or the bridge, and what to do; empty if there is no such problem. */
+    public static Optional<String> unusable(Dump dump, TunnelSettings want) {
+        Optional<String> tunnel = dump.link(want.tunnel()).flatMap(LinkPlan::unusableTunnel);
+        Optional<String> bridge = dump.link(want.bridge())
+                .filter(link -> !link.kind().equals("bridge"))
+                .map(link -> "bridge: " + link.name() + " is " + kind(link)
+                        + ", not a bridge; choose another name or delete the link");
+        return tunnel.or(() -> bridge);
+    }
+
+    private static Optional<String> unusableTunnel(Link link) {
+        String name = "tunnel: " + link.name() + " is ";
+        if (!link.kind().equals("ipip")) {
+            return link.name().equals(Link.FALLBACK) && STAND_INS.contains(link.kind())
+                    ? Optional.empty()
+                    : Optional.of(name + kind(link) + ", not an ipip link" + REMEDY);
+        }
+        if (!link.remote().equals(Ipv4.ANY)) {
+            return Optional.of(name + "an ipip link to " + link.remote() + " only" + REMEDY);
+        }
+        return Optional.empty();
+    }
+
+    /** The tunnel, if its local address is not the node IP. It must be created again: the node IP may have changed. */
+    public static Optional<Link> stale(Dump dump, TunnelSettings want) {
+        return dump.link(want.tunnel())
+                .filter(link -> link.kind().equals("ipip")
+                        && !link.local().equals(Ipv4.ANY)
+                        && !link.local().equals(want.nodeIp()));
+    }
+
+    /**
+     * Another ipip link with the node IP as its local address, such as the tunnel of an earlier setting. The kernel
+     * delivers the peers' packets to it, because it prefers a link with a local address.
+     */
+    public static Optional<Link> conflicting(Dump dump, TunnelSettings want) {
+        return dump.links().stream()
+                .filter(link -> link.kind().equals("ipip") && !link.name().equals(want.tunnel()))
+                .filter(link ->
+                        link.local().equals(want.nodeIp()) && link.remote().equals(Ipv4.ANY))
+                .findFirst();
+    }
+
+    /**
+     * Whether the tunnel must still be created with the node IP as its local address. The kernel refuses that while
+     * there is a {@link #conflicting} link.
+     */
+    public static boolean needsNodeIp(Dump dump, TunnelSettings want) {
+        return !want.tunnel().equals(Link.FALLBACK)
+                && (dump.link(want.tunnel()).isEmpty() || stale(dump, want).isPresent());
+    }
+
+    private static String kind(Link link) {
+        return link.kind().isEmpty() ? "a hardware interface" : "of kind " + link.kind();
+    }
+
+    /** The changes, in an order that works; empty if both links are as desired. */
+    public static List<Change> between(Dump dump, TunnelSettings want) {
+        List<Change> changes = new ArrayList<>();
+        if (want.forwarding()) {
+            changes.addAll(forwarding(dump, want.tunnel(), want.bridge()));
+        }
+        if (want.forwarding()
+                && !dump.ipv6Forwarding()
+                && want.subnet(Family.IPV6).isPresent()) {
+            changes.add(new Change.EnableIpv6Forwarding(want.bridge()));
+        }
+        if (!want.bridge().isEmpty()) {
+            List<Link.Address> gateways = want.firstSubnets().stream()
+                    .map(subnet -> Link.Address.ours(subnet.firstHost(), subnet.length()))
+                    .filter(gateway -> mayHave(dump, want.bridge(), gateway))
+                    .toList();
+            link(dump, new Change.CreateLink(want.bridge(), "bridge", Ipv4.ANY), gateways, 0, changes);
+        }
+        // The kernel allows one ipip link for each pair of local and remote address. tunl0 has the pair without any.
+        Ipv4 local = want.tunnel().equals(Link.FALLBACK) ? Ipv4.ANY : want.nodeIp();
+        link(
+                dump,
+                new Change.CreateLink(want.tunnel(), "ipip", local),
+                want.tunnelAddresses(),
+                mtu(dump, want),
+                changes);
+        return changes;
+    }
+
+    /** An address in the network of another link may be that network's router. One that workloads use already stays. */
+    private static boolean mayHave(Dump dump, String bridge, Link.Address gateway) {
+        return dump.link(bridge).filter(link -> link.has(gateway)).isPresent()
+                || dump.links().stream()
+                        .filter(link -> link.up() && !link.name().equals(bridge))
+                        .flatMap(Link::networks)
+                        .noneMatch(network -> network.contains(gateway.ip()));
+    }
+
+    /** The changes that make the host and these links forward IPv4. The switch of the host sets those of all links. */
+    public static List<Change> forwarding(Dump dump, String... links) {
+        Stream<String> off =
+                dump.forwarding() ? Stream.of(links).filter(dump.notForwarding()::contains) : Stream.of("");
+        return off.<Change>map(Change.EnableForwarding::new).toList();
+    }
+
+    /** The tunnel's MTU in bytes; 0 to leave it unchanged, because the underlay does not exist. */
+    static int mtu(Dump dump, TunnelSettings want) {
+        if (want.mtu() != 0) {
+            return want.mtu();
+        }
+        return underlay(dump, want)
+                .map(link -> Math.max(MIN_MTU, Math.min(underlayMtu(dump, want, link), LONGEST_PACKET) - OVERHEAD))
+                .orElse(0);
+    }
+
+    /**
+     * The MTU for outer packets. With dynamic routing the node IP is often on a loopback or dummy link, and packets may
+     * leave through any other link. Then the smallest MTU of these counts.
+     */
+    private static int underlayMtu(Dump dump, TunnelSettings want, Link underlay) {
+        if (!underlay.isHostOnly()) {
+            return underlay.mtu();
+        }
+        return dump.links().stream()
+                .filter(link -> link.up() && !link.addresses().isEmpty() && !link.isHostOnly())
+                .filter(link -> link.tunnel().device().isEmpty())
+                .filter(link ->
+                        !link.name().equals(want.tunnel()) && !link.name().equals(want.bridge()))
+                .mapToInt(Link::mtu)
+                .min()
+                .orElse(underlay.mtu());
+    }
+
+    /** The link that has the node IP, other than the tunnel. */
+    public static Optional<Link> underlay(Dump dump, TunnelSettings want) {
+        return dump.links().stream()
+                .filter(link -> !link.name().equals(want.tunnel()))
+                .filter(link ->
+                        link.addresses().stream().anyMatch(a -> a.local().equals(want.nodeIp())))
+                .findFirst();
+    }
+
+    /**
+     * The address itself, unless it may move to another host, as those of keepalived do. Then an address of the same link
+     * that stays.
+     */
+    public static Ipv4 fixedAddress(Dump dump, Ipv4 address) {
+        return dump.links().stream()
+                .filter(link ->
+                        link.addresses().stream().anyMatch(a -> a.local().equals(address)))
+                .map(Link::fixedAddresses)
+                .filter(fixed -> fixed.stream().noneMatch(a -> a.local().equals(address)))
+                .flatMap(List::stream)
+                .map(Link.Address::local)
+                .findFirst()
+                .orElse(address);
+    }
+
+    private static void link(
+            Dump dump, Change.CreateLink create, List<Link.Address> addresses, int mtu, List<Change> changes) {
+        String name = create.name();
+        Optional<Link> link = dump.link(name);
+        if (link.isEmpty()) {
+            changes.add(create);
+        }
+        configure(name, link, addresses, mtu, changes);
+    }
+
+    /** Adds the changes that give a link these addresses and this MTU, 0 for any, and set it up. */
+    static void configure(
+            String name, Optional<Link> link, List<Link.Address> addresses, int mtu, List<Change> changes) {
+        if (mtu != 0 && link.map(l -> l.mtu() != mtu).orElse(true)) {
+            changes.add(new Change.SetMtu(name, mtu));
+        }
+        for (Link.Address address : addresses) {
+            if (!link.map(l -> l.has(address)).orElse(false)) {
+                changes.add(new Change.AddAddress(name, address));
+            }
+        }
+        // Addresses of an earlier subnet. After the new one, because a link without any address loses its routes.
+        link.map(Link::ownAddresses).orElse(List.of()).stream()
+                .filter(old -> addresses.stream().noneMatch(old::same))
+                .forEach(old -> changes.add(new Change.DeleteAddress(name, old)));
+        if (!link.map(Link::up).orElse(false)) {
+            changes.add(new Change.SetUp(name));
+        }
+    }
+
+    /** Other links that receive IPIP packets. The packet guard cannot distinguish their packets from the tunnel's. */
+    public static List<String> otherTunnels(Dump dump, String tunnel) {
+        return dump.links().stream()
+                .filter(link -> link.takesIpip() && link.tunnel().device().isEmpty())
+                .map(Link::name)
+                .filter(name -> !name.equals(tunnel))
+                .toList();
+    }
+}

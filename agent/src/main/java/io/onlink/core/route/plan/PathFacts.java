@@ -1,0 +1,58 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** What is known about the paths to peers at one moment. The defaults know nothing. */
+public interface PathFacts {
+    PathFacts NONE = new PathFacts() {};
+
+    /** The measured path MTU through a {@code Via.link} in bytes: 0 for all that the carrier allows, empty while it is unknown. */
+    default OptionalInt mtu(Peer peer, Family family, String link) {
+        return OptionalInt.of(peer.mtu());
+    }
+
+    /** The result of probes through the carrier with this {@link Carrier.Format#id}. */
+    default Trial trial(NodeName peer, Family family, int carrier) {
+        return Trial.UNKNOWN;
+    }
+
+    /** Whether probes through the carrier in use are answered: {@link Trial#PASSES} or {@link Trial#FAILS} if that is known. */
+    default Trial inUse(NodeName peer, Family family) {
+        return Trial.UNKNOWN;
+    }
+
+    /** Whether gossip hears the peer's agent. Without the agent, trials fail although traffic passes. */
+    default boolean hearsAgent(NodeName peer) {
+        return false;
+    }
+
+    /** Whether a fallback is to be tried now: gossip hears the peer, but the carrier in use drops packets. */
+    default boolean blocked(NodeName peer, Family family) {
+        return false;
+    }
+
+    /** Whether packets to this node IP are encrypted, or are about to be. */
+    default boolean encrypted(Ipv4 nodeIp) {
+        return false;
+    }
+
+    /** Whether one of the two hosts requires encryption, and they do not have keys that work. */
+    default boolean lacksKeys(Peer peer, Ipv4 endpoint) {
+        return false;
+    }
+
+    /** Whether this node wants to encrypt with the peer, and ESP cannot do it. */
+    default boolean lacksEsp(Peer peer) {
+        return false;
+    }
+
+    /** What this node has agreed with a peer. Empty if they have not talked in this run: what is installed then stays. */
+    default Optional<Fallback> fallback(NodeName peer) {
+        return Optional.empty();
+    }
+}

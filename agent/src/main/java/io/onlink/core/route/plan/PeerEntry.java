@@ -1,0 +1,59 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * A peer in the {@link PeerIndex}.
+ *
+ * @param hops one for each family that both hosts have, IPv4 first; not empty
+ * @param agent the advertisement of its running agent; empty while gossip does not hear that agent
+ */
+public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
+    /** The peer with the subnets of its first family. */
+    public Peer peer() {
+        return hops.get(0).peer();
+    }
+
+    public NodeName name() {
+        return peer().name();
+    }
+
+    public boolean has(Feature feature) {
+        return peer().features().contains(feature);
+    }
+
+    /** Whether the traffic of a family takes such a way. */
+    public boolean uses(Predicate<Way> way) {
+        return hops.stream().map(Hop::way).anyMatch(way);
+    }
+
+    /** Whether the plan has a WireGuard way to the peer, in use or not. */
+    public boolean hasWireGuardWay() {
+        return hops.stream()
+                .flatMap(hop -> hop.ways().stream())
+                .anyMatch(way -> way.wireGuard().isPresent());
+    }
+
+    /** Whether probes reach the peer's IPv4 tunnel address without a relay. They fail if the peer has no such address. */
+    public Trial direct(PathFacts facts) {
+        Hop first = hops.get(0);
+        return first.family() != Family.IPV4 || first.way().isRelayed()
+                ? Trial.FAILS
+                : facts.inUse(name(), Family.IPV4);
+    }
+
+    /** Whether this is the tunnel address of one of the peer's subnets. */
+    public boolean hasTunnelAddress(Ip address) {
+        return hops.stream()
+                .flatMap(hop -> hop.peer().subnets().stream())
+                .anyMatch(subnet -> subnet.tunnelAddress().equals(address));
+    }
+}

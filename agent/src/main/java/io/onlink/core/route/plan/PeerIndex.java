@@ -1,0 +1,91 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Says who the peers are after a pass, and which run is the agent of each peer. Probes, IPsec and fallbacks look their peers up here.
+ * Immutable.
+ */
+public final class PeerIndex {
+    public static final PeerIndex NONE = new PeerIndex(List.of(), List.of());
+
+    private final List<Hop> hops;
+    private final List<Advertisement> alive;
+    private final Map<Host, Advertisement> agents = new HashMap<>();
+    private final Map<NodeName, PeerEntry> byName = new LinkedHashMap<>();
+    private final Map<Long, PeerEntry> byBoot = new HashMap<>();
+    private final Map<Ip, PeerEntry> byTunnel = new HashMap<>();
+
+    private record Host(NodeName name, Ipv4 nodeIp) {}
+
+    /**
+     * Builds the index.
+     *
+     * @param hops how packets go to each peer and family, IPv4 first
+     * @param alive all runs that gossip hears, including runs whose claim gets no route
+     */
+    public PeerIndex(List<Hop> hops, List<Advertisement> alive) {
+        this.hops = hops;
+        this.alive = alive;
+        for (Advertisement run : alive) {
+            agents.merge(new Host(run.name(), run.nodeIp()), run, (one, other) -> other.supersedes(one) ? other : one);
+        }
+        for (Hop hop : hops) {
+            Peer peer = hop.peer();
+            PeerEntry entry =
+                    byName.computeIfAbsent(peer.name(), name -> new PeerEntry(new ArrayList<>(1), agentOf(peer)));
+            entry.hops().add(hop);
+            entry.agent().ifPresent(run -> byBoot.put(run.boot(), entry));
+            peer.subnets().forEach(subnet -> byTunnel.put(subnet.tunnelAddress(), entry));
+        }
+    }
+
+    /** The index after another pass. Most passes change nothing, and keep this index. */
+    public PeerIndex updated(List<Hop> newHops, List<Advertisement> newAlive) {
+        return alive.equals(newAlive) && hops.equals(newHops) ? this : new PeerIndex(newHops, newAlive);
+    }
+
+    /**
+     * The agent of a peer is the newest run with the peer's name at the peer's node IP. Gossip also hears older runs for a while after a
+     * restart, and other hosts that use the same name. The peer need not have a hop yet, because IPsec prepares a peer before its routes.
+     */
+    public Optional<Advertisement> agentOf(Peer peer) {
+        return Optional.ofNullable(agents.get(new Host(peer.name(), peer.nodeIp())));
+    }
+
+    /** In the order of the hops. */
+    public Collection<PeerEntry> all() {
+        return Collections.unmodifiableCollection(byName.values());
+    }
+
+    public Optional<PeerEntry> named(NodeName name) {
+        return Optional.ofNullable(byName.get(name));
+    }
+
+    /** The peer whose agent has this boot id. */
+    public Optional<PeerEntry> ofRun(long boot) {
+        return Optional.ofNullable(byBoot.get(boot));
+    }
+
+    /** Matches the tunnel address of any of the peer's subnets. */
+    public Optional<PeerEntry> atTunnel(Ip address) {
+        return Optional.ofNullable(byTunnel.get(address));
+    }
+
+    /** Whether the first family of this peer goes through a relay. */
+    public boolean isRelayed(NodeName name) {
+        return named(name).filter(peer -> peer.hops().get(0).way().isRelayed()).isPresent();
+    }
+}

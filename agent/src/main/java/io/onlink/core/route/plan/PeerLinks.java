@@ -1,0 +1,149 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Route;
+import io.onlink.linux.model.WireGuardPeer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/** What carriers need to know about the links of peers, in one pass. Not thread-safe. */
+public final class PeerLinks {
+    /** 36^5: a hash has five letters and digits. */
+    private static final long HASHES = 60_466_176;
+
+    private final List<Peer> peers;
+    private final Dump dump;
+    private final Set<String> routed;
+    /** The names that several peers would get. Null until a carrier asks: most passes have no such link. */
+    private @Nullable Set<String> shared;
+
+    /** The installed WireGuard peers by link and destination, and the routes through them. Null until a carrier asks. */
+    private @Nullable Map<String, Map<Prefix, Installed>> wireGuard;
+
+    /** The peers by their possible tunnel addresses. Null until a carrier asks. */
+    private @Nullable Map<Ip, NodeName> owners;
+
+    /** A WireGuard peer that an installed route leads to. */
+    public record Installed(WireGuardPeer peer, Route route) {}
+
+    public PeerLinks(List<Peer> peers, Dump dump) {
+        this.peers = peers;
+        this.dump = dump;
+        this.routed =
+                dump.table().routes().stream().map(route -> route.via().link()).collect(Collectors.toSet());
+    }
+
+    /** {@link #usualName}, or the node IP in hexadecimal if another peer would get the same: {@code ol-g_c0000207}. */
+    public String name(char carrier, Peer peer) {
+        if (shared == null) {
+            Set<String> seen = new HashSet<>();
+            shared = peers.stream()
+                    .map(PeerLinks::key)
+                    .filter(name -> !seen.add(name))
+                    .collect(Collectors.toSet());
+        }
+        return shared.contains(key(peer))
+                ? Device.PREFIX + carrier + "_"
+                        + HexFormat.of().formatHex(peer.nodeIp().bytes())
+                : usualName(carrier, peer.name());
+    }
+
+    /**
+     * The name of a peer's link, such as {@code ol-g-web1}. A node name of more than ten characters, or with a dot,
+     * becomes the last four characters of its first label and a hash: {@code ol-g-er17-0k3xq}.
+     */
+    public static String usualName(char carrier, NodeName peer) {
+        String name = peer.text();
+        if (name.length() > 10 || name.contains(".")) {
+            CRC32 hash = new CRC32();
+            hash.update(name.getBytes(StandardCharsets.US_ASCII));
+            String label = name.split("\\.", -1)[0];
+            name = label.substring(Math.max(0, label.length() - 4)) + "-"
+                    + Long.toString(HASHES + hash.getValue() % HASHES, 36).substring(1);
+        }
+        return Device.PREFIX + carrier + "-" + name;
+    }
+
+    private static String key(Peer peer) {
+        return usualName('-', peer.name());
+    }
+
+    /** Whether traffic uses this link now. */
+    public boolean isRouted(String link) {
+        return routed.contains(link);
+    }
+
+    /** The WireGuard peer of this link that the routes to a peer's first subnet lead to, whether they are in use or on standby. */
+    public Optional<Installed> installed(String link, Peer peer) {
+        Map<Prefix, Installed> onLink = wireGuard().get(link);
+        return onLink == null
+                ? Optional.empty()
+                : peer.subnets().stream()
+                        .map(onLink::get)
+                        .filter(found -> found != null && found.route.gateway().equals(peer.nodeIp()))
+                        .findFirst();
+    }
+
+    private Map<String, Map<Prefix, Installed>> wireGuard() {
+        if (wireGuard == null) {
+            wireGuard = new HashMap<>();
+            for (Link one : dump.links()) {
+                if (!one.tunnel().wireGuard().peers().isEmpty()) {
+                    wireGuard.put(one.name(), installedOn(one));
+                }
+            }
+        }
+        return wireGuard;
+    }
+
+    private Map<Prefix, Installed> installedOn(Link link) {
+        Map<Prefix, WireGuardPeer> allowed = new HashMap<>();
+        link.tunnel().wireGuard().peers().forEach(peer -> peer.allowed().forEach(dst -> allowed.put(dst, peer)));
+        Map<Prefix, Installed> found = new HashMap<>();
+        for (Route route : dump.table().all()) {
+            WireGuardPeer peer = allowed.get(route.dst());
+            if (peer != null && route.via().link().equals(link.name())) {
+                found.putIfAbsent(route.dst(), new Installed(peer, route));
+            }
+        }
+        return found;
+    }
+
+    /** Whether traffic to the peer's first subnet uses this WireGuard link now. */
+    public boolean isRouted(String link, Peer peer) {
+        return installed(link, peer).filter(found -> !found.route.standby()).isPresent();
+    }
+
+    /** The same for any WireGuard link. */
+    public boolean usesWireGuard(Peer peer) {
+        return !wireGuard().isEmpty() && wireGuard().keySet().stream().anyMatch(link -> isRouted(link, peer));
+    }
+
+    /** The peer that may have this tunnel address. */
+    public Optional<NodeName> owner(Ip address) {
+        if (owners == null) {
+            owners = new HashMap<>();
+            for (Peer peer : peers) {
+                for (Prefix subnet : peer.subnets()) {
+                    owners.put(subnet.tunnelAddress(), peer.name());
+                }
+            }
+        }
+        return Optional.ofNullable(owners.get(address));
+    }
+}

@@ -1,0 +1,54 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.Link;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The desired configuration of this host's links.
+ *
+ * @param tunnel name of the ipip link, such as tunl0
+ * @param subnets this node's subnets in the order of the settings; links get addresses of the first of each family
+ * @param nodeIp source address of outer packets. The link that has it is called the underlay
+ * @param mtu of the tunnel in bytes, 0 to derive it from the underlay
+ * @param bridge name of the bridge that gets the subnet's first address, empty for none
+ * @param forwarding whether to enable {@code net.ipv4.ip_forward}
+ */
+public record TunnelSettings(
+        String tunnel, List<Prefix> subnets, Ipv4 nodeIp, int mtu, String bridge, boolean forwarding) {
+    /** The first IPv4 subnet or, without one, the first IPv6 subnet. */
+    public Prefix subnet() {
+        return subnet(Family.IPV4).orElse(subnets.get(0));
+    }
+
+    /** The first subnet of a family. */
+    public Optional<Prefix> subnet(Family family) {
+        return family.among(subnets).stream().findFirst();
+    }
+
+    /** The first subnet of each family, IPv4 first. */
+    public List<Prefix> firstSubnets() {
+        return Stream.of(Family.values())
+                .flatMap(family -> subnet(family).stream())
+                .toList();
+    }
+
+    /** The addresses of a tunnel link that carries some families, each a /32 or /128. */
+    List<Link.Address> tunnelAddresses(Set<Family> families) {
+        return firstSubnets().stream()
+                .filter(subnet -> families.contains(subnet.family()))
+                .map(subnet -> Link.Address.ours(
+                        subnet.tunnelAddress(), subnet.family().bits()))
+                .toList();
+    }
+
+    /** The tunnel's own address; none without an IPv4 subnet. */
+    public List<Link.Address> tunnelAddresses() {
+        return tunnelAddresses(Set.of(Family.IPV4));
+    }
+}

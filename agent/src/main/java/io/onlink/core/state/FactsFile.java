@@ -1,0 +1,124 @@
+package io.onlink.core.state;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.Sha256;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The file {@code facts}: what this host has found out about itself. Each line has the name of a fact and one value.
+ *
+ * <p>The agent and {@code onlink join} both write it, so each write reads the file again and replaces one fact.
+ */
+public final class FactsFile {
+    private static final StateFile FILE = StateFile.FACTS;
+
+    private static final int MAX_BYTES = 64 * 1024;
+
+    /** The names are part of the format. */
+    public enum Fact {
+        /** A hash of machine id and node IP, as of the last claim to a subnet. */
+        MACHINE,
+        /** The links that have had the node IP. */
+        CARD,
+        /** A node IP, and the public address that belongs to it. */
+        PUBLIC_IP,
+        /** The seeds of an invitation, until a member has answered. */
+        SEED,
+        /** A hash of seeds and mesh key, from {@code onlink leave} until the next start. */
+        LEFT,
+        /** Why the last run reached no member, for people. */
+        ALONE
+    }
+
+    private final StateDirectory state;
+    private final Map<Fact, List<?>> unwritten = new ConcurrentHashMap<>();
+    private volatile List<String> lines;
+
+    /** Reads the file, if this user may. */
+    public FactsFile(StateDirectory state) {
+        this.state = state;
+        this.lines = read();
+    }
+
+    private List<String> read() {
+        return !Files.isReadable(FILE.in(state.path()))
+                ? List.of()
+                : FILE.readOrIgnore(
+                                state.path(),
+                                MAX_BYTES,
+                                bytes -> ListFile.decode(FILE.fileName(), bytes, line -> line),
+                                FILE.consequence())
+                        .orElse(List.of());
+    }
+
+    /** Any thread. */
+    public List<String> get(Fact fact) {
+        return get(fact, text -> text);
+    }
+
+    /** No values if the parser throws an {@link IllegalArgumentException}. */
+    public <T> List<T> get(Fact fact, Function<String, T> parser) {
+        String start = fact + " ";
+        try {
+            return lines.stream()
+                    .filter(line -> line.startsWith(start))
+                    .map(line ->
+                            parser.apply(URLDecoder.decode(line.substring(start.length()), StandardCharsets.UTF_8)))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+
+    /** Replaces a fact if it has changed.  Any thread. */
+    public synchronized void keep(Fact fact, List<?> values) {
+        if (get(fact).equals(values.stream().map(Object::toString).toList())) {
+            return;
+        }
+        lines = with(lines, fact, values);
+        unwritten.put(fact, values);
+        state.now(FILE, directory -> {
+            for (Map.Entry<Fact, List<?>> one : Map.copyOf(unwritten).entrySet()) {
+                write(one.getKey(), one.getValue());
+                unwritten.remove(one.getKey(), one.getValue());
+            }
+        });
+    }
+
+    /** Replaces a fact in the file, and returns when it is on the disk. */
+    public void write(Fact fact, List<?> values) throws IOException {
+        FILE.write(state.path(), ListFile.encode(FILE.fileName(), with(read(), fact, values)));
+    }
+
+    private static List<String> with(List<String> lines, Fact fact, List<?> values) {
+        return Stream.concat(
+                        lines.stream().filter(line -> !line.startsWith(fact + " ")),
+                        values.stream()
+                                .map(value -> fact + " " + URLEncoder.encode(value.toString(), StandardCharsets.UTF_8)))
+                .toList();
+    }
+
+    /** The stored public address. A clone has another node IP, and so does not get that of its original. */
+    public Optional<Ipv4> publicIp(Ipv4 nodeIp) {
+        List<Ipv4> pair = get(Fact.PUBLIC_IP, Ipv4::parse);
+        return pair.size() == 2 && pair.get(0).equals(nodeIp)
+                ? Optional.of(pair.get(1)).filter(Ipv4::isUnicast)
+                : Optional.empty();
+    }
+
+    /** For a fact that is only compared: 32 hexadecimal digits. */
+    public static String hash(String text) {
+        return HexFormat.of().formatHex(Sha256.of(("onlink fact\n" + text).getBytes(StandardCharsets.UTF_8)), 0, 16);
+    }
+}

@@ -1,0 +1,105 @@
+package io.onlink.core.state;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.member.DeadHost;
+import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.FormerHost;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Removal;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A state file in {@link ChecksummedFormat} whose content is ASCII text, one value in each line. */
+public final class ListFile<T> {
+    /** Longest file, in bytes: room for 200,000 IPv4 prefixes. */
+    private static final int MAX_BYTES = 4 << 20;
+
+    private final StateDirectory state;
+    private final StateFile file;
+    private volatile List<T> last;
+
+    private ListFile(StateDirectory state, StateFile file, Function<String, T> parser) {
+        this.state = state;
+        this.file = file;
+        last = file.readOrIgnore(
+                        state.path(), MAX_BYTES, bytes -> decode(file.fileName(), bytes, parser), file.consequence())
+                .orElse(List.of());
+    }
+
+    /** Reads the file {@code subnets}: the subnets of present and lost peers. */
+    public static ListFile<Prefix> subnets(StateDirectory state) {
+        return new ListFile<>(state, StateFile.SUBNETS, Prefix::parse);
+    }
+
+    /** Reads the file {@code fingerprints}: the mesh keys that may have admitted the present peers. */
+    public static ListFile<String> fingerprints(StateDirectory state) {
+        return new ListFile<>(state, StateFile.FINGERPRINTS, line -> line);
+    }
+
+    /** Reads the file {@code dead}: the hosts that have died lately. */
+    public static ListFile<DeadHost> dead(StateDirectory state) {
+        return new ListFile<>(state, StateFile.DEAD, DeadHost::parse);
+    }
+
+    /** Reads the file {@code nodes}: the lasting hosts that have not left. */
+    public static ListFile<KnownNode> nodes(StateDirectory state) {
+        return new ListFile<>(state, StateFile.NODES, KnownNode::parse);
+    }
+
+    /** Reads the file {@code removed}: the hosts that {@code onlink remove} has taken out. */
+    public static ListFile<Removal> removed(StateDirectory state) {
+        return new ListFile<>(state, StateFile.REMOVED, Removal::parse);
+    }
+
+    /** Reads the file {@code former}: the hosts that the mesh does not wait for. */
+    public static ListFile<FormerHost> former(StateDirectory state) {
+        return new ListFile<>(state, StateFile.FORMER, FormerHost::parse);
+    }
+
+    /** Reads the file {@code forgotten}: the latest runs of {@code onlink forget}. */
+    public static ListFile<Forgetting> forgotten(StateDirectory state) {
+        return new ListFile<>(state, StateFile.FORGOTTEN, Forgetting::parse);
+    }
+
+    /** As {@link #keep}, but the writing begins at once. */
+    public void keepNow(List<T> list) {
+        keep(list);
+        state.hurry(file);
+    }
+
+    /** The list that was read or kept last. Empty if there was no usable file. */
+    public List<T> last() {
+        return last;
+    }
+
+    /** Writes this list soon, unless it is the last one. Returns at once. */
+    public void keep(List<T> list) {
+        if (!list.equals(last)) {
+            last = List.copyOf(list);
+            state.soon(file, directory -> file.write(directory, encode(file.fileName(), last)));
+        }
+    }
+
+    private static String format(String name) {
+        return "onlink " + name + " 1";
+    }
+
+    static byte[] encode(String name, List<?> values) {
+        byte[] text = values.stream()
+                .map(value -> value + "\n")
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.US_ASCII);
+        return ChecksummedFormat.encode(format(name), text.length, buffer -> buffer.put(text));
+    }
+
+    static <T> List<T> decode(String name, byte[] bytes, Function<String, T> parser) {
+        return StandardCharsets.US_ASCII
+                .decode(ChecksummedFormat.decode(format(name), bytes))
+                .toString()
+                .lines()
+                .map(parser)
+                .toList();
+    }
+}

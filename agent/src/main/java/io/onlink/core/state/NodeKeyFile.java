@@ -1,0 +1,98 @@
+package io.onlink.core.state;
+
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.key.NodeKey;
+import io.onlink.base.key.NodeKeyPair;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The file {@code node-key}: this host's private key and its name. A clone with another name makes a key of its own. */
+public final class NodeKeyFile {
+    private static final StateFile FILE = StateFile.NODE_KEY;
+
+    /** Has the key for a new name until the agent has started with it. A failed start under a wrong name must not destroy the old key. */
+    private static final StateFile NEXT = StateFile.NODE_KEY_NEXT;
+
+    private static final int MAX_BYTES = 1024;
+    private static final Logger LOG = LoggerFactory.getLogger(NodeKeyFile.class);
+
+    private NodeKeyFile() {}
+
+    /** The stored key, or a new one. A file that cannot be used is logged and stays: a grant may name its key. */
+    public static NodeKeyPair readOrCreate(StateDirectory state, String name) {
+        Path directory = state.path();
+        try {
+            Optional<NodeKeyPair> stored = read(directory, name);
+            if (stored.isPresent()) {
+                return stored.get();
+            }
+            StateFile file = Files.exists(FILE.in(directory)) ? NEXT : FILE;
+            return next(directory, name).orElseGet(() -> create(state, file, name));
+        } catch (IOException e) {
+            LOG.warn(
+                    "ignoring {}: {}; this host has another node key at each start until you repair or delete it",
+                    FILE.in(directory),
+                    IoErrors.text(e));
+            return NodeKeyPair.generate(new SecureRandom());
+        }
+    }
+
+    private static Optional<NodeKeyPair> next(Path directory, String name) {
+        try {
+            return readFile(NEXT, directory, name);
+        } catch (IOException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /** The agent has started with this key. If the key is new, it replaces that of the former name. */
+    public static void settle(StateDirectory state, String name, NodeKey key) {
+        if (next(state.path(), name).filter(next -> next.key().equals(key)).isPresent()) {
+            state.now(
+                    FILE,
+                    directory -> Files.move(NEXT.in(directory), FILE.in(directory), StandardCopyOption.ATOMIC_MOVE));
+        }
+    }
+
+    private static NodeKeyPair create(StateDirectory state, StateFile file, String name) {
+        NodeKeyPair keys = NodeKeyPair.generate(new SecureRandom());
+        state.now(file, directory -> {
+            // A late repeat must not replace a key that 'onlink join' has stored meanwhile.
+            if (read(directory, name).isEmpty()) {
+                file.write(directory, encode(name, keys));
+            }
+        });
+        return keys;
+    }
+
+    /** @throws IOException also if the file is damaged */
+    public static Optional<NodeKeyPair> read(Path directory, String name) throws IOException {
+        return readFile(FILE, directory, name);
+    }
+
+    private static Optional<NodeKeyPair> readFile(StateFile file, Path directory, String name) throws IOException {
+        return file.read(
+                        directory,
+                        MAX_BYTES,
+                        bytes -> Optional.of(ListFile.decode(FILE.fileName(), bytes, line -> line))
+                                .filter(lines ->
+                                        lines.size() > 1 && lines.get(1).equals(name))
+                                .map(lines -> NodeKeyPair.parse(lines.get(0))))
+                .orElse(Optional.empty());
+    }
+
+    public static void write(Path directory, String name, NodeKeyPair keys) throws IOException {
+        FILE.write(directory, encode(name, keys));
+    }
+
+    private static byte[] encode(String name, NodeKeyPair keys) {
+        return ListFile.encode(FILE.fileName(), List.of(keys.text(), name));
+    }
+}

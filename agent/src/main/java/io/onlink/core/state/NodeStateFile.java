@@ -1,0 +1,144 @@
+package io.onlink.core.state;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.ClaimPolicy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The generation and seniority of this node's advertisement. With a higher generation, a new run replaces the former one at
+ * all peers. With the same seniority, its claim keeps its rank among the claims of other nodes.
+ *
+ * <p>If the files are lost, the agent continues from what gossip still knows about its former run at the same node IP. If the
+ * node IP has changed too, peers accept the new run only when the former host stops answering, or after {@code hold}.
+ */
+public final class NodeStateFile {
+    /** Longest file, in bytes; enough for a number, a name and the maximum of subnets. */
+    private static final int MAX_BYTES = 4096;
+
+    /** Like {@code seniority}, for the IPv6 subnets. Agents of version 0.1.0 would lose their rank if that file had them. */
+    private static final StateFile IPV6_FILE = StateFile.SENIORITY6;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeStateFile.class);
+
+    private final StateDirectory state;
+    private final String node;
+
+    /** For the node of this name. The name is checked, because the directory may be a copy from another host. */
+    public NodeStateFile(Path directory, NodeName name) {
+        this(StateDirectory.of(directory), name);
+    }
+
+    /** The same for a running agent. */
+    public NodeStateFile(StateDirectory state, NodeName name) {
+        this.state = state;
+        this.node = name.text();
+    }
+
+    /** The generation for this run: one more than the last one, or 1. */
+    public long nextGeneration() {
+        String text = read(StateFile.GENERATION);
+        if (text.isEmpty()) {
+            return 1;
+        }
+        if (isValid(text)) {
+            return Math.min(Long.parseLong(text) + 1, ClaimPolicy.MAX_COUNT);
+        }
+        LOG.warn("ignoring {}: it does not contain a number", StateFile.GENERATION.in(state.path()));
+        return 1;
+    }
+
+    /** The seniority of this node's claim to exactly these subnets; 0 if there is none. */
+    public long seniority(List<Prefix> subnets) {
+        String rank = rank();
+        return isValid(rank) && !subnets.isEmpty() && subnets.equals(subnets()) ? Long.parseLong(rank) : 0;
+    }
+
+    private String rank() {
+        return read(StateFile.SENIORITY).split(" ", 2)[0];
+    }
+
+    /** The subnets of this node's last claim; empty if there was none, or if it has left the mesh. */
+    public List<Prefix> subnets() {
+        return subnets(false);
+    }
+
+    /** The same. With {@code anyName}, the last claim counts also if it had another name. */
+    public List<Prefix> subnets(boolean anyName) {
+        String rank = rank();
+        return Stream.of(StateFile.SENIORITY, IPV6_FILE)
+                .flatMap(file -> subnets(file, rank, anyName).stream())
+                .toList();
+    }
+
+    /** A file with another rank is left from an earlier claim. */
+    private List<Prefix> subnets(StateFile file, String rank, boolean anyName) {
+        String[] words = read(file).split(" ", -1);
+        if (words.length != 3 || !words[0].equals(rank) || !(anyName || words[2].equals(node))) {
+            return List.of();
+        }
+        try {
+            return Arrays.stream(words[1].split(",", -1)).map(Prefix::parse).toList();
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+
+    /** Whether this is a number that other nodes accept. */
+    private static boolean isValid(String text) {
+        return text.matches("[0-9]{1,19}")
+                && Long.compareUnsigned(Long.parseUnsignedLong(text), ClaimPolicy.MAX_COUNT) <= 0;
+    }
+
+    /** Writes both for the next run. Without subnets, the last claim stays: this node chooses its subnet again. */
+    public void keep(long generation, long seniority, List<Prefix> subnets) {
+
+        write(StateFile.GENERATION, Long.toString(generation));
+        if (!subnets.isEmpty()) {
+            write(StateFile.SENIORITY, seniority + " " + text(Family.IPV4.among(subnets)));
+            keepIpv6(seniority, Family.IPV6.among(subnets));
+        }
+    }
+
+    /** This node leaves the mesh, so other nodes may take over its subnets: its next claim starts without seniority. */
+    public void surrender() {
+
+        write(StateFile.SENIORITY, "0");
+        keepIpv6(0, List.of());
+    }
+
+    private void keepIpv6(long seniority, List<Prefix> subnets) {
+        state.now(IPV6_FILE, directory -> {
+            if (!subnets.isEmpty() || Files.exists(IPV6_FILE.in(directory))) {
+                IPV6_FILE.write(directory, (seniority + " " + text(subnets) + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        });
+    }
+
+    private String text(List<Prefix> subnets) {
+        return subnets.stream().map(Prefix::toString).collect(Collectors.joining(",")) + " " + node;
+    }
+
+    private void write(StateFile file, String text) {
+        state.now(file, directory -> file.write(directory, (text + "\n").getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** The file's text; empty if there is none or it cannot be read. */
+    private String read(StateFile file) {
+        return file.readOrIgnore(
+                        state.path(),
+                        MAX_BYTES,
+                        bytes -> new String(bytes, StandardCharsets.UTF_8).trim(),
+                        "peers may take longer to accept this host")
+                .orElse("");
+    }
+}

@@ -1,0 +1,97 @@
+package io.onlink.core.state;
+
+import io.onlink.core.gossip.wire.AdvertisementCodec;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.claim.PeerView;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file {@code view}: the peers of the last run. A host that starts while no other host answers routes to them.
+ *
+ * <p>{@link ChecksummedFormat}; the number of peers (4 bytes), then for each peer the length of its advertisement (2 bytes)
+ * and the advertisement as in gossip. Numbers are in network order.
+ */
+public final class PeerCacheFile {
+    /** Most peers in the file. */
+    static final int MAX_PEERS = PeerView.MAX_MEMBERS;
+
+    private static final String FORMAT = "onlink view 1";
+
+    /** Longest file, in bytes. */
+    static final int MAX_BYTES = ChecksummedFormat.overhead(FORMAT)
+            + Integer.BYTES
+            + MAX_PEERS * (Short.BYTES + AdvertisementCodec.MAX_BYTES);
+
+    private final StateDirectory state;
+    private @Nullable List<Advertisement> kept;
+
+    public PeerCacheFile(StateDirectory state) {
+        this.state = state;
+    }
+
+    /** Writes this list soon, unless it is the last one. For one thread; returns at once. */
+    public void keep(List<Advertisement> list) {
+        if (!list.equals(kept)) {
+            List<Advertisement> copy = List.copyOf(list);
+            kept = copy;
+            state.soon(StateFile.VIEW, directory -> StateFile.VIEW.write(directory, encode(copy)));
+        }
+    }
+
+    /** The peers of the last run. Empty if there is no file, or if it cannot be used, which is logged. */
+    public static List<Advertisement> read(Path directory) {
+        return StateFile.VIEW
+                .readOrIgnore(directory, MAX_BYTES, PeerCacheFile::decode, "routes are added when a seed answers")
+                .orElse(List.of());
+    }
+
+    /** The same for a command, whose user may not be allowed to read the file. */
+    public static List<Advertisement> readIfAllowed(Path directory) {
+        return Files.isReadable(StateFile.VIEW.in(directory)) ? read(directory) : List.of();
+    }
+
+    /** The file's content for these peers; only the first {@value #MAX_PEERS} are written. */
+    static byte[] encode(List<Advertisement> peers) {
+        List<byte[]> encoded =
+                peers.stream().limit(MAX_PEERS).map(AdvertisementCodec::encode).toList();
+        int length =
+                encoded.stream().mapToInt(peer -> Short.BYTES + peer.length).sum();
+        return ChecksummedFormat.encode(FORMAT, Integer.BYTES + length, buffer -> {
+            buffer.putInt(encoded.size());
+            encoded.forEach(peer -> buffer.putShort((short) peer.length).put(peer));
+        });
+    }
+
+    /**
+     * The peers in a file's content.
+     *
+     * @throws IllegalArgumentException if the content is not exactly what {@link #encode} writes
+     */
+    static List<Advertisement> decode(byte[] bytes) {
+        ByteBuffer buffer = ChecksummedFormat.decode(FORMAT, bytes);
+        try {
+            int count = buffer.getInt();
+            if (count < 0 || count > MAX_PEERS) {
+                throw new IllegalArgumentException("its number of peers, " + count + ", is not 0 to " + MAX_PEERS);
+            }
+            List<Advertisement> peers = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                byte[] peer = new byte[Math.min(Short.toUnsignedInt(buffer.getShort()), buffer.remaining())];
+                buffer.get(peer);
+                peers.add(AdvertisementCodec.decode(peer));
+            }
+            if (buffer.hasRemaining()) {
+                throw new IllegalArgumentException("it has more bytes than its peers need");
+            }
+            return peers;
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("it ends before its last peer", e);
+        }
+    }
+}

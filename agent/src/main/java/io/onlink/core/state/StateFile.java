@@ -1,0 +1,119 @@
+package io.onlink.core.state;
+
+import io.onlink.base.error.IoErrors;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.LoggerFactory;
+
+/** The files in which an agent keeps its state. The table in docs/internals/protocol.md is generated from this list. */
+public enum StateFile {
+    VIEW(
+            "the number of peers (4), and each advertisement with its length (2)",
+            "routes are not affected, but after a restart this host would have none until a peer answers"),
+    PLACES(
+            "the address (4) and port (2) of each member",
+            "after a restart, this agent would not try to rejoin lost members"),
+    SUBNETS(
+            "a line for each subnet of a present or lost peer, with `encrypt: require`",
+            "after a reboot, the subnets of lost peers get no unreachable routes"),
+    FINGERPRINTS(
+            "a line for each mesh key, and for each deleted key whose peers are still being checked; the line `deleted` after the first such check",
+            "a key that is deleted while the agent is stopped expels no host"),
+    DEAD(
+            "a line for each host that died in the last hour: name, node IP, HTTP port or -1, seconds since 1970",
+            "after a restart, Prometheus no longer finds the hosts that have died"),
+    NODES(
+            "a line for each of up to 12,000 lasting hosts: name, node IP, node key or `-`, grant (`NO`, `ANY_KEY` or `OWN_KEY`), time when the key was first seen",
+            "after a restart, this host no longer knows the dead hosts and the ages of node keys"),
+    REMOVED(
+            "the same for each removed host, followed by the authority's signature or `-`",
+            "after a restart, this host accepts removed hosts until a peer tells it of them"),
+    FORMER(
+            "the same for each host that is short-lived, has left or was forgotten, followed by the time of its loss or 0",
+            "after a restart, 'onlink remove' does not know short-lived hosts that are gone"),
+    FORGOTTEN(
+            "a line for each `onlink forget`: its number, the names with commas, the authority's signature or `-`",
+            "after a restart, this host cannot tell others which hosts were forgotten"),
+    NODE_KEY(
+            "the private key in hexadecimal, and a line with the host's name",
+            "this host has another node key after its next start"),
+    NODE_KEY_NEXT(
+            "the new `node-key` of a renamed host, until the agent has started with it",
+            "this host has another node key after its next start"),
+    KEYS(
+            "the lines `key KEY`, `replaced FINGERPRINT` and `rotation STEP BALLOT`",
+            "this host cannot take part in a change of the mesh key"),
+    FACTS(
+            "lines with a name and a URL-encoded value; `FactsFile` describes the names",
+            "this host finds out its addresses again"),
+    GENERATION("the number of the last run", "peers may take longer to accept this host after its next restart"),
+    SENIORITY(
+            "the age rank of this host's claim, its IPv4 subnets and its name",
+            "peers may take longer to accept this host after its next restart"),
+    SENIORITY6(
+            "the same with its IPv6 subnets; it counts only if `seniority` has the same rank",
+            "peers may take longer to accept this host after its next restart"),
+    BEFORE(
+            "original values of sysctls, and the links and addresses that agents have added, `name = value`, for `onlink cleanup`",
+            "'onlink cleanup' will not restore all host settings");
+
+    private final String content;
+    private final String consequence;
+
+    StateFile(String content, String consequence) {
+        this.content = content;
+        this.consequence = consequence;
+    }
+
+    /** The name on the disk, which is part of the format. */
+    public String fileName() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public Path in(Path directory) {
+        return directory.resolve(fileName());
+    }
+
+    /** For the docs. */
+    public String content() {
+        return content;
+    }
+
+    /** What it means for the user if the file cannot be written. */
+    String consequence() {
+        return consequence;
+    }
+
+    /**
+     * The decoded content; empty if there is no file.
+     *
+     * @throws IOException also if the file is damaged. The decoder says so by an {@link IllegalArgumentException}
+     */
+    <T> Optional<T> read(Path directory, int maxBytes, Function<byte[], T> decoder) throws IOException {
+        try {
+            return AtomicFiles.read(in(directory), maxBytes).map(decoder);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** The same for content that the agent can do without. A file that cannot be used is logged with what {@code follows}, and counts as missing. */
+    <T> Optional<T> readOrIgnore(Path directory, int maxBytes, Function<byte[], T> decoder, String follows) {
+        try {
+            return read(directory, maxBytes, decoder);
+        } catch (IOException e) {
+            LoggerFactory.getLogger(StateFile.class)
+                    .warn("ignoring {}: {}; {}", in(directory), IoErrors.text(e), follows);
+            return Optional.empty();
+        }
+    }
+
+    /** Returns when the content is on the disk. A running agent calls it through its {@link StateDirectory}. */
+    void write(Path directory, byte[] content) throws IOException {
+        AtomicFiles.replace(in(directory), ByteBuffer.wrap(content));
+    }
+}

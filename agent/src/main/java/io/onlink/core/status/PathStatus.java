@@ -1,0 +1,96 @@
+package io.onlink.core.status;
+
+import io.onlink.base.inet.Ip;
+import io.onlink.core.mesh.NodeName;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The measured path to a peer.
+ *
+ * @param peer node name of the peer
+ * @param address its tunnel address
+ * @param verdict the state of the path
+ * @param text the verdict for people, with details
+ * @param up whether small packets are answered
+ * @param roundTripNanos lowest round-trip time of the last eight probes; 0 before the first measurement
+ * @param loss share of the last 40 probes that were lost, 0 to 1
+ * @param mtu size of the largest packet that passes to the peer, in bytes; 0 before the first measurement
+ * @param carrier such as ipip or gre+esp
+ */
+public record PathStatus(
+        NodeName peer,
+        Ip address,
+        PathVerdict verdict,
+        String text,
+        boolean up,
+        long roundTripNanos,
+        double loss,
+        int mtu,
+        String carrier) {
+    /** The same path without measurements, because nothing can be measured now. */
+    public PathStatus unknown(String reason) {
+        return new PathStatus(
+                peer, address, PathVerdict.NOT_PROBED, "not measured: " + reason, false, 0, 0, 0, carrier);
+    }
+
+    /** The same path with another verdict. */
+    public PathStatus with(PathVerdict other, String words) {
+        return new PathStatus(peer, address, other, words, up, roundTripNanos, loss, mtu, carrier);
+    }
+
+    /** The path with the more serious verdict; this one if they are alike. */
+    public PathStatus worse(PathStatus other) {
+        return other.severity() > severity() ? other : this;
+    }
+
+    /** One path for each peer. */
+    public static Collection<PathStatus> worstOfEachPeer(List<PathStatus> paths) {
+        Map<NodeName, PathStatus> worst = new LinkedHashMap<>();
+        paths.forEach(path -> worst.merge(path.peer(), path, PathStatus::worse));
+        return worst.values();
+    }
+
+    private int severity() {
+        return switch (verdict) {
+            case OK -> 0;
+            case NOT_PROBED -> 1;
+            case BLACK_HOLE -> 2;
+            case LOSSY -> 3;
+            default -> 4;
+        };
+    }
+
+    /** Whether probes have shown that no packet passes. */
+    public boolean down() {
+        return !up && verdict != PathVerdict.NOT_PROBED;
+    }
+
+    /** Such as "0.4 ms"; a dash before the first measurement. */
+    public String roundTrip() {
+        return roundTripNanos == 0 ? "-" : String.format(Locale.ROOT, "%.1f ms", roundTripNanos / 1e6);
+    }
+
+    /** One line: peer, round-trip time, loss, MTU, the carrier unless it is plain IPIP, verdict. */
+    @Override
+    public String toString() {
+        String by = carrier.equals("ipip") ? "" : " by " + carrier;
+        if (verdict == PathVerdict.NOT_PROBED && roundTripNanos == 0) {
+            return peer + " " + address + by + ": " + text;
+        }
+
+        return String.format(
+                Locale.ROOT,
+                "%s %s rtt %s loss %.0f%% mtu %s%s: %s",
+                peer,
+                address,
+                roundTrip(),
+                loss * 100,
+                mtu == 0 ? "-" : Integer.toString(mtu),
+                by,
+                text);
+    }
+}

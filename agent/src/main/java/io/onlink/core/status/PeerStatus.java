@@ -1,0 +1,84 @@
+package io.onlink.core.status;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.member.PeerState;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A peer as this host sees it.
+ *
+ * @param lost why its routes stay although gossip does not hear it; empty if gossip does
+ * @param routes one for each family that both hosts have, IPv4 first
+ * @param paths the same; none without probes
+ */
+public record PeerStatus(
+        Peer peer,
+        Optional<PeerState> lost,
+        List<Route> routes,
+        List<PathStatus> paths,
+        Optional<PairStatus> encryption) {
+    /**
+     * How packets of one family go to the peer.
+     *
+     * @param carrier such as ipip or gre+esp
+     * @param words what {@code ip route} prints after the destination
+     * @param mtu in bytes; 0 if it is unknown
+     * @param relay the node that forwards them
+     */
+    public record Route(Family family, String carrier, String link, String words, int mtu, Optional<NodeName> relay) {}
+
+    /** What is known about a lost peer, for people. */
+    public static String silence(PeerState state) {
+        return switch (state) {
+            case REACHABLE -> "its agent is silent; its host answers through the tunnel";
+            case UNDERLAY -> "its agent is silent; its host answers, but not through the tunnel";
+            case ISOLATED -> "not heard";
+            default -> "its agent is silent; asking its host";
+        };
+    }
+
+    /** Whether probes of all families are answered. */
+    public boolean isReachable() {
+        return !paths.isEmpty() && paths.stream().allMatch(PathStatus::up);
+    }
+
+    public boolean isEncrypted() {
+        return encryption
+                .filter(pair -> pair.kind() == PairStatus.Kind.ENCRYPTED)
+                .isPresent();
+    }
+
+    /** The carriers in use, separated by commas; a dash if there is none. */
+    public String carrier() {
+        return routes.isEmpty()
+                ? "-"
+                : routes.stream().map(Route::carrier).distinct().collect(Collectors.joining(","));
+    }
+
+    /** The path of IPv4, unless that of IPv6 is worse. */
+    public Optional<PathStatus> worstPath() {
+        return paths.stream().reduce(PathStatus::worse);
+    }
+
+    /** The node that forwards the packets of a family. */
+    public Optional<NodeName> relay() {
+        return routes.stream().flatMap(route -> route.relay.stream()).findFirst();
+    }
+
+    /** An address to ping, of the first family that has a route. */
+    public Ip address() {
+        Family family = routes.isEmpty()
+                ? peer.subnets().get(0).family()
+                : routes.get(0).family();
+        return peer.address(
+                        family,
+                        address ->
+                                paths.stream().anyMatch(path -> path.address().equals(address)))
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,108 @@
+package io.onlink.core.status;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Something that is wrong. No component contains a control character: each becomes a question mark.
+ *
+ * @param isNote whether it may be intended, or packets pass anyway. Notes change no exit status and no metric
+ * @param subject the name of the peer that it is about; empty for this host
+ * @param text what is wrong, and its effect
+ * @param advice what to do, or the words before the command; may be empty
+ * @param command a complete shell command for this host that fixes it; empty if a person has to decide
+ */
+public record Problem(Code code, boolean isNote, String subject, String text, String advice, String command) {
+    /** What brings back a host that is kept out of the mesh. It is run on a member. */
+    public static final String INVITE = "'onlink invite | ssh root@HOST onlink join'";
+
+    /** An invitation replaces only a key that a rotation has retired. */
+    public static final String COPY_KEY =
+            "After a key change by hand, run 'onlink key save' on a member and copy its key file";
+
+    private static final int MAX_NAMED = 5;
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+
+    public Problem {
+        subject = printable(subject);
+        text = printable(text);
+        advice = printable(advice);
+        command = printable(command);
+    }
+
+    /** The text without characters that would end a line or control a terminal. */
+    public static String printable(String text) {
+        return CONTROL.matcher(text).replaceAll("?");
+    }
+
+    /** The text as one word of a shell command. */
+    public static String word(String text) {
+        return text.matches("[\\w.,/+=:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    /** The first five names, and the number of the others: "a, b, c, d, e and 7 more". */
+    public static String some(List<?> names) {
+        String more = names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "";
+        return names.stream().limit(MAX_NAMED).map(Object::toString).collect(Collectors.joining(", ", "", more));
+    }
+
+    public Problem about(Object peer) {
+        return new Problem(code, isNote, peer.toString(), text, advice, command);
+    }
+
+    public Problem advise(String words) {
+        return run(words, "");
+    }
+
+    public Problem run(String words, String shell) {
+        return new Problem(code, isNote, subject, text, words, shell);
+    }
+
+    public Problem asNote() {
+        return new Problem(code, true, subject, text, advice, command);
+    }
+
+    /** Advice and command; empty if there is neither. */
+    public String fix() {
+        return command.isEmpty() ? advice : advice + ": " + command;
+    }
+
+    /** The problems that no other one explains: errors first, and causes before symptoms. */
+    public static List<Problem> causesAmong(Collection<Problem> all) {
+        Set<List<?>> errors = new HashSet<>();
+        all.stream().filter(one -> !one.isNote).forEach(one -> errors.add(List.of(one.code, one.subject)));
+        return all.stream()
+                .filter(one -> one.code.causes().stream()
+                        .noneMatch(cause ->
+                                errors.contains(List.of(cause, "")) || errors.contains(List.of(cause, one.subject))))
+                .distinct()
+                .sorted(Comparator.comparing(Problem::isNote).thenComparing(Problem::code))
+                .toList();
+    }
+
+    /** One line for another Onlink process: the components, separated by tabs. */
+    public String encode() {
+        return String.join("\t", code.name(), Boolean.toString(isNote), subject, text, advice, command) + "\n";
+    }
+
+    /** Reads a line of {@link #encode}. Empty if it is none, or has a code of another version. */
+    public static Optional<Problem> decode(String line) {
+        String[] parts = line.split("\t", -1);
+        return Stream.of(Code.values())
+                .filter(code -> parts.length == 6 && code.name().equals(parts[0]))
+                .map(code -> new Problem(code, Boolean.parseBoolean(parts[1]), parts[2], parts[3], parts[4], parts[5]))
+                .findFirst();
+    }
+
+    @Override
+    public String toString() {
+        return fix().isEmpty() ? text : text + (text.endsWith("?") ? " " : "; ") + fix();
+    }
+}

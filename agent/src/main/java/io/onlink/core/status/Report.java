@@ -1,0 +1,135 @@
+package io.onlink.core.status;
+
+import io.onlink.core.mesh.NodeName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What a node says about itself when another one asks. All texts are short and printable, wherever they come from.
+ *
+ * @param problems the number of its problems, as in the verdict of {@code onlink status}
+ * @param problemCode of the most important one; empty if there is none
+ * @param problem its text
+ * @param settings those that all nodes should share, and the fingerprints of its keys
+ * @param peers the number of its peers
+ * @param reached of those, the ones that answer through the tunnel
+ * @param encrypted of its peers, the ones with which it encrypts
+ * @param paths at most {@value #MAX_PATHS}
+ * @param allPaths whether these are all its paths; otherwise they are bad ones
+ * @param badPaths the number of its bad paths, listed or not
+ * @param relayed for people: the peers that it reaches through relays, such as "c via b"; empty if there are none
+ */
+public record Report(
+        int problems,
+        String problemCode,
+        String problem,
+        Map<String, String> settings,
+        int peers,
+        int reached,
+        int encrypted,
+        List<PeerPath> paths,
+        boolean allPaths,
+        int badPaths,
+        String relayed) {
+    public static final int MAX_PATHS = 64;
+
+    /** Longest text of a problem or a setting, in characters. */
+    public static final int MAX_TEXT = 240;
+
+    /** Longest name, code, verdict or carrier, in characters. */
+    public static final int MAX_WORD = NodeName.MAX_LENGTH;
+
+    public Report {
+        problemCode = clipped(problemCode, MAX_WORD);
+        problem = clipped(problem, MAX_TEXT);
+        relayed = clipped(relayed, MAX_TEXT);
+        paths = List.copyOf(paths);
+    }
+
+    /**
+     * The path to one peer; with two families, the worse one.
+     *
+     * @param verdict the label of a {@link PathVerdict}, perhaps of a later version
+     * @param up whether small packets are answered
+     * @param text for people; empty if the path is ok
+     */
+    public record PeerPath(String peer, String verdict, boolean up, String carrier, String text) {
+        public PeerPath {
+            peer = clipped(peer, MAX_WORD);
+            verdict = clipped(verdict, MAX_WORD);
+            carrier = clipped(carrier, MAX_WORD);
+            text = clipped(text, MAX_TEXT);
+        }
+
+        /** Whether it is known not to be ok. */
+        public boolean isBad() {
+            return !verdict.equals(PathVerdict.OK.label()) && !verdict.equals(PathVerdict.NOT_PROBED.label());
+        }
+
+        /** For a member whose subnets get no route. */
+        public static PeerPath unrouted(String peer, String text) {
+            return new PeerPath(peer, PathVerdict.ROUTE_MISSING.label(), false, "-", text);
+        }
+
+        private static PeerPath of(PeerStatus peer) {
+            Optional<PathStatus> worst = peer.worstPath();
+            PathVerdict verdict = worst.map(PathStatus::verdict).orElse(PathVerdict.NOT_PROBED);
+            return new PeerPath(
+                    peer.peer().name().text(),
+                    verdict.label(),
+                    peer.isReachable(),
+                    peer.carrier(),
+                    verdict == PathVerdict.OK ? "" : worst.map(PathStatus::text).orElse("not probed"));
+        }
+    }
+
+    /** The report of a node with this status, with at most {@code maxPaths} paths. */
+    public static Report of(NodeStatus status, Map<String, String> settings, int maxPaths) {
+        Map<String, PeerPath> paths = new TreeMap<>();
+        status.peers().forEach(peer -> paths.put(peer.peer().name().text(), PeerPath.of(peer)));
+        status.refused().stream()
+                .filter(claim -> !claim.member().equals(status.self().name()))
+                .forEach(claim -> paths.merge(
+                        claim.member(),
+                        PeerPath.unrouted(claim.member(), "its claim is refused: " + claim.text()),
+                        (routed, refused) -> routed.verdict.equals(PathVerdict.NOT_PROBED.label()) ? refused : routed));
+        List<PeerPath> bad = paths.values().stream().filter(PeerPath::isBad).toList();
+        boolean all = paths.size() <= maxPaths;
+        List<Problem> errors =
+                status.causes().stream().filter(one -> !one.isNote()).toList();
+        Optional<Problem> worst = errors.stream().findFirst();
+        return new Report(
+                errors.size(),
+                worst.map(one -> one.code().label()).orElse(""),
+                worst.map(Problem::text).orElse(""),
+                settings,
+                status.peers().size(),
+                (int) status.peers().stream().filter(PeerStatus::isReachable).count(),
+                (int) status.peers().stream().filter(PeerStatus::isEncrypted).count(),
+                all ? List.copyOf(paths.values()) : bad.subList(0, Math.min(maxPaths, bad.size())),
+                all,
+                bad.size(),
+                relayed(status));
+    }
+
+    private static String relayed(NodeStatus status) {
+        Map<NodeName, List<String>> byRelay = new TreeMap<>();
+        status.peers()
+                .forEach(peer -> peer.relay()
+                        .ifPresent(relay -> byRelay.computeIfAbsent(relay, any -> new ArrayList<>())
+                                .add(peer.peer().name().text())));
+        return byRelay.entrySet().stream()
+                .map(one -> Problem.some(one.getValue()) + " via " + one.getKey())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** The text in printable ASCII, with at most {@code max} characters. */
+    public static String clipped(String text, int max) {
+        String start = text.length() > max ? text.substring(0, max - 3) + "..." : text;
+        return start.chars().allMatch(c -> c >= ' ' && c <= '~') ? start : start.replaceAll("[^ -~]", "?");
+    }
+}

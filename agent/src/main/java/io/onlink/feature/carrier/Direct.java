@@ -1,0 +1,84 @@
+package io.onlink.feature.carrier;
+
+import io.onlink.base.config.CarrierSettings;
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.route.plan.Carrier;
+import io.onlink.core.route.plan.GuardRule;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.PeerLinks;
+import io.onlink.core.route.plan.Plan;
+import io.onlink.core.route.plan.Way;
+import io.onlink.feature.carrier.CarrierKind.Needs;
+import io.onlink.linux.model.Neighbours;
+import io.onlink.linux.model.Via;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Plain routes to peers on the same link. They cannot be encrypted.
+ *
+ * @param source the tunnel's address. The host's own connections keep it when the peer moves to another carrier
+ * @param encrypts whether this node encrypts with peers that do
+ */
+record Direct(Ipv4 source, boolean encrypts, Neighbours neighbours) implements Carrier {
+    private static final Format FORMAT = new Format(2, "direct", 0, Set.of(Family.IPV4), Optional.empty());
+
+    static final CarrierKind KIND = new CarrierKind(
+            FORMAT,
+            "`direct: auto`",
+            Needs.NOTHING,
+            config -> config.carriers().direct() == CarrierSettings.Direct.AUTO
+                    && config.encrypt() != Config.Encrypt.REQUIRE,
+            host -> host.links()
+                    .subnet(Family.IPV4)
+                    .map(subnet -> new Direct(subnet.tunnelAddress().v4(), host.encrypts(), host.neighbours())));
+
+    @Override
+    public Format format() {
+        return FORMAT;
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return Set.of(Feature.DIRECT);
+    }
+
+    @Override
+    public boolean needsNeighbour() {
+        return true;
+    }
+
+    @Override
+    public String setting() {
+        return "direct: auto";
+    }
+
+    @Override
+    public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
+        if (!isOffered(peer)) {
+            return Optional.empty();
+        }
+        return neighbours.linkTo(peer.nodeIp()).map(link -> Way.of(this, peer.nodeIp(), Via.gateway(link, source)));
+    }
+
+    private boolean isOffered(Peer peer) {
+        return peer.features().contains(Feature.DIRECT)
+                && !(encrypts && peer.features().contains(Feature.ENCRYPT));
+    }
+
+    /** Allows all peers with this carrier, wherever they are: a peer may see a change of the topology first. */
+    @Override
+    public Optional<GuardRule> guardRule(Plan plan) {
+        Set<Ipv4> senders = new HashSet<>();
+        plan.peers().stream().filter(one -> isOffered(one.peer())).forEach(one -> senders.addAll(one.endpoints()));
+        plan.kept().routes().stream()
+                .filter(route -> route.via().form() == Via.Form.GATEWAY)
+                .forEach(route -> senders.add(route.gateway()));
+        return Optional.of(new GuardRule.WithoutTunnel(senders));
+    }
+}

@@ -1,0 +1,292 @@
+package io.onlink.feature.guard;
+
+import io.onlink.base.config.CarrierSettings;
+import io.onlink.base.config.Config;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.transport.Messenger;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.route.Protection;
+import io.onlink.core.route.plan.Plan;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.Subsystem;
+import io.onlink.feature.guard.rules.DroppedSource;
+import io.onlink.feature.guard.rules.Guard;
+import io.onlink.feature.guard.rules.GuardCounts;
+import io.onlink.feature.guard.rules.GuardReadings;
+import io.onlink.feature.guard.rules.GuardReconciler;
+import io.onlink.feature.guard.rules.InstalledGuard;
+import io.onlink.linux.model.KernelException;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.HistoryEvent;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The packet guard: the filter that decides which tunnel packets may enter. Chooses its back end (nftables or tc) at the
+ * start. The filter stays in the kernel when the agent ends. Any thread.
+ */
+public final class PacketGuard implements Subsystem, GuardReadings {
+    /** Sources of dropped packets that the status explains. */
+    private static final int MAX_SOURCES = 32;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PacketGuard.class);
+
+    private final List<GuardBackend> others;
+    private final Config config;
+    private final @Nullable Guard guard;
+    private final @Nullable GuardReconciler reconciler;
+
+    private Runnable changed = () -> {};
+    private Guard.Watch watch = () -> {};
+    private volatile Plan plan = Plan.EMPTY;
+
+    private PacketGuard(
+            @Nullable Guard guard, @Nullable GuardReconciler reconciler, List<GuardBackend> others, Config config) {
+        this.guard = guard;
+        this.reconciler = reconciler;
+        this.others = List.copyOf(others);
+        this.config = config;
+    }
+
+    /**
+     * Chooses the back end. Writes nothing yet.
+     *
+     * @throws ExitException if the kernel does not support the configured back end
+     */
+    public static PacketGuard choose(Config config, List<Prefix> subnets, History history) throws ExitException {
+        return choose(config, subnets, GuardBackend.ALL, history);
+    }
+
+    static PacketGuard choose(Config config, List<Prefix> subnets, List<GuardBackend> backEnds, History history)
+            throws ExitException {
+        if (config.guard() == Config.PacketGuard.OFF) {
+            LOG.warn(
+                    "the packet guard is off: any host that can reach this one can send IPIP packets into the overlay");
+            return new PacketGuard(null, null, backEnds, config);
+        }
+        Guard guard = open(config.guard().name().toLowerCase(Locale.ROOT), config.tunnel(), backEnds);
+        String backend = guard.backend();
+        LOG.info("the packet guard uses {}", backend);
+        List<GuardBackend> others =
+                backEnds.stream().filter(one -> !one.name().equals(backend)).toList();
+        GuardReconciler reconciler = new GuardReconciler(
+                guard,
+                Stream.concat(subnets.stream(), config.lans().stream()).toList(),
+                found -> repaired(backend, found, history));
+        return new PacketGuard(guard, reconciler, others, config);
+    }
+
+    private static void repaired(String backend, InstalledGuard.Standing found, History history) {
+        String what = switch (found) {
+            case ABSENT -> "removed the packet guard";
+            case ALTERED -> "changed the packet guard";
+            case INTACT -> "added hosts to the packet guard";
+        };
+        String text = "another program " + what + "; restored it (" + backend + ")";
+        LOG.warn("{}", text);
+        history.add(HistoryEvent.What.GUARD_REPAIRED, "", text, Map.of("backend", backend));
+    }
+
+    private static Guard open(String setting, String tunnel, List<GuardBackend> backEnds) throws ExitException {
+        List<String> problems = new ArrayList<>();
+        for (GuardBackend backEnd : backEnds) {
+            if (!setting.equals("auto") && !setting.equals(backEnd.name())) {
+                continue;
+            }
+            try {
+                return backEnd.probed(tunnel);
+            } catch (KernelException e) {
+                if (ExitException.statusOf(e.errno()) == ExitException.NO_PERMISSION) {
+                    throw new ExitException(
+                            ExitException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + e.text());
+                }
+                problems.add(backEnd.name() + ": " + e.text());
+            }
+        }
+        String modules = setting.equals("tc") ? "-a sch_ingress cls_u32 act_gact" : "nf_tables";
+        throw ExitException.unavailable(
+                "guard: this kernel cannot filter tunnel packets (" + String.join("; ", problems) + "); run 'modprobe "
+                        + modules
+                        + "' and load any module named above, or use --guard off if your own firewall filters IPIP");
+    }
+
+    /** Sets what is called when another program changes the filter. Before {@link #start}. */
+    public void onChange(Runnable callback) {
+        changed = callback;
+    }
+
+    @Override
+    public void start(Messenger messenger, Membership membership) throws KernelException {
+        replaceOthers();
+        if (guard != null) {
+            watch = guard.watch(changed);
+        }
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        plan = report.result() == null ? plan : report.result().plan();
+    }
+
+    /** Removes filters that previous runs made with other back ends. Call it when this run's filter is in place. */
+    void replaceOthers() {
+        for (GuardBackend other : others) {
+            try {
+                if (other.remove(config.tunnel())) {
+                    LOG.info("removed the previous run's packet guard ({})", other.name());
+                }
+            } catch (KernelException e) {
+                LOG.warn("cannot remove the previous run's packet guard ({}): {}", other.name(), e.text());
+            }
+        }
+    }
+
+    /** Whether carriers other than plain IPIP may be used: the back end checks them, or the guard is off. */
+    public boolean coversCarriers() {
+        return guard == null || guard.coversCarriers();
+    }
+
+    /** Updates the filter in step with the routes. */
+    public List<Protection> protections() {
+        return reconciler == null ? List.of() : List.of(reconciler);
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        boolean active = reconciler == null || reconciler.state().installed();
+        to.fact("filter", guard == null ? "off" : guard.backend() + (active ? "" : ", not active (see the log)"));
+        boolean tc = guard != null && !guard.coversCarriers();
+        if (tc && config.encrypt() != Config.Encrypt.OFF) {
+            to.problem(Code.ENCRYPT
+                    .note("tc cannot see into ESP, so encrypted peers are not limited to their own subnets")
+                    .advise("run 'onlink set guard=nftables'"));
+        }
+        if ((tc || guard == null) && config.encrypt() == Config.Encrypt.REQUIRE) {
+            to.problem(Code.ENCRYPT
+                    .note("packets from the peers' subnets that arrive without a tunnel are not dropped")
+                    .advise("run 'onlink set guard=nftables'"));
+        }
+        if (to.isThorough()) {
+            drops(droppedSources(), plan, !config.lans().isEmpty()).forEach(to::problem);
+        }
+    }
+
+    /** One problem for each sender of packets that were dropped in the last minute, and still would be. */
+    static Collection<Problem> drops(Set<DroppedSource> dropped, Plan plan, boolean gateway) {
+        Map<Ipv4, Problem> problems = new TreeMap<>();
+        for (DroppedSource source : dropped.stream().limit(MAX_SOURCES).toList()) {
+            Optional<NodeName> sender = peer(plan, to -> to.endpoints().contains(source.outer()));
+            Optional<NodeName> owner = peer(
+                    plan, to -> to.peer().destinations().stream().anyMatch(subnet -> subnet.contains(source.inner())));
+            String drops = "the packet guard drops packets from "
+                    + sender.map(NodeName::text).orElse(source.outer().toString());
+            if (sender.isEmpty()) {
+                // Anybody can send these, and a peer that has moved may have.
+                String claims = owner.map(name -> "; their inner source " + source.inner() + " belongs to " + name)
+                        .orElse("");
+                problems.put(source.outer(), Code.GUARD_DROPS.note(drops + ", which is no peer's node IP" + claims));
+            } else if (gateway && source.inner().equals(source.outer())) {
+                // Each join from inside the LAN causes these, until the peer knows the new host.
+                problems.putIfAbsent(
+                        source.outer(),
+                        Code.GUARD_DROPS
+                                .note(
+                                        drops
+                                                + " that have its node IP as their source, such as its answers to a machine in this host's LAN")
+                                .about(sender.get())
+                                .advise("machines in the LAN must use the mesh address of " + sender.get()));
+            } else if (!sender.equals(owner)) {
+                problems.put(
+                        source.outer(),
+                        Code.GUARD_DROPS
+                                .error(drops + ": their source " + source.inner() + " is in none of its subnets")
+                                .about(sender.get())
+                                .advise("on " + sender.get()
+                                        + ", offer that network with the setting lan, or masquerade these packets"));
+            }
+        }
+        return problems.values();
+    }
+
+    private static Optional<NodeName> peer(Plan plan, Predicate<Plan.Candidates> which) {
+        return plan.peers().stream().filter(which).map(to -> to.peer().name()).findFirst();
+    }
+
+    /** Reads the kernel's counters last, so that a failure there does not hide a missing guard. */
+    @Override
+    public void measure(Readings to) throws KernelException {
+        if (guard == null || reconciler == null) {
+            return;
+        }
+        GuardReconciler.State state = reconciler.state();
+        to.set(Metric.GUARD_ACTIVE, state.installed() ? 1 : 0, guard.backend());
+        to.set(Metric.GUARD_REPAIRS, (double) state.repairs());
+        GuardCounts counts = guard.counts(to.perPeer() || config.carriers().direct() == CarrierSettings.Direct.AUTO);
+        counts.dropped().forEach((reason, packets) -> to.set(Metric.GUARD_DROPPED, (double) packets, reason.label()));
+        Optional.ofNullable(counts.peers().get(GuardCounts.DIRECT)).ifPresent(traffic -> {
+            to.set(Metric.CARRIER_BYTES, (double) traffic.receiveBytes(), "direct", "receive");
+            to.set(Metric.CARRIER_PACKETS, (double) traffic.receivePackets(), "direct", "receive");
+            to.set(Metric.CARRIER_BYTES, (double) traffic.transmitBytes(), "direct", "transmit");
+            to.set(Metric.CARRIER_PACKETS, (double) traffic.transmitPackets(), "direct", "transmit");
+        });
+        for (Peer peer : to.peers()) {
+            // A peer without counters gets no series: a 0 would be wrong.
+            GuardCounts.Traffic traffic = counts.peers().get(peer.nodeIp());
+            if (traffic != null) {
+                String name = peer.name().text();
+                to.set(Metric.PEER_RECEIVE_BYTES, (double) traffic.receiveBytes(), name);
+                to.set(Metric.PEER_RECEIVE_PACKETS, (double) traffic.receivePackets(), name);
+                to.set(Metric.PEER_TRANSMIT_BYTES, (double) traffic.transmitBytes(), name);
+                to.set(Metric.PEER_TRANSMIT_PACKETS, (double) traffic.transmitPackets(), name);
+            }
+        }
+    }
+
+    @Override
+    public Map<Ipv4, GuardCounts.Traffic> traffic() {
+        try {
+            return guard == null ? Map.of() : guard.counts(true).peers();
+        } catch (KernelException e) {
+            LOG.debug("cannot read the traffic of the peers: {}", e.text());
+            return Map.of();
+        }
+    }
+
+    @Override
+    public Set<DroppedSource> droppedSources() {
+        try {
+            return guard == null ? Set.of() : guard.droppedSources();
+        } catch (KernelException e) {
+            LOG.debug("cannot read the sources of dropped packets: {}", e.text());
+            return Set.of();
+        }
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+        if (guard != null) {
+            guard.close();
+        }
+    }
+}

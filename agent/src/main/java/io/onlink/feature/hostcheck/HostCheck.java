@@ -1,0 +1,103 @@
+package io.onlink.feature.hostcheck;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.linux.rtnetlink.ProcFiles;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/** Finds the problems in a host's settings. */
+final class HostCheck {
+    /** Percentage from which the connection tracking table counts as almost full. */
+    private static final int ALMOST_FULL = 95;
+
+    private HostCheck() {}
+
+    /** All problems, in a fixed order. Of problems that concern single peers only the first of each kind is named. */
+    static List<Problem> problems(HostFacts facts) {
+        List<Problem> problems = new ArrayList<>();
+        facts.notForwarding().forEach(path -> problems.add(notForwarding(path)));
+        first(facts.detours(), (peer, link) -> problems.add(strictFilter(facts.underlay(), peer, link)));
+        first(
+                facts.sources(),
+                (peer, source) -> problems.add(Code.SOURCE
+                        .error("packets from " + facts.tunnel() + " to the peer " + peer + " have the source " + source
+                                + ", not the node IP: the peer's packet guard drops them")
+                        .advise((facts.fixed().contains(source)
+                                        ? "run 'onlink set node-ip=" + source + "', or set"
+                                        : "set")
+                                + " the node IP as src of the route to " + peer)));
+        first(facts.shadowed(), (subnet, shadow) -> problems.add(shadowed(subnet, shadow, facts)));
+        if (facts.tracked() >= ALMOST_FULL) {
+            String max = "net.netfilter.nf_conntrack_max";
+            problems.add(Code.CONNTRACK
+                    .error("the connection tracking table is at least " + ALMOST_FULL
+                            + "% full; when it is full, new connections are dropped")
+                    .run("to double it", "sysctl -w " + max + "=$((2 * $(sysctl -n " + max + ")))"));
+        }
+        problems.addAll(FirewallAdvice.problems(facts));
+        if (facts.legacyFilter()) {
+            problems.add(Code.FIREWALL_FORWARD
+                    .error("legacy iptables drops packets, and the agent cannot read its conditions")
+                    .advise(
+                            "check with 'iptables-legacy -S' that INPUT accepts protocol 4, and FORWARD packets from and to "
+                                    + facts.tunnel()));
+        }
+        return problems;
+    }
+
+    private static <K, V> void first(Map<K, V> byPeer, BiConsumer<K, V> action) {
+        new TreeMap<>(byPeer).entrySet().stream().limit(1).forEach(one -> action.accept(one.getKey(), one.getValue()));
+    }
+
+    private static Problem shadowed(Prefix subnet, Shadows.Shadow shadow, HostFacts facts) {
+        String link = shadow.exit().link();
+        String right = shadow.own() ? facts.bridge() : subnet.family() == Family.IPV4 ? facts.tunnel() : "the mesh";
+        Problem problem = Code.SHADOWED.error("packets to " + (shadow.own() ? "this host's" : "the peer's") + " subnet "
+                + subnet + (link.isEmpty() ? " are refused" : " leave through " + link + ", not through " + right)
+                + ": another route or rule has priority");
+        if (!shadow.exit().byRule()) {
+            return problem.advise("see 'ip rule' and 'ip route get " + subnet.base() + "'");
+        }
+        Prefix mesh = facts.overlay().stream()
+                .filter(prefix -> prefix.contains(subnet))
+                .findFirst()
+                .orElse(subnet);
+        return problem.run(
+                "exclude " + mesh + " in the program that manages " + link
+                        + ", such as a VPN; or until the next boot, run",
+                (subnet.family() == Family.IPV4 ? "ip" : "ip -6") + " rule add to " + mesh
+                        + " lookup main suppress_prefixlength 0");
+    }
+
+    private static Problem notForwarding(String path) {
+        String name = ProcFiles.sysctl(path);
+        // No command for IPv6: without accept_ra, the host would lose its default route.
+        return path.equals(HostFacts.IPV6_FORWARDING)
+                ? Code.FORWARDING
+                        .error(name + " is 0, so IPv6 packets between the mesh and this node's subnet are dropped")
+                        .advise(
+                                "run 'onlink set ip-forward=true', or set accept_ra to 2 on links that use router advertisements and then this to 1")
+                : Code.FORWARDING
+                        .error(name + " is 0, so packets between the mesh and this node's subnet are dropped")
+                        .run("run", "sysctl -w " + name + "=1");
+    }
+
+    /** Only the underlay matters: the tunnel receives a peer's packets where the route to the peer leads. */
+    private static Problem strictFilter(String underlay, Ipv4 peer, String link) {
+        return Code.RP_FILTER
+                .error("rp_filter is strict on " + underlay + " (1, the higher value of net.ipv4.conf.all and "
+                        + ProcFiles.sysctl("conf/" + underlay) + "), but the route to the peer " + peer
+                        + " leads through " + link
+                        + ": its packets that arrive on " + underlay + " are dropped")
+                .run(
+                        "to make it loose",
+                        "sysctl -w " + Problem.word(ProcFiles.sysctl("conf/" + underlay + "/rp_filter") + "=2"));
+    }
+}

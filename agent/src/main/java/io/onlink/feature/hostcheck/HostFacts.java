@@ -1,0 +1,57 @@
+package io.onlink.feature.hostcheck;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.feature.hostcheck.firewall.BlockingRule;
+import io.onlink.linux.model.Outer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The settings of this host that decide whether packets of the mesh pass.
+ *
+ * @param tunnel name of the tunnel
+ * @param underlay name of the link with the node IP
+ * @param workloads name of the link with this node's subnet; may be empty
+ * @param bridge the setting of that name; may be empty
+ * @param notForwarding paths of the sysctls for forwarding that are 0, relative to {@code net.ipv4}
+ * @param detours endpoints whose route leads through another link than the underlay, with the name of that link. Empty
+ *     unless the underlay has a strict {@code rp_filter}
+ * @param sources endpoints to which outer packets have another source than the node IP, with that source
+ * @param shadowed subnets whose packets go elsewhere, although their route exists
+ * @param overlay the setting {@code overlay-cidr}
+ * @param firewall rules that drop packets of the mesh
+ * @param avoided rules that would drop them on a carrier that ranks above the tunnel
+ * @param inUse the outer packets that traffic depends on now
+ * @param legacyFilter whether legacy iptables has a filter table that drops packets
+ * @param tracked how full the connection tracking table is, in percent; 0 if there is none
+ * @param fixed addresses of this host that do not move to other hosts
+ */
+record HostFacts(
+        String tunnel,
+        String underlay,
+        Ipv4 nodeIp,
+        String workloads,
+        String bridge,
+        List<String> notForwarding,
+        Map<Ipv4, String> detours,
+        Map<Ipv4, Ipv4> sources,
+        Map<Prefix, Shadows.Shadow> shadowed,
+        List<Prefix> overlay,
+        List<BlockingRule> firewall,
+        List<BlockingRule> avoided,
+        Set<Outer> inUse,
+        boolean legacyFilter,
+        int tracked,
+        Set<Ipv4> fixed) {
+    /** The one switch for all links. */
+    static final String IPV6_FORWARDING = "../ipv6/conf/all/forwarding";
+
+    /** A rule for single addresses may be intended, and a host without workloads forwards nothing. */
+    boolean cutsOffWorkloads() {
+        return !shadowed.isEmpty()
+                || (!workloads.isEmpty()
+                        && (!notForwarding.isEmpty() || firewall.stream().anyMatch(BlockingRule::dropsAllWorkloads)));
+    }
+}

@@ -1,0 +1,297 @@
+package io.onlink.feature.hostcheck;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.route.plan.Carriers;
+import io.onlink.core.route.plan.Hop;
+import io.onlink.core.route.plan.LinkPlan;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.Trial;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.route.plan.Way;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.hostcheck.firewall.BlockingRule;
+import io.onlink.feature.hostcheck.firewall.Firewall;
+import io.onlink.feature.hostcheck.firewall.LegacyIptables;
+import io.onlink.feature.hostcheck.firewall.MeshTraffic;
+import io.onlink.feature.hostcheck.firewall.MeshTraffic.Device;
+import io.onlink.feature.hostcheck.firewall.MeshTraffic.Remote;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.Outer;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.linux.rtnetlink.ProcFiles;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the facts about this host that {@link HostCheck} judges. Changes nothing. One thread at a time. */
+public final class HostWatch {
+    /** Peers of one group. A check of the agent takes the next group, so that its cost does not grow with the mesh. */
+    static final int GROUP = 32;
+
+    /** {@code rp_filter}: the route to a packet's source must lead through the same link (RFC 3704 section 2.2). */
+    private static final int STRICT = 1;
+
+    private static final Prefix ANY = Prefix.of(Ipv4.ANY, 0);
+
+    private final LinuxKernel kernel;
+    private final TunnelSettings settings;
+    private final Carriers carriers;
+    private final int gossipPort;
+    private final boolean forwardRules;
+    private final List<Prefix> overlay;
+
+    private @Nullable Firewall firewall;
+    private int nextGroup;
+    private Forwarding forwarding = Forwarding.UNCHECKED;
+
+    /** The groups in which the last check found its problems. They are checked every time. */
+    private Set<Integer> troubled = Set.of();
+
+    public HostWatch(LinuxKernel kernel, TunnelSettings settings, Carriers carriers, Config config) {
+        this.kernel = kernel;
+        this.settings = settings;
+        this.carriers = carriers;
+        this.gossipPort = config.gossipPort();
+        this.forwardRules = config.forwardRules();
+        this.overlay = config.overlay();
+    }
+
+    /**
+     * The problems that this host has now.
+     *
+     * @param paths says which peers' packets arrive
+     * @param all whether to check all peers, not only those whose turn it is
+     */
+    public List<Problem> check(Dump dump, List<Hop> hops, PathFacts paths, boolean all) throws KernelException {
+        Firewall rules = firewall == null ? Firewall.read() : firewall.refreshed();
+        firewall = rules;
+        int groups = Math.max(1, (hops.size() + GROUP - 1) / GROUP);
+        int turn = nextGroup % groups;
+        nextGroup = turn + 1;
+        Map<Object, Problem> found = new LinkedHashMap<>();
+        Set<Integer> withProblems = new HashSet<>();
+        Map<Forwarding.Use, Boolean> forwarded = new HashMap<>();
+        List<BlockingRule> avoided = checkPreferred(hops, rules, forwarded);
+        boolean cutOff = false;
+        for (int group = 0; group < groups; group++) {
+            if (all || group == turn || troubled.contains(group)) {
+                List<Hop> some = hops.subList(group * GROUP, Math.min(hops.size(), (group + 1) * GROUP));
+                HostFacts facts = facts(dump, some, paths, rules, avoided);
+                cutOff |= facts.cutsOffWorkloads();
+                for (Problem problem : HostCheck.problems(facts)) {
+                    // These name the first peer that they affect.
+                    boolean once =
+                            Set.of(Code.SHADOWED, Code.SOURCE, Code.RP_FILTER).contains(problem.code());
+                    if (found.putIfAbsent(once ? problem.code() : problem, problem) == null) {
+                        withProblems.add(group);
+                    }
+                }
+            }
+        }
+        troubled = withProblems;
+        forwarding = new Forwarding(forwarded, Optional.empty(), found.containsKey(Code.SHADOWED), cutOff);
+        return Stream.concat(found.values().stream(), rules.unjudged().stream().map(Code.UNJUDGED::note))
+                .toList();
+    }
+
+    /** As of the last {@link #check}. */
+    public Forwarding forwarding() {
+        return forwarding;
+    }
+
+    /** Judges each carrier above the tunnel by its first peer, and returns the rules because of which one is avoided. */
+    private List<BlockingRule> checkPreferred(List<Hop> hops, Firewall rules, Map<Forwarding.Use, Boolean> forwarded)
+            throws KernelException {
+        List<BlockingRule> avoided = new ArrayList<>();
+        for (Hop hop : hops) {
+            for (Way way : hop.preferred()) {
+                Forwarding.Use use =
+                        new Forwarding.Use(hop.family(), way.carrier().format().id());
+                if (!forwarded.containsKey(use)) {
+                    List<BlockingRule> drops = forwardDrops(hop, way, rules);
+                    boolean worse = !drops.isEmpty()
+                            && forwardDrops(hop, hop.base(), rules).isEmpty();
+                    avoided.addAll(worse ? drops : List.of());
+                    forwarded.put(use, !worse && (forwards(hop, way) || !forwards(hop, hop.base())));
+                }
+            }
+        }
+        return avoided;
+    }
+
+    private boolean forwards(Hop hop, Way way) {
+        return hop.family() != Family.IPV4
+                || ProcFiles.read("conf/" + way.via().linkOr(settings.tunnel()) + "/forwarding")
+                                .orElse(1)
+                        != 0;
+    }
+
+    private List<BlockingRule> forwardDrops(Hop hop, Way way, Firewall rules) throws KernelException {
+        Remote peer = new Remote(
+                ANY, hop.peer().subnets().get(0), device(way.via().linkOr(settings.tunnel())), List.of(), List.of());
+        MeshTraffic traffic = new MeshTraffic(
+                Device.UNKNOWN,
+                device(workloads()),
+                settings.nodeIp(),
+                gossipPort,
+                settings.firstSubnets(),
+                List.of(peer));
+        return rules.blocking(traffic).stream()
+                .filter(rule -> rule.dropsAllWorkloads() && counts(rule))
+                .toList();
+    }
+
+    private HostFacts facts(Dump dump, List<Hop> hops, PathFacts paths, Firewall rules, List<BlockingRule> avoided)
+            throws KernelException {
+        String underlay = LinkPlan.underlay(dump, settings).map(Link::name).orElse("");
+        // The higher of both values counts, so loose (2) beats strict.
+        boolean strict = STRICT
+                == Math.max(
+                        ProcFiles.read("conf/all/rp_filter").orElse(0),
+                        ProcFiles.read("conf/" + underlay + "/rp_filter").orElse(0));
+        // If the tunnel has no local address, as tunl0, the route to the peer determines the source of outer packets.
+        boolean anySource =
+                dump.link(settings.tunnel()).map(Link::local).orElse(Ipv4.ANY).equals(Ipv4.ANY);
+        Map<Ipv4, String> detours = new HashMap<>();
+        Map<Ipv4, Ipv4> sources = new HashMap<>();
+        Map<Integer, String> names = new HashMap<>();
+        Set<String> links = new HashSet<>();
+        Set<Outer> inUse = new HashSet<>();
+        Map<String, Device> devices = new HashMap<>();
+        List<Remote> remotes = new ArrayList<>();
+        for (Hop hop : hops) {
+            Ipv4 peer = hop.way().endpoint();
+            String link = kernel.linkTo(peer, names).orElse("");
+            links.add(link);
+            if (strict && !underlay.isEmpty() && !link.isEmpty() && !link.equals(underlay)) {
+                detours.put(peer, link);
+            }
+            if (anySource) {
+                kernel.sourceFor(peer)
+                        .filter(source -> !source.equals(settings.nodeIp()))
+                        .ifPresent(source -> sources.put(peer, source));
+            }
+            inUse.addAll(hop.way().outers());
+            fallback(hop, paths).forEach(inUse::add);
+            String through = hop.way().via().linkOr(settings.tunnel());
+            if (!devices.containsKey(through)) {
+                devices.put(through, device(through));
+            }
+            remotes.add(remote(hop, devices.get(through), paths));
+        }
+        if (hops.isEmpty()) {
+            links.add(underlay);
+            inUse.addAll(carriers.outers());
+            remotes.add(new Remote(ANY, ANY, device(settings.tunnel()), carriers.outers(), List.of()));
+        }
+        // The node IP may be on lo, and peers may be behind different links.
+        Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;
+        String workloads = workloads();
+        MeshTraffic traffic = new MeshTraffic(
+                outer, device(workloads), settings.nodeIp(), gossipPort, settings.firstSubnets(), remotes);
+        return new HostFacts(
+                settings.tunnel(),
+                underlay,
+                settings.nodeIp(),
+                workloads,
+                settings.bridge(),
+                notForwarding(),
+                detours,
+                sources,
+                new Shadows(kernel, settings).find(dump, hops),
+                overlay,
+                rules.blocking(traffic).stream().filter(this::counts).toList(),
+                avoided,
+                inUse,
+                LegacyIptables.drops(),
+                ProcFiles.trackedPercent().orElse(0),
+                dump.links().stream()
+                        .flatMap(link -> link.fixedAddresses().stream())
+                        .map(Link.Address::local)
+                        .collect(Collectors.toSet()));
+    }
+
+    /** The agent's forward rules overcome the policy of iptables, even if they are not written yet. They may not cover direct routes. */
+    private boolean counts(BlockingRule rule) {
+        return !forwardRules || !rule.isForwardPolicy() || isDirect(rule);
+    }
+
+    private boolean isDirect(BlockingRule rule) {
+        return !rule.link().isEmpty()
+                && !rule.link().equals(settings.tunnel())
+                && !rule.link().startsWith(io.onlink.linux.model.Device.PREFIX);
+    }
+
+    /** A peer needs the way in use, and would take a better one if that passed. */
+    private Remote remote(Hop hop, Device link, PathFacts paths) {
+        List<Way> wanted = hop.ways().subList(0, hop.ways().indexOf(hop.way()) + 1);
+        List<Outer> outers = Stream.concat(wanted.stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
+                .distinct()
+                .toList();
+        boolean heard = paths.inUse(hop.peer().name(), hop.family()).passes();
+        return new Remote(
+                Prefix.of(hop.way().endpoint(), 32),
+                hop.peer().subnets().get(0),
+                link,
+                outers,
+                hop.way().outers().stream()
+                        .filter(outer -> heard && (hop.encrypted() || !outer.equals(Outer.ESP)))
+                        .toList());
+    }
+
+    /** A path that fails depends on the fallbacks that both hosts offer. Those inside ESP do not help. */
+    private Stream<Outer> fallback(Hop hop, PathFacts paths) {
+        boolean fails = paths.inUse(hop.peer().name(), hop.family()) == Trial.FAILS;
+        boolean plain = !hop.encrypted() && !hop.way().esp();
+        return carriers.list().stream()
+                .filter(one -> fails
+                        && (plain || one.wireGuard().isPresent())
+                        && one.isFallback()
+                        && hop.peer().features().containsAll(one.features()))
+                .flatMap(one -> one.format().outer().stream());
+    }
+
+    /** Only the families of this node's subnets need to be forwarded. A link that does not exist yet will follow the rest. */
+    private List<String> notForwarding() {
+        boolean all = ProcFiles.read("ip_forward").orElse(1) != 0;
+        Stream<String> ipv4 = Stream.of(settings.tunnel(), settings.bridge())
+                .filter(link -> !link.isEmpty() && settings.subnet(Family.IPV4).isPresent())
+                .map(link -> "conf/" + link + "/forwarding")
+                .filter(path -> ProcFiles.read(path).orElse(all ? 1 : 0) == 0)
+                .map(path -> all ? path : "ip_forward");
+        Stream<String> ipv6 = settings.subnet(Family.IPV6).stream()
+                .map(subnet -> HostFacts.IPV6_FORWARDING)
+                .filter(path -> ProcFiles.read(path).orElse(1) == 0);
+        return Stream.concat(ipv4.distinct(), ipv6).toList();
+    }
+
+    /** The link with this node's subnet: the configured bridge, or one that another program manages. */
+    private String workloads() throws KernelException {
+        if (!settings.bridge().isEmpty()) {
+            return settings.bridge();
+        }
+        return settings.subnet().last() instanceof Ipv4 last
+                ? kernel.connectedLink(new Ipv4(last.bits() - 1)).orElse("")
+                : "";
+    }
+
+    private Device device(String link) throws KernelException {
+        OptionalInt index = link.isEmpty() || link.equals("lo") ? OptionalInt.empty() : kernel.index(link);
+        return index.isPresent() ? new Device(link, index.getAsInt()) : Device.UNKNOWN;
+    }
+}

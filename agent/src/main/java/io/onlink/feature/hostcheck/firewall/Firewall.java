@@ -1,0 +1,224 @@
+package io.onlink.feature.hostcheck.firewall;
+
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import io.onlink.feature.hostcheck.firewall.BlockingRule.Owner;
+import io.onlink.feature.hostcheck.firewall.FirewallRules.BaseChain;
+import io.onlink.feature.hostcheck.firewall.FirewallRules.Name;
+import io.onlink.feature.hostcheck.firewall.FirewallRules.Rule;
+import io.onlink.feature.hostcheck.firewall.FirewallRules.Table;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Outer;
+import io.onlink.linux.netlink.Datagrams;
+import io.onlink.linux.netlink.Errno;
+import io.onlink.linux.netlink.MessageWriter;
+import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.netlink.NetlinkConnection.Answer;
+import io.onlink.linux.netlink.NetlinkError;
+import io.onlink.linux.netlink.NetlinkException;
+import io.onlink.linux.netlink.Uapi;
+import io.onlink.linux.nft.NftUapi;
+import io.onlink.linux.nft.TableNames;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds rules of the host's firewall that drop the mesh's packets. Covers everything that the kernel stores in nftables,
+ * which includes iptables-nft.
+ */
+public final class Firewall {
+    /** Most single destinations for which a chain is evaluated. */
+    private static final int MAX_DESTINATIONS = 16;
+
+    private static final int READ_ATTEMPTS = 3;
+
+    private static final Datagrams.Source KERNEL = () -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER);
+
+    private static final Firewall NONE = new Firewall(new FirewallRules(), List.of());
+
+    private final FirewallRules rules;
+    private final List<String> unjudged;
+
+    Firewall(FirewallRules rules, List<String> unjudged) {
+        this.rules = rules;
+        this.unjudged = unjudged;
+    }
+
+    /** Reads the firewall. It is empty if the kernel has no nftables. */
+    public static Firewall read() throws KernelException {
+        return read(KERNEL);
+    }
+
+    static Firewall read(Datagrams.Source source) throws KernelException {
+        return NONE.refreshed(source);
+    }
+
+    /** Returns this firewall if it cannot have changed, which costs one request. Otherwise reads it again. */
+    public Firewall refreshed() throws KernelException {
+        return refreshed(KERNEL);
+    }
+
+    Firewall refreshed(Datagrams.Source source) throws KernelException {
+        try (NetlinkConnection connection = new NetlinkConnection(source)) {
+            for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+                // The generation comes first, so that the next call notices a change between two dumps.
+                FirewallRules now = new FirewallRules();
+                connection.request().start(NftUapi.NFT_MSG_GETGEN, 0).bytes(0, 0, 0, 0);
+                for (NetlinkError error : connection.execute(into(now)).values()) {
+                    if (error.errno() == Errno.EINVAL || error.errno() == Errno.EOPNOTSUPP) {
+                        return NONE; // The kernel has nfnetlink, but no nf_tables.
+                    }
+                    throw error.toException("read the firewall");
+                }
+                if (rules.holdAt(now)) {
+                    return this;
+                }
+                if (read(connection, now)) {
+                    return new Firewall(now, now.unjudged());
+                }
+            }
+        } catch (KernelException e) {
+            if (e.errno().equals("EPROTONOSUPPORT")) {
+                return NONE;
+            }
+            throw e;
+        }
+        throw new KernelException("the firewall changed during each of " + READ_ATTEMPTS + " readings", "EINTR");
+    }
+
+    /** Whether another program has rules that translate source addresses. */
+    public boolean translates() {
+        return rules.translates();
+    }
+
+    /** One sentence for each part of the firewall that {@link #blocking} skips although it could drop packets. */
+    public List<String> unjudged() {
+        return unjudged;
+    }
+
+    /** Returns false if a dump was interrupted, so that rules may be missing. */
+    private static boolean read(NetlinkConnection connection, FirewallRules rules) throws KernelException {
+        boolean complete =
+                dump(connection, rules, NftUapi.NFT_MSG_GETCHAIN, NftUapi.NFT_MSG_NEWCHAIN, new Table(0, ""), "");
+        Set<Table> tables = new LinkedHashSet<>();
+        rules.baseChains().forEach(base -> tables.add(base.name().table()));
+        for (Table table : tables) {
+            complete &= dump(connection, rules, NftUapi.NFT_MSG_GETRULE, NftUapi.NFT_MSG_NEWRULE, table, "");
+            complete &= dump(connection, rules, NftUapi.NFT_MSG_GETSET, NftUapi.NFT_MSG_NEWSET, table, "");
+            for (Name set : rules.sets(table)) {
+                complete &= dump(
+                        connection, rules, NftUapi.NFT_MSG_GETSETELEM, NftUapi.NFT_MSG_NEWSETELEM, table, set.name());
+            }
+        }
+        return complete;
+    }
+
+    private static boolean dump(
+            NetlinkConnection connection, FirewallRules rules, int request, int answer, Table table, String set)
+            throws KernelException {
+        MessageWriter message =
+                connection.request().start(request, Uapi.NLM_F_DUMP).bytes(table.family(), 0, 0, 0);
+        if (!table.name().isEmpty()) {
+            message.text(NftUapi.NFTA_TABLE, table.name());
+        }
+        if (!set.isEmpty()) {
+            message.text(NftUapi.NFTA_SET_ELEM_LIST_SET, set);
+        }
+        Name name = new Name(table, set);
+        Answer<?> result = connection.dumpUntil(answer, into(rules), () -> !set.isEmpty() && rules.set(name) == null);
+        // ENOENT: the table or set was deleted meanwhile, in a new generation.
+        result.orThrow("read the firewall", Errno.ENOENT);
+        return !result.interrupted();
+    }
+
+    private static NetlinkConnection.Decoder<Object> into(FirewallRules rules) {
+        return message -> {
+            rules.add(message);
+            return null;
+        };
+    }
+
+    /** The rules that drop the mesh's packets. */
+    public List<BlockingRule> blocking(MeshTraffic traffic) throws KernelException {
+        Set<BlockingRule> blocking = new LinkedHashSet<>();
+        // The table of the setting masquerade keeps the sources of the mesh's packets, whatever later rules say.
+        boolean keepsSources = rules.baseChains().stream()
+                .anyMatch(base -> base.name().table().name().equals(TableNames.NAT));
+        List<MeshPacket> packets = traffic.packets().stream()
+                .filter(packet -> !keepsSources || packet.way() != BlockingRule.Way.SUBNET_SOURCE)
+                .distinct()
+                .toList();
+        try {
+            for (BaseChain base : rules.baseChains()) {
+                for (MeshPacket packet : packets) {
+                    if (packet.way().passes(base.hook()) && base.name().table().filters(packet.family())) {
+                        find(base, packet).ifPresent(blocking::add);
+                    }
+                }
+            }
+        } catch (NetlinkException e) {
+            throw new KernelException("cannot decode the firewall: " + e.getMessage(), "");
+        }
+        return List.copyOf(blocking);
+    }
+
+    private Optional<BlockingRule> find(BaseChain base, MeshPacket packet) throws NetlinkException {
+        FirewallWalk walk = new FirewallWalk(rules, packet);
+        Optional<Rule> drop = walk.drop(base);
+        if (drop.isPresent()) {
+            boolean passesReplies =
+                    new FirewallWalk(rules, packet.asReply()).drop(base).isEmpty();
+            // Packets that arrive although the rules drop them were not understood here.
+            return packet.heard() && !passesReplies
+                    ? Optional.empty()
+                    : Optional.of(rule(base, drop.get(), packet, Optional.empty(), passesReplies));
+        }
+        for (Ip address : walk.destinations().stream().limit(MAX_DESTINATIONS).toList()) {
+            Optional<Rule> single = new FirewallWalk(
+                            rules, packet.to(Prefix.of(address, address.family().bits())))
+                    .drop(base);
+            if (single.isPresent()) {
+                return Optional.of(rule(base, single.get(), packet, Optional.of(address), false));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private BlockingRule rule(
+            BaseChain base, Rule rule, MeshPacket packet, Optional<Ip> destination, boolean passesReplies) {
+        return new BlockingRule(
+                owner(base),
+                base.name().table() + " " + base.name().name(),
+                rule.chain.table() + " " + rule.chain.name(),
+                rule.handle,
+                packet.way(),
+                packet.peerLink().name(),
+                new Outer(packet.port() == 0 ? packet.protocol() : MeshPacket.UDP, packet.port()),
+                destination,
+                passesReplies);
+    }
+
+    private Owner owner(BaseChain base) {
+        Table table = base.name().table();
+        if (table.name().equals("firewalld")) {
+            return Owner.FIREWALLD;
+        }
+        if (rules.hasChain(table, "ufw-") || rules.hasChain(table, "ufw6-")) {
+            return Owner.UFW;
+        }
+        if (table.name().equals("docker-bridges")) {
+            return Owner.DOCKER_NFTABLES;
+        }
+        if (rules.hasChain(table, "DOCKER")) {
+            return Owner.DOCKER;
+        }
+        boolean hasIptablesName =
+                Set.of("filter", "nat", "raw", "mangle", "security").contains(table.name())
+                        && table.family() != NftUapi.NFPROTO_INET
+                        && Set.of("PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING")
+                                .contains(base.name().name());
+        return hasIptablesName ? Owner.IPTABLES : Owner.NFTABLES;
+    }
+}

@@ -1,0 +1,292 @@
+package io.onlink.feature.kubernetes;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.thread.Job;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.transport.Messenger;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.Subsystem;
+import io.onlink.linux.rtnetlink.ProcFiles;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a running agent to its cluster: takes seeds from the Nodes, clears NetworkUnavailable, reports peers whose Node was deleted,
+ * and repairs the Secret. It has a thread of its own, and nothing waits for it.
+ */
+public final class Cluster implements Subsystem {
+    private static final Duration STEP = Duration.ofSeconds(1);
+
+    /** Between two requests for this Node. */
+    static final Duration PERIOD = Duration.ofMinutes(1);
+
+    /** In a large cluster the period is this long for each peer, so that all agents together send ten such requests a second. */
+    private static final Duration PERIOD_PER_PEER = Duration.ofMillis(100);
+
+    private static final Duration SEEDS_SILENT = Duration.ofSeconds(10);
+
+    /** How long the kubelet may take to pass on a key that is new in the Secret. */
+    private static final Duration KEY_WAIT = Duration.ofMinutes(2);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
+
+    private final Job job = new Job("onlink-kubernetes", this::run);
+    private final Config config;
+    private final Loop loop;
+    private final LongSupplier clock;
+    private final int id;
+    private final Nodes nodes;
+    private final ClusterSecret secret;
+    private final SeedSearch search;
+    private final DeletedNodes deletions;
+    private final Backoff backoff;
+    private final ProblemLog problems;
+    private final long startedAt;
+    private volatile @Nullable Membership gossip;
+    private volatile @Nullable PassReport lastPass;
+
+    // Of the thread.
+    private @Nullable Membership seeded;
+    private Set<Ipv4> seeds = Set.of();
+    private long retryAt;
+    private long ownNodeAt;
+    private long addressAt;
+    private long repairAt;
+    private Optional<ApiException> failure = Optional.empty();
+    private volatile List<Prefix> podCidrs = List.of();
+
+    /**
+     * The rest of the agent. All are called on the subsystem's thread.
+     *
+     * @param ready whether pods may start here
+     * @param deleted takes a silent peer whose Node no longer exists
+     * @param stop ends the agent, so that the kubelet starts it with new variables
+     */
+    public record Loop(BooleanSupplier ready, Consumer<Advertisement> deleted, Runnable stop) {}
+
+    Cluster(Config config, Api api, Loop loop, History history, LongSupplier clock, RandomGenerator random) {
+        this.config = config;
+        this.loop = loop;
+        this.clock = clock;
+        this.id = api.account.cluster();
+        this.nodes = new Nodes(api);
+        this.startedAt = clock.getAsLong();
+        this.retryAt = startedAt;
+        this.ownNodeAt = startedAt;
+        this.addressAt = startedAt;
+        this.repairAt = startedAt;
+        this.secret = new ClusterSecret(config, api);
+        this.search = new SeedSearch(nodes, config.autoSubnet().isPresent(), config.awaitsNodeAddress());
+        this.deletions = new DeletedNodes(nodes, config.nodeName(), random, startedAt);
+        this.backoff = new Backoff(random);
+        this.problems = new ProblemLog(history);
+    }
+
+    /**
+     * For an agent in a pod. Sends no request yet.
+     *
+     * @throws ExitException if the process has no service account
+     */
+    public static Cluster ofPod(Config config, Loop loop, History history) throws ExitException {
+        return new Cluster(config, Api.ofPod(System.getenv()), loop, history, System::nanoTime, new SplittableRandom());
+    }
+
+    /** Returns when the key file exists, or after two minutes. */
+    public static void awaitKey(Config config) throws InterruptedException {
+        long end = System.nanoTime() + KEY_WAIT.toNanos();
+        while (!config.insecure() && !Files.exists(config.keyFile()) && end - System.nanoTime() > 0) {
+            Thread.sleep(200);
+        }
+    }
+
+    @Override
+    public void start(Messenger messenger, Membership membership) {
+        use(membership);
+        job.runWithin(Duration.ZERO);
+    }
+
+    void use(Membership membership) {
+        gossip = membership;
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        lastPass = report;
+    }
+
+    private void run() {
+        step();
+        job.runWithin(STEP);
+    }
+
+    /** Does what is due. */
+    void step() {
+        Membership membership = Objects.requireNonNull(gossip);
+        long now = clock.getAsLong();
+        secret.remember();
+        if (now - retryAt >= 0) {
+            try {
+                ask(membership, now);
+                failure = Optional.empty();
+                backoff.reset();
+            } catch (ApiException e) {
+                failure = Optional.of(e);
+                // Only an answer ends the failure, so the next step asks in any case.
+                ownNodeAt = now;
+                retryAt = clock.getAsLong() + backoff.next();
+            }
+        }
+        Optional<Set<Ipv4>> found = search.seeds();
+        if (found.isPresent() && !(membership.equals(seeded) && seeds.equals(found.get()))) {
+            seeded = membership;
+            seeds = found.get();
+            membership.discovered(seeds);
+        }
+        problems.update(Stream.of(
+                        apiProblem(), addressProblem(), seedProblem(membership, now), subnetProblem(), bridgeProblem())
+                .flatMap(Optional::stream)
+                .toList());
+    }
+
+    private void ask(Membership membership, long now) throws ApiException {
+        PassReport report = lastPass;
+        int peers = report == null ? 0 : report.members().alive();
+        long period = Math.max(PERIOD.toNanos(), peers * PERIOD_PER_PEER.toNanos());
+        if (config.awaitsNodeAddress() && now - addressAt >= 0) {
+            nodes.get(config.nodeName()).address().ifPresent(address -> {
+                LOG.info(
+                        "the Node now has the address {}; stopping, so that the kubelet starts the agent with it",
+                        address);
+                loop.stop.run();
+            });
+            addressAt = now + period / 10;
+        }
+        search.step(membership.isAlone(), period, now);
+        if (report != null) {
+            deletions.step(silent(report), period / 10, now).forEach(loop.deleted);
+        }
+        if (now - ownNodeAt >= 0 && loop.ready.getAsBoolean()) {
+            ClusterNode own = nodes.get(config.nodeName());
+            podCidrs = own.podCidrs();
+            if (own.networkUnavailable()) {
+                nodes.setNetworkAvailable(config.nodeName(), Instant.now());
+                LOG.info("cleared the condition NetworkUnavailable of the Node {}", config.nodeName());
+            }
+            ownNodeAt = now + period;
+        }
+        if (now - repairAt >= 0 && secret.needsRepair()) {
+            repairAt = now + PERIOD.toNanos();
+            secret.repair().ifPresent(done -> LOG.info("{}", done));
+        }
+    }
+
+    /** The Nodes of this cluster whose hosts answer without an agent. Hosts outside it have no Node here. */
+    private List<Advertisement> silent(PassReport report) {
+        Map<NodeName, PeerState> lost = report.status().lost();
+        return lost.isEmpty()
+                ? List.of()
+                : report.news().known().stream()
+                        .filter(peer -> peer.attachment().cluster() == id)
+                        .filter(peer -> lost.get(peer.name()) == PeerState.REACHABLE
+                                || lost.get(peer.name()) == PeerState.UNDERLAY)
+                        .toList();
+    }
+
+    private Optional<Problem> apiProblem() {
+        return failure.map(e -> e.isForbidden()
+                ? Code.KUBERNETES.error(e.text()).advise("apply the roles of Onlink's manifests")
+                : Code.KUBERNETES.note(e.text() + "; traffic does not depend on it"));
+    }
+
+    private Optional<Problem> addressProblem() {
+        return config.awaitsNodeAddress()
+                ? Optional.of(Code.KUBERNETES
+                        .note("this Node has no address yet, so other nodes may not find it")
+                        .advise("start the cloud controller, or give the kubelet --node-ip"))
+                : Optional.empty();
+    }
+
+    private Optional<Problem> seedProblem(Membership membership, long now) {
+        if (membership.hasJoined() || now - startedAt < SEEDS_SILENT.toNanos()) {
+            return Optional.empty();
+        }
+        if (seeds.isEmpty() && config.awaitsNodeAddress()) {
+            return Optional.of(
+                    Code.NO_SEED.error("this host has not joined the mesh, because it knows no Node with an address"));
+        }
+        List<Ipv4> others = seeds.stream()
+                .filter(seed -> !config.nodeIp().equals(Optional.of(seed)))
+                .sorted()
+                .toList();
+        return Optional.of(
+                others.isEmpty()
+                        ? Code.NO_SEED
+                                .error("this host has not joined the mesh, because it cannot list the Nodes")
+                                .advise("check kube-proxy on this node, and the API server")
+                        : Code.NO_SEED
+                                .error("no answer from the Nodes at " + Problem.some(others)
+                                        + ", so this host has not joined the mesh")
+                                .advise("check their agents' pods, and open port " + config.gossipPort()
+                                        + " (UDP and TCP) between the nodes"));
+    }
+
+    /** A Node that is deleted and registers again gets other prefixes, but may keep its pods. */
+    private Optional<Problem> subnetProblem() {
+        List<Prefix> own = config.subnets().stream().sorted().toList();
+        return own.isEmpty() || podCidrs.isEmpty() || podCidrs.equals(own)
+                ? Optional.empty()
+                : Optional.of(Code.KUBERNETES
+                        .error("the Node has the podCIDRs " + Prefix.joined(podCidrs) + ", but this agent has "
+                                + Prefix.joined(own))
+                        .advise("delete all pods of this node, the agent's first"));
+    }
+
+    private Optional<Problem> bridgeProblem() {
+        return config.bridge().isEmpty()
+                        || ProcFiles.read("../bridge/bridge-nf-call-iptables").orElse(0) == 1
+                ? Optional.empty()
+                : Optional.of(Code.WORKLOAD
+                        .error(
+                                "net.bridge.bridge-nf-call-iptables is not 1, so pods reach no Service whose backend is on this node")
+                        .run(
+                                "on the node, run",
+                                "modprobe br_netfilter && sysctl -w net.bridge.bridge-nf-call-iptables=1"));
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        to.readyIf(subnetProblem().isEmpty());
+        problems.current().forEach(to::problem);
+    }
+
+    @Override
+    public void close() {
+        job.close();
+    }
+}

@@ -1,0 +1,33 @@
+package io.onlink.feature.path;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.path.fallback.Fallbacks;
+import java.util.List;
+
+/** The agent around {@link Paths}. Production has {@link PathSubsystem}, the simulation a model. No call may wait, or call {@link Paths}. */
+public interface PathIo extends Fallbacks.Sender {
+    /** Asks for a pass, because the {@link Paths#table} has changed. */
+    void passSoon();
+
+    /** Gossip, for direct pings and for the load of this host. */
+    Membership gossip();
+
+    /** Tells a peer by gossip that its probes arrive here. */
+    void tellHeard(Advertisement peer);
+
+    /** A probe from this node IP had a valid MAC, so its sender has a mesh key. */
+    void authenticated(Ipv4 nodeIp);
+
+    /** Asks what the packet guard has dropped lately. The answer comes to {@link Paths#dropped}. */
+    void readDrops();
+
+    /** The path to this peer has become ok. */
+    void works(NodeName peer);
+
+    /** Replaces the problems whose begin and end are logged. */
+    void report(List<Problem> problems);
+}

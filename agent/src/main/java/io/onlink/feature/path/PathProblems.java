@@ -1,0 +1,109 @@
+package io.onlink.feature.path;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.route.plan.PeerEntry;
+import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.PathStatus;
+import io.onlink.core.status.PathVerdict;
+import io.onlink.core.status.Problem;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the problems of paths. A peer that gossip considers alive may be known only through other hosts, so it is pinged
+ * directly before a firewall is blamed for its tunnel packets. Not thread-safe.
+ */
+final class PathProblems {
+    /** Unanswered pings in a row that show that no packet passes. */
+    private static final int DECISIVE = 4;
+
+    private static final int PINGS_AT_ONCE = 8;
+
+    /** The number of unanswered pings, for the peers that have had time to answer one. */
+    private final Map<NodeName, Integer> unanswered = new HashMap<>();
+
+    private List<Advertisement> pinged = List.of();
+    private int turn;
+
+    private static boolean isUnexplained(PathStatus path) {
+        return path.verdict() == PathVerdict.PROTOCOL_4_DROPPED || path.verdict() == PathVerdict.NO_KEYS;
+    }
+
+    /** Reads the results of the last pings, and sends the next ones. To be called every few seconds. */
+    void ping(List<PathStatus> paths, PeerIndex index, Membership gossip) {
+        Set<NodeName> names = paths.stream()
+                .filter(PathProblems::isUnexplained)
+                .map(PathStatus::peer)
+                .collect(Collectors.toSet());
+        pinged.forEach(peer -> unanswered.put(peer.name(), gossip.unansweredPings(peer)));
+        unanswered.keySet().retainAll(names);
+        List<Advertisement> peers = names.stream()
+                .sorted()
+                .flatMap(name -> index.named(name).flatMap(PeerEntry::agent).stream())
+                .collect(Collectors.toCollection(ArrayList::new));
+        Collections.rotate(peers, turn -= PINGS_AT_ONCE);
+        pinged = peers.stream().limit(PINGS_AT_ONCE).toList();
+        pinged.forEach(gossip::ping);
+    }
+
+    /** The path with what the pings have shown. */
+    PathStatus judged(PathStatus path) {
+        int lost = unanswered.getOrDefault(path.peer(), 1);
+        if (isUnexplained(path) && lost >= DECISIVE) {
+            return path.with(
+                    PathVerdict.INDIRECT_ONLY,
+                    "no packet passes between the two hosts; they hear of each other only through other hosts");
+        }
+        return isOpen(path) ? path.with(path.verdict(), "no tunnel packet arrives; asking its agent directly") : path;
+    }
+
+    /** Whether it is not known yet if the agents can talk. */
+    boolean isOpen(PathStatus path) {
+        return path.verdict() == PathVerdict.PROTOCOL_4_DROPPED && unanswered.getOrDefault(path.peer(), 1) > 0;
+    }
+
+    /** Empty if the path is good, or the loop reports the reason. {@code path} is judged already. */
+    static Optional<Problem> of(PathStatus path, Ipv4 endpoint, boolean routesGetMtu) {
+        String text = path.peer() + (path.address().family() == Family.IPV6 ? " (IPv6): " : ": ");
+        String doctor = "check the firewalls between this host and " + endpoint + "; 'onlink doctor' on " + path.peer()
+                + " checks its own";
+        Problem problem = switch (path.verdict()) {
+            case OK, NOT_PROBED, ROUTE_MISSING, AGENT_SILENT -> null;
+            case PROTOCOL_4_DROPPED, ONE_WAY ->
+                Code.NO_TUNNEL.error(text + path.text()).advise(doctor);
+            case INDIRECT_ONLY ->
+                Code.INDIRECT_ONLY
+                        .error(text + path.text())
+                        .advise(
+                                "connect their networks, so that 'ping " + endpoint
+                                        + "' works and gossip passes; a relay needs 'relay: auto' and the module wireguard on both, and 'relay: auto' on a host that reaches both. After a change of the mesh key, a new host waits up to a minute for its relay");
+            case NO_KEYS ->
+                Code.NO_KEYS.error(text + path.text()).advise("wait, or see 'onlink status' on " + path.peer());
+            case GUARD_DROPS ->
+                Code.GUARD_DROPS
+                        .error(text + path.text())
+                        .advise(
+                                "run 'onlink set node-ip=ADDRESS' with the address that the packets come from, or exempt them from NAT");
+            case LOSSY ->
+                Code.LOSSY
+                        .error(text + "many probes are lost")
+                        .advise("check the underlay: ping -i 0.2 -c 100 " + endpoint);
+            case BLACK_HOLE ->
+                routesGetMtu
+                        ? Code.BLACK_HOLE.note(text + path.text() + "; its routes have that MTU")
+                        : Code.BLACK_HOLE.error(text + path.text()).advise("run 'onlink set path-mtu=true'");
+        };
+        return Optional.ofNullable(problem).map(found -> found.about(path.peer()));
+    }
+}

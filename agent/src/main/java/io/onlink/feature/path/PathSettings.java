@@ -1,0 +1,63 @@
+package io.onlink.feature.path;
+
+import io.onlink.base.config.CarrierSettings;
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.WireGuardKey;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.route.plan.Carriers;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.feature.path.fallback.Fallbacks;
+import io.onlink.feature.path.fallback.Relay;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What {@link Paths} has to know about this node.
+ *
+ * @param self its features include those of its carriers, and {@code AVOIDS_FRAGMENTS} if its routes get the measured MTU
+ * @param probed the subnets with its tunnel addresses, one for each family; none if it does not probe
+ * @param encrypt its setting
+ * @param espFails whether it wants to encrypt, and its kernel or Java cannot do ESP
+ */
+public record PathSettings(
+        Fallbacks.Self self, List<Prefix> probed, String tunnel, Config.Encrypt encrypt, boolean espFails) {
+    public static PathSettings of(
+            Config config, TunnelSettings links, Carriers carriers, WireGuardKey key, boolean espFails) {
+        Set<Feature> features = new HashSet<>(carriers.features());
+        features.addAll(features(config, links.subnets()));
+        Fallbacks.Self self = new Fallbacks.Self(
+                new NodeName(config.nodeName()),
+                key,
+                links.subnet(Family.IPV4).map(subnet -> subnet.tunnelAddress().v4()),
+                features,
+                config.carriers().wireGuard() == CarrierSettings.WireGuard.ALWAYS);
+        return new PathSettings(
+                self, config.probe() ? links.firstSubnets() : List.of(), config.tunnel(), config.encrypt(), espFails);
+    }
+
+    /** What a node with these subnets advertises about probes and relays, besides the features of its carriers. */
+    public static Set<Feature> features(Config config, List<Prefix> subnets) {
+        Set<Feature> features = new HashSet<>(
+                Relay.features(config.carriers(), !Family.IPV4.among(subnets).isEmpty()));
+        if (config.probe() && config.pathMtu()) {
+            features.add(Feature.AVOIDS_FRAGMENTS);
+        }
+        return features;
+    }
+
+    boolean has(Feature feature) {
+        return self.features().contains(feature);
+    }
+
+    boolean routesGetMtu() {
+        return has(Feature.AVOIDS_FRAGMENTS);
+    }
+
+    boolean hasWireGuard() {
+        return has(Feature.WIREGUARD) || has(Feature.RELAYED);
+    }
+}

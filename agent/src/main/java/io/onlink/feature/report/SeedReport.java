@@ -1,0 +1,214 @@
+package io.onlink.feature.report;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Seed;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.thread.Job;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.transport.Messenger;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.FactsFile.Fact;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.Subsystem;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the operator why this host reaches no member. A member never answers a retired key, but its kernel accepts a TCP connection.
+ * That tells a member that keeps this host out from one that is gone.
+ */
+public final class SeedReport implements Subsystem {
+    /** A seed that runs answers within a second. */
+    private static final Duration WARN_AFTER = Duration.ofSeconds(10);
+
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+    private static final int CONNECT_MILLIS = 1000;
+    private static final int MAX_TRIED = 8;
+    private static final int MAX_NAMED = 3;
+
+    private final Job job = new Job("onlink-seeds", this::check);
+    private final Config config;
+    private final List<Seed> seeds;
+    private final boolean mayBeNat;
+    private final FactsFile facts;
+    private final Surroundings world;
+    private final ProblemLog log;
+    private final long startedAt;
+    private volatile @Nullable Membership gossip;
+    private volatile boolean answered;
+
+    /** Whether a peer has its routes, and is heard or answers through the tunnel. */
+    private volatile boolean hasPeer;
+
+    /** A member whose port is open, although it does not answer. */
+    private volatile Optional<Contact> listening = Optional.empty();
+
+    private volatile long aloneSince;
+
+    /**
+     * What tests replace.
+     *
+     * @param isOpen whether a member listens there; may block
+     * @param clock monotonic, in nanoseconds
+     */
+    public record Surroundings(Predicate<Contact> isOpen, LongSupplier clock) {}
+
+    /**
+     * Starts to count the time.
+     *
+     * @param seeds those of the settings and of an invitation
+     * @param self this node's advertised IP, which may be among the seeds
+     */
+    public SeedReport(
+            Config config, List<Seed> seeds, Ipv4 self, FactsFile facts, Surroundings world, History history) {
+        this.config = config;
+        this.seeds = seeds.stream()
+                .filter(seed -> seed.address().filter(self::equals).isEmpty())
+                .toList();
+        this.mayBeNat = self.isPrivate()
+                && !config.autoPublicIp()
+                && this.seeds.stream().flatMap(seed -> seed.address().stream()).anyMatch(Ipv4::isPublic);
+        this.facts = facts;
+        this.world = world;
+        this.log = new ProblemLog(history);
+        this.startedAt = world.clock.getAsLong();
+        this.aloneSince = startedAt;
+    }
+
+    /** Whether the address accepts a TCP connection within a second. */
+    public static boolean accepts(Contact place) {
+        try (Socket socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(InetAddress.getByAddress(place.ip().bytes()), place.port()), CONNECT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void start(Messenger messenger, Membership membership) {
+        gossip = membership;
+        job.runWithin(WARN_AFTER);
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        boolean hears = report.members().alive() > 0;
+        boolean now = hears || report.status().lost().containsValue(PeerState.REACHABLE);
+        boolean joined = !answered && (hears || report.status().viewComplete());
+        answered |= joined;
+        if (now != hasPeer || joined) {
+            hasPeer = now;
+            aloneSince = world.clock.getAsLong();
+            job.runWithin(Duration.ZERO);
+        }
+    }
+
+    /** Whether gossip hears another member. Any thread. */
+    public boolean hearsMember() {
+        Membership membership = gossip;
+        return membership != null && !membership.isAlone();
+    }
+
+    /** Whether the seeds have had no time to answer yet. Any thread. */
+    public boolean isStarting() {
+        return world.clock.getAsLong() - startedAt < WARN_AFTER.toNanos();
+    }
+
+    /** Those of the settings and of an invitation, without this host. */
+    public List<Seed> seeds() {
+        return seeds;
+    }
+
+    synchronized void check() {
+        Duration alone = Duration.ofNanos(world.clock.getAsLong() - aloneSince);
+        boolean isOut = !hasPeer && !hearsMember();
+        Optional<Contact> before = listening;
+        listening =
+                isOut && alone.compareTo(WARN_AFTER) >= 0 && !config.kubernetes() ? findListener() : Optional.empty();
+        List<Problem> problems = problem().stream().toList();
+        // The text changes with the seconds.
+        if (problems.isEmpty() || log.current().isEmpty() || before.isPresent() != listening.isPresent()) {
+            log.update(problems);
+            facts.keep(Fact.ALONE, problems);
+        }
+        if (hasPeer && hearsMember()) {
+            facts.keep(Fact.SEED, List.of());
+        } else if (!hasPeer || !answered) {
+            job.runWithin(Collections.min(List.of(WARN_AFTER.plus(alone.dividedBy(4)), LONGEST_PAUSE)));
+        }
+    }
+
+    private Optional<Contact> findListener() {
+        Membership membership = gossip;
+        List<Contact> places = new ArrayList<>(membership == null ? List.of() : membership.places());
+        Collections.shuffle(places);
+        return Stream.concat(listening.stream(), places.stream())
+                .limit(MAX_TRIED)
+                .filter(world.isOpen)
+                .findFirst();
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        problem().ifPresent(to::problem);
+    }
+
+    private Optional<Problem> problem() {
+        Membership membership = gossip;
+        Contact open = listening.filter(any -> !hearsMember()).orElse(null);
+        String nat =
+                mayBeNat ? ". If this host is behind 1:1 NAT, run 'onlink set public-ip=auto'; see docs/nat.md" : "";
+        if (open != null) {
+            return Optional.of(Code.NO_SEED
+                    .error("no answer from " + open.ip() + ":" + open.port()
+                            + ", although its TCP port is open; this host may have a retired mesh key")
+                    .advise("run " + Problem.INVITE + " on a member. " + Problem.COPY_KEY
+                            + ". If the key is right, open the UDP port on the way" + nat));
+        } else if (answered || membership == null || membership.hasJoined() || seeds.isEmpty()) {
+            return Optional.empty();
+        }
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(world.clock.getAsLong() - startedAt);
+        return Optional.of(Code.NO_SEED
+                .error("no answer from " + names(seeds) + " for " + seconds
+                        + " s, so this host has not joined the mesh")
+                .advise("run 'onlink doctor' there, and open the port (UDP and TCP) on the way"
+                        + (config.kubernetes()
+                                ? ""
+                                : ". If the seeds are gone or this host's key is retired, run " + Problem.INVITE
+                                        + " on a member")
+                        + nat));
+    }
+
+    /** The first few, with their ports. */
+    public static String names(List<Seed> seeds) {
+        String more = seeds.size() > MAX_NAMED ? " and " + (seeds.size() - MAX_NAMED) + " more" : "";
+        return seeds.stream().limit(MAX_NAMED).map(Seed::toString).collect(Collectors.joining(", ", "", more));
+    }
+
+    @Override
+    public void close() {
+        job.close();
+    }
+}

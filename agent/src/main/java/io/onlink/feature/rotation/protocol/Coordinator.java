@@ -1,0 +1,235 @@
+package io.onlink.feature.rotation.protocol;
+
+import io.onlink.base.config.Suggestions;
+import io.onlink.base.crypto.MeshKey;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.Removal;
+import io.onlink.proto.v1.Order;
+import io.onlink.proto.v1.Receipt;
+import io.onlink.proto.v1.Signed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The commands {@code onlink key list}, {@code key rotate}, {@code remove} and {@code forget}, in the agent of the host that runs them. */
+public final class Coordinator {
+    /** So many hosts tell a new one of the removals, on average. */
+    private static final int WITNESSES = 8;
+
+    /** A host that has just started does not know the sender at once. */
+    private static final Duration SPREAD = Duration.ofSeconds(10);
+
+    private static final String STEPS =
+            "Run 'onlink set accept-keys=true', and the line that it prints; not where Kubernetes or another tool writes the key file."
+                    + " Or change the key by hand:\n"
+                    + "  1. Add the output of 'onlink keygen' as the last line of the key file on every host.\n"
+                    + "  2. Move it to the first line on every host.\n"
+                    + "  3. Delete the other lines on every host.";
+
+    private final Parts parts;
+    private final RandomGenerator random;
+
+    /** The removed runs that had their chance to be told. */
+    private Set<Long> told = Set.of();
+
+    /** @param seconds the time since 1970, for display */
+    public record Parts(Self self, KeyStore store, Hosts hosts, Recipient own, Orders orders, LongSupplier seconds) {}
+
+    /** What follows a removal. */
+    public enum Then {
+        KEEP,
+        ROTATE,
+        FORCE
+    }
+
+    /** Outside of tests, the generator must be a secure one. */
+    public Coordinator(Parts parts, RandomGenerator random) {
+        this.parts = parts;
+        this.random = random;
+    }
+
+    public void list(boolean json, Transcript out) {
+        List<Host> all = new ArrayList<>(List.of(parts.self.host()));
+        all.addAll(parts.hosts.all());
+        all.addAll(parts.hosts.refused());
+        parts.hosts.removed().stream()
+                .filter(host -> parts.hosts.find(host.name()).isEmpty())
+                .forEach(all::add);
+        Signed order = parts.orders.sign(Order.newBuilder());
+        parts.orders.send(reachable(all), host -> order, Planning.PATIENCE, receipts -> {
+            long now = parts.seconds.getAsLong();
+            out.say(json ? KeyTable.json(all, receipts, now) : KeyTable.text(all, receipts, now));
+            out.end();
+        });
+    }
+
+    private static List<Host> reachable(List<Host> hosts) {
+        return hosts.stream().filter(host -> host.obstacle().isEmpty()).toList();
+    }
+
+    /** Ends with a plan for {@link #rotate}, unless the rotation is refused. */
+    public void plan(boolean force, Transcript out) {
+        if (!parts.store.keyring().secret()) {
+            out.fail("this mesh has no key, because 'insecure' is set");
+        } else if (!parts.self.acceptsKeys()) {
+            out.fail("the key was not changed, because this host takes no key from the mesh.\n" + STEPS);
+        } else {
+            new Planning(parts, new RotationPlan.Options(force, false), out).start(parts.hosts.all());
+        }
+    }
+
+    /** Carries out the plan with which {@code planned} has ended. {@code approval} is as in {@link Removal}. */
+    public void rotate(Transcript planned, String approval, Transcript out) {
+        planned.takePlan()
+                .ifPresentOrElse(
+                        plan -> new Rotation(parts, plan, approval, MeshKey.parse(MeshKey.newText(random)), out)
+                                .start(),
+                        () -> out.fail("the agent no longer has the plan; run the command again"));
+    }
+
+    /** Ends with the hosts for {@link #forget}, if any is gone. */
+    public void listGone(Transcript out) {
+        new Forget(parts, out).list();
+    }
+
+    /** Forgets the hosts with which {@code listed} has ended. {@code approval} is as in {@link Forgetting}. */
+    public void forget(Transcript listed, String approval, Transcript out) {
+        listed.forgetting()
+                .ifPresentOrElse(
+                        run -> new Forget(parts, out).carryOut(new Forgetting(run.number(), run.names(), approval)),
+                        () -> out.fail("the agent no longer has the list; run the command again"));
+    }
+
+    /** Ends with the statement that the authority signs for {@link #remove}. */
+    public void describe(NodeName name, Transcript out) {
+        target(name, out).ifPresent(host -> out.propose(Removal.statement(host.node())));
+    }
+
+    private Optional<Host> target(NodeName name, Transcript out) {
+        if (name.equals(parts.self.name())) {
+            out.fail(name + " is this host; run the command on another one. To leave with the key: onlink reset");
+            return Optional.empty();
+        }
+        Optional<Host> found = parts.hosts
+                .find(name)
+                .or(() -> parts.hosts.refused().stream()
+                        .filter(host -> host.name().equals(name))
+                        .findFirst())
+                .or(() -> parts.hosts.findFormer(name))
+                .or(() -> parts.hosts.exclusions.removals().stream()
+                        .filter(removal -> removal.node().name().equals(name))
+                        .reduce((older, newer) -> newer)
+                        .map(removal -> new Host(removal.node(), Host.State.SILENT, 0)));
+        if (found.isEmpty()) {
+            String similar = Suggestions.suggest(
+                    name.text(),
+                    parts.hosts.all().stream().map(host -> host.name().text()).toList());
+            out.fail("this host knows no host '" + name + "'"
+                    + (similar.isEmpty() ? "; 'onlink key list' shows all" : similar)
+                    + "\nIf that host has gone with the mesh key, run 'onlink key rotate'.");
+        }
+        return found;
+    }
+
+    /** Unless the key stays, it ends with a plan for {@link #rotate}. */
+    public void remove(NodeName name, String approval, Then then, Transcript out) {
+        Host target = target(name, out).orElse(null);
+        if (target == null) {
+            return;
+        }
+        // A host that appears from now on may be the removed one.
+        List<Host> others = parts.hosts.all().stream()
+                .filter(host -> !host.name().equals(name))
+                .toList();
+        List<Host> peers = Stream.concat(Stream.of(parts.self.host()), reachable(others).stream())
+                .toList();
+        Signed order = removals(List.of(new Removal(target.node(), approval)));
+        parts.orders.send(peers, host -> order, Planning.PATIENCE, receipts -> {
+            Optional<String> refusal = Planning.refusal(receipts, parts.self.host());
+            if (refusal.isPresent()) {
+                out.fail("nothing was removed; this host refuses, because " + refusal.get());
+                return;
+            }
+            parts.orders.send(reachable(List.of(target)), host -> order, Planning.PATIENCE, any -> {});
+            report(name, others, receipts, out);
+            if (then == Then.KEEP) {
+                out.say(name + " still has the mesh key. 'onlink key rotate' changes it.");
+                out.end();
+            } else if (!parts.store.keyring().secret()) {
+                out.say(name + " can join under another name, because this mesh has no key.");
+                out.end();
+            } else if (!parts.self.acceptsKeys()) {
+                out.fail(name + " still has the mesh key, and can join under another name.\n" + STEPS);
+            } else {
+                new Planning(parts, new RotationPlan.Options(then == Then.FORCE, true), out).start(others);
+            }
+        });
+    }
+
+    private static void report(NodeName name, List<Host> others, Map<NodeName, Receipt> receipts, Transcript out) {
+        NavigableMap<NodeName, String> missed = new TreeMap<>();
+        others.forEach(host -> host.obstacle()
+                .or(() -> Planning.refusal(receipts, host))
+                .ifPresent(reason -> missed.put(host.name(), reason)));
+        out.say("Removed " + name + " on " + (others.size() + 1 - missed.size()) + " of " + (others.size() + 1)
+                + " hosts.");
+        if (!missed.isEmpty()) {
+            out.say("These may keep their routes to it. A host is told when it returns, or after its upgrade:\n"
+                    + Planning.list(missed));
+        }
+    }
+
+    private Signed removals(List<Removal> removals) {
+        return parts.orders.sign(Order.newBuilder().setStep(Order.Step.REMOVE).setRemovals(OrderCodec.lines(removals)));
+    }
+
+    /** Tells hosts that have joined or returned which hosts were removed or forgotten. */
+    public void spread(List<NodeName> gained, int meshSize) {
+        List<Host> arrived = reachable(
+                gained.stream().flatMap(name -> parts.hosts.find(name).stream()).toList());
+        spreadRemovals(arrived, meshSize);
+        List<Forgetting> runs = parts.hosts.forgettings.all();
+        if (!runs.isEmpty()) {
+            tell(
+                    arrived.stream().filter(host -> !parts.hosts.cannotForget(host.name())),
+                    meshSize,
+                    () -> Forget.order(parts, runs));
+        }
+    }
+
+    /** Removed hosts are told too. */
+    private void spreadRemovals(List<Host> arrived, int meshSize) {
+        List<Removal> removals = parts.hosts.exclusions.removals();
+        if (removals.isEmpty()) {
+            return;
+        }
+        List<Host> removed = parts.hosts.removed();
+        tell(
+                Stream.concat(
+                        arrived.stream(),
+                        removed.stream().filter(host -> host.node().key().isPresent() && !told.contains(host.boot()))),
+                meshSize,
+                () -> removals(removals));
+        told = removed.stream().map(Host::boot).collect(Collectors.toSet());
+    }
+
+    private void tell(Stream<Host> hosts, int meshSize, Supplier<Signed> news) {
+        List<Host> some = hosts.filter(any -> random.nextInt(Math.max(1, meshSize)) < WITNESSES)
+                .toList();
+        if (!some.isEmpty()) {
+            Signed order = news.get();
+            parts.orders.send(some, host -> order, SPREAD, any -> {});
+        }
+    }
+}

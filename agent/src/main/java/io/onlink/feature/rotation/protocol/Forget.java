@@ -1,0 +1,98 @@
+package io.onlink.feature.rotation.protocol;
+
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.proto.v1.Order;
+import io.onlink.proto.v1.Receipt;
+import io.onlink.proto.v1.Signed;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The command {@code onlink forget}: finds the hosts that are gone, and makes all members drop them. */
+final class Forget {
+    private final Coordinator.Parts parts;
+    private final Transcript out;
+
+    Forget(Coordinator.Parts parts, Transcript out) {
+        this.parts = parts;
+        this.out = out;
+    }
+
+    /** Also asks the members, because hosts may have died before this one joined. Ends with a proposal if any host is gone. */
+    void list() {
+        List<Host> asked = members().filter(host -> host.obstacle().isEmpty()).toList();
+        Signed question = parts.orders()
+                .sign(Order.newBuilder()
+                        .setRecipients(
+                                OrderCodec.hash(asked.stream().map(Host::name).toList())));
+        parts.orders().send(asked, host -> question, Planning.PATIENCE, this::propose);
+    }
+
+    /** This host, and those that have routes. */
+    private Stream<Host> members() {
+        return Stream.concat(
+                Stream.of(parts.self().host()), parts.hosts().all().stream().filter(host -> !host.isGone()));
+    }
+
+    private void propose(Map<NodeName, Receipt> receipts) {
+        NavigableMap<NodeName, String> gone = new TreeMap<>();
+        receipts.forEach((witness, receipt) ->
+                OrderCodec.names(receipt.getOthers()).forEach(name -> gone.put(name, witness + " remembers it")));
+        parts.hosts().gone().forEach(node -> gone.put(node.name(), "it was at " + node.nodeIp()));
+        Stream.concat(members(), parts.hosts().refused().stream()).forEach(host -> gone.remove(host.name()));
+        if (gone.isEmpty()) {
+            out.say("No host is gone.");
+            out.end();
+            return;
+        }
+        out.say("These hosts are gone:\n" + Planning.list(gone));
+        out.propose(new Forgetting(
+                parts.hosts().forgettings.nextNumber(),
+                gone.keySet().stream().limit(Hosts.MAX_HOSTS).toList(),
+                KnownNode.NONE));
+    }
+
+    void carryOut(Forgetting run) {
+        List<Host> all = members().toList();
+        Signed order = order(parts, List.of(run));
+        parts.orders()
+                .send(
+                        all.stream().filter(host -> obstacle(host).isEmpty()).toList(),
+                        host -> order,
+                        Planning.PATIENCE,
+                        receipts -> report(run, all, receipts));
+    }
+
+    static Signed order(Coordinator.Parts parts, List<Forgetting> runs) {
+        return parts.orders()
+                .sign(Order.newBuilder().setStep(Order.Step.FORGET).setForgettings(OrderCodec.lines(runs)));
+    }
+
+    private Optional<String> obstacle(Host host) {
+        return parts.hosts().cannotForget(host.name()) ? Optional.of(Host.TOO_OLD) : host.obstacle();
+    }
+
+    private void report(Forgetting run, List<Host> all, Map<NodeName, Receipt> receipts) {
+        NavigableMap<NodeName, String> missed = new TreeMap<>();
+        all.forEach(host -> obstacle(host)
+                .or(() -> Planning.refusal(receipts, host))
+                .ifPresent(reason -> missed.put(host.name(), reason)));
+        if (missed.containsKey(parts.self().name())) {
+            out.fail("nothing was forgotten; this host refuses, because "
+                    + missed.get(parts.self().name()));
+            return;
+        }
+        int count = run.names().size();
+        out.say("Forgot " + count + (count == 1 ? " host" : " hosts") + " on " + (all.size() - missed.size()) + " of "
+                + all.size() + " hosts. A forgotten host can return until the mesh key is changed.");
+        if (!missed.isEmpty()) {
+            out.say("These members are told when they return, or after their upgrade:\n" + Planning.list(missed));
+        }
+        out.end();
+    }
+}

@@ -1,0 +1,22 @@
+package io.onlink.feature.rotation.protocol;
+
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.grant.Authority;
+import java.util.Optional;
+
+/**
+ * This host.
+ *
+ * @param acceptsKeys the setting accept-keys
+ */
+public record Self(Host host, NodeKeyPair keys, boolean acceptsKeys, Optional<Authority> authority) {
+    NodeName name() {
+        return host.name();
+    }
+
+    /** True without an authority. */
+    boolean isApproved(String statement, String approval) {
+        return authority.map(signer -> signer.approves(statement, approval)).orElse(true);
+    }
+}

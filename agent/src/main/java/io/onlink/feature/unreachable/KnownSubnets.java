@@ -1,0 +1,90 @@
+package io.onlink.feature.unreachable;
+
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.Lan;
+import io.onlink.core.mesh.claim.PeerView;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The subnets of all peers that this host has had routes to, also of those that are lost or have left. Not thread-safe. */
+public final class KnownSubnets {
+    /** Most subnets of lost peers. Above it, those that were lost first are forgotten. */
+    private static final int MAX_LOST = PeerView.MAX_MEMBERS;
+
+    private final Set<Prefix> lost;
+
+    /** All subnets of earlier runs count as lost at first, and a large mesh has more than {@link #MAX_LOST}. */
+    private final int maxLost;
+
+    /** Who had each subnet last, if that was in this run. A LAN has no owner: its gateway may only have lost the link. */
+    private final Map<Prefix, NodeName> owners = new HashMap<>();
+
+    /** Node IPs that were inside a LAN. A lost peer in there could not return if its address were unreachable. */
+    private final NavigableSet<Ip> nodesInLans = new TreeSet<>();
+
+    private Set<Prefix> routed = Set.of();
+
+    /** Starts with the subnets that earlier runs knew, the oldest first. */
+    public KnownSubnets(Collection<Prefix> earlier) {
+        lost = new LinkedHashSet<>(earlier);
+        maxLost = Math.max(MAX_LOST, lost.size());
+    }
+
+    /**
+     * Takes the present peers. A subnet is forgotten if its peer claims other subnets now, or if an unreachable route to it
+     * would hide something that is in use.
+     *
+     * @param networks this host's own subnets and connected networks
+     * @param underlay addresses that must stay reachable without the mesh
+     * @return the subnets of lost peers, the oldest first, and then those of the present ones
+     */
+    public List<Prefix> update(PeerView view, Set<Prefix> networks, NavigableSet<Ip> underlay) {
+        Set<NodeName> present = new HashSet<>();
+        lost.addAll(routed);
+        routed = new LinkedHashSet<>();
+        for (Peer peer : view.peers()) {
+            for (Prefix subnet : peer.subnets()) {
+                present.add(peer.name());
+                owners.put(subnet, peer.name());
+            }
+            routed.addAll(peer.destinations());
+            if (view.lans().stream()
+                    .anyMatch(lan -> lan.use() == Lan.Use.ROUTED && lan.prefix().contains(peer.nodeIp()))) {
+                nodesInLans.add(peer.nodeIp());
+            }
+        }
+        if (!nodesInLans.isEmpty()) {
+            List<Prefix> parts = lost.stream()
+                    .flatMap(subnet -> subnet.without(nodesInLans).stream())
+                    .toList();
+            lost.clear();
+            lost.addAll(parts);
+        }
+        Set<Prefix> refused = new HashSet<>();
+        view.rejections().forEach(rejection -> refused.addAll(rejection.subnets()));
+        lost.removeIf(subnet -> (present.contains(owners.get(subnet)) && !refused.contains(subnet))
+                || isWithin(subnet, routed)
+                || isWithin(subnet, networks)
+                || !underlay.subSet(subnet.base(), true, subnet.last(), true).isEmpty());
+        lost.stream().limit(Math.max(0, lost.size() - maxLost)).toList().forEach(lost::remove);
+        owners.keySet().removeIf(subnet -> !routed.contains(subnet) && !lost.contains(subnet));
+        return Stream.concat(lost.stream(), routed.stream()).toList();
+    }
+
+    private static boolean isWithin(Prefix subnet, Set<Prefix> others) {
+        return IntStream.rangeClosed(0, subnet.length())
+                .anyMatch(length -> others.contains(Prefix.of(subnet.base(), length)));
+    }
+}

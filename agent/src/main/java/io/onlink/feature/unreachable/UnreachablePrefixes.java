@@ -1,0 +1,243 @@
+package io.onlink.feature.unreachable;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.route.UnreachableRoutes;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.PeerCacheFile;
+import io.onlink.core.state.StateDirectory;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.feature.Subsystem;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.Kernel;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Route;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The prefixes that get unreachable routes on this host: with {@code encrypt: require} the subnets of all peers, and with
+ * {@code overlay-unreachable} the overlay. A live peer has its route too, so that it is there before it is needed, and
+ * while no agent runs. For the loop's thread, except {@link #describe}.
+ */
+public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
+    private static final String ADVICE =
+            "packets for addresses of overlay-cidr that no known peer has follow the default"
+                    + " route unencrypted; run 'onlink set overlay-unreachable=true' if only this mesh uses overlay-cidr, or else set it to false";
+
+    private static final String NODE_IP = "node IP";
+    private static final Logger LOG = LoggerFactory.getLogger(UnreachablePrefixes.class);
+
+    private final Config config;
+    private final TunnelSettings links;
+    private final boolean required;
+    private final Supplier<List<Ip>> nameServers;
+    private final ListFile<Prefix> file;
+
+    /** Why prefixes of the overlay get no route. */
+    private final Map<Prefix, String> exempt = new ConcurrentSkipListMap<>();
+
+    /** Prefixes that have contained a node IP stay exempt in this run. Otherwise a lost peer in there could not return. */
+    private final Set<Prefix> withNodes = new HashSet<>();
+
+    private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
+    private List<Prefix> ownSubnets = List.of();
+
+    /** Null before the first dump. */
+    private @Nullable KnownSubnets known;
+
+    public UnreachablePrefixes(
+            Config config, TunnelSettings links, StateDirectory state, Supplier<List<Ip>> nameServers) {
+        this.config = config;
+        this.links = links;
+        this.required = config.encrypt() == Config.Encrypt.REQUIRE;
+        this.nameServers = nameServers;
+        this.file = ListFile.subnets(state);
+        if (needsAdvice()) {
+            LOG.warn("{}", ADVICE);
+        }
+    }
+
+    /**
+     * Adds the routes for the stored subnets of peers, before any check can end the start. {@link #install} reports what the
+     * kernel refuses.
+     */
+    public static void restore(Config config, Kernel kernel) throws KernelException {
+        if (config.encrypt() != Config.Encrypt.REQUIRE) {
+            return;
+        }
+        ListFile<Prefix> stored = ListFile.subnets(StateDirectory.of(config.stateDir()));
+        Dump dump = kernel.dump();
+        var unused = kernel.apply(new KnownSubnets(stored.last())
+                        .update(
+                                PeerView.EMPTY,
+                                networks(config, dump),
+                                seedsAndGateways(config, dump).navigableKeySet())
+                        .stream()
+                        .filter(dst -> isAccepted(config, dst)
+                                && !dump.table().unreachable().contains(dst))
+                        .<Change>map(dst -> new Change.SetUnreachable(dst, true))
+                        .toList());
+    }
+
+    private boolean needsAdvice() {
+        return required && !config.isSet(Setting.OVERLAY_UNREACHABLE);
+    }
+
+    /** Sets the source of the addresses of seeds that are given by name. */
+    public void resolvedSeeds(Supplier<Set<Ipv4>> seeds) {
+        resolvedSeeds = seeds;
+    }
+
+    /** Sets this host's subnets, once they are chosen. */
+    public void ownSubnets(List<Prefix> subnets) {
+        ownSubnets = subnets;
+    }
+
+    @Override
+    public Set<Prefix> desired(Dump dump, PeerView view) {
+        if (!required) {
+            forget();
+        }
+        if (!isOn()) {
+            return Set.of();
+        }
+        NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
+        view.peers().forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
+        underlay.put(links.nodeIp(), NODE_IP);
+        if (known == null) {
+            List<Advertisement> cached = PeerCacheFile.read(config.stateDir());
+            cached.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
+            known = new KnownSubnets(required ? earlierSubnets(dump, cached) : List.of());
+        }
+
+        Set<Prefix> desired = new HashSet<>();
+        if (required) {
+            Set<Prefix> networks = new HashSet<>(ownSubnets);
+            networks.addAll(networks(config, dump));
+            List<Prefix> subnets = known.update(view, networks, underlay.navigableKeySet());
+            file.keep(subnets);
+            desired.addAll(subnets);
+        }
+        if (config.overlayUnreachable()) {
+            // These do not count above: a name server can be behind a peer, and a DNS answer must not end its
+            // protection.
+            resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
+            nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
+            config.overlay().stream()
+                    .filter(prefix -> !isExempt(prefix, underlay))
+                    .forEach(desired::add);
+        }
+        return desired;
+    }
+
+    private static NavigableMap<Ip, String> seedsAndGateways(Config config, Dump dump) {
+        NavigableMap<Ip, String> underlay = new TreeMap<>();
+        config.seeds().forEach(seed -> seed.address().ifPresent(address -> underlay.put(address, "seed")));
+        dump.gateways().forEach(address -> underlay.put(address, "default gateway"));
+        return underlay;
+    }
+
+    private static Set<Prefix> networks(Config config, Dump dump) {
+        return Set.copyOf(
+                dump.networksWithout(List.of(config.tunnel(), config.bridge().orElse(""))));
+    }
+
+    private boolean isOn() {
+        return required || config.overlayUnreachable();
+    }
+
+    /** The kernel counts too, because the state directory may be lost or read-only. */
+    private List<Prefix> earlierSubnets(Dump dump, List<Advertisement> cached) {
+        List<Prefix> subnets = new ArrayList<>(file.last());
+        cached.forEach(peer -> subnets.addAll(peer.subnets()));
+        dump.table().routes().stream().filter(Route::intact).map(Route::dst).forEach(subnets::add);
+        dump.table().unreachable().stream().filter(dst -> !isOverlay(dst)).forEach(subnets::add);
+        subnets.removeIf(subnet -> !isAccepted(config, subnet));
+        return subnets;
+    }
+
+    private static boolean isAccepted(Config config, Prefix subnet) {
+        return Stream.concat(config.overlay().stream(), config.acceptLans().stream())
+                .anyMatch(prefix -> prefix.contains(subnet));
+    }
+
+    /** An earlier overlay is known by this host's subnet in it. */
+    private boolean isOverlay(Prefix dst) {
+        return config.overlay().contains(dst)
+                || links.subnets().stream().anyMatch(own -> dst.contains(own) && !dst.equals(own));
+    }
+
+    private boolean isExempt(Prefix prefix, NavigableMap<Ip, String> underlay) {
+        if (withNodes.contains(prefix)) {
+            return true;
+        }
+        NavigableMap<Ip, String> needed = underlay.subMap(prefix.base(), true, prefix.last(), true);
+        if (needed.containsValue(NODE_IP)) {
+            withNodes.add(prefix);
+        }
+        if (needed.isEmpty()) {
+            exempt.remove(prefix);
+        } else if (!exempt.containsKey(prefix)) {
+            String reason = prefix + " gets no unreachable route, because it contains the "
+                    + needed.firstEntry().getValue() + " " + needed.firstKey()
+                    + "; make overlay-cidr smaller, or run 'onlink set overlay-unreachable=false'";
+            exempt.put(prefix, reason);
+            LOG.warn("{}", reason);
+        }
+        return exempt.containsKey(prefix);
+    }
+
+    /**
+     * Writes the routes before there are passes.
+     *
+     * @throws KernelException if the kernel cannot be read, or refuses a route
+     */
+    public void install(Kernel kernel) throws KernelException {
+        if (!isOn()) {
+            return;
+        }
+        Dump dump = kernel.dump();
+        for (Failure failure : kernel.apply(UnreachableRoutes.changes(dump, desired(dump, PeerView.EMPTY)))) {
+            if (!UnreachableRoutes.isHarmless(failure)) {
+                throw new KernelException(failure.toString(), failure.errno());
+            }
+        }
+    }
+
+    /** Stores no subnets for the next run. */
+    private void forget() {
+        file.keep(List.of());
+    }
+
+    @Override
+    public void leave(boolean clean) {
+        forget();
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        (needsAdvice() ? Stream.of(ADVICE) : exempt.values().stream())
+                .forEach(text -> to.problem(Code.OVERLAY.note(text)));
+    }
+}

@@ -1,0 +1,89 @@
+package io.onlink.feature.workload;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The shell script that creates or updates Docker's network. It asks Docker for its version, so it works with all of them. */
+final class DockerScript {
+    private static final String OPTION = "-o com.docker.network.";
+
+    private DockerScript() {}
+
+    static String of(Network network) {
+        String modes = network.pools().stream()
+                .map(pool -> OPTION + mode(pool) + "=nat-unprotected")
+                .collect(Collectors.joining(" "));
+        String older = network.has(Family.IPV4)
+                ? "open="
+                : "echo 'onlink: Docker needs version 28 for a network without IPv4' >&2; exit 1";
+        return """
+                set -e
+                version=$(docker version --format '{{.Server.Version}}')
+                # From version 28 on, Docker drops packets from peers without this. Version 27 refuses it.
+                if [ "${version%%%%.*}" -ge 28 ]; then open='%2$s'; else %3$s; fi
+                %6$sfound=$(docker network inspect --format '%7$s' %1$s 2>/dev/null) || found=none
+                case $found in
+                "%4$s ${open:+nat-unprotected}"*) ;;
+                *)
+                [ "$found" = none ] || docker network rm %1$s >/dev/null || { echo 'onlink: stop its containers first' >&2; exit 1; }
+                %5$s >/dev/null
+                esac
+                echo "Docker has the network %1$s: docker run --network %1$s"
+                """.formatted(
+                        Network.NAME,
+                        modes,
+                        older,
+                        network.pools().stream().map(pool -> pool + " ").collect(Collectors.joining())
+                                + network.bridge() + " " + network.mtu(),
+                        create(network),
+                        forward(network),
+                        format(network));
+    }
+
+    /** The template that prints subnets, bridge, MTU and mode of the existing network. */
+    private static String format(Network network) {
+        return Stream.of("bridge.name", "driver.mtu", mode(network.pools().get(0)))
+                .map(option -> "{{index .Options \"com.docker.network." + option + "\"}}")
+                .collect(Collectors.joining(" ", "{{range .IPAM.Config}}{{.Subnet}} {{end}}", ""));
+    }
+
+    private static String mode(Prefix pool) {
+        return "bridge.gateway_mode_" + pool.family().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String create(Network network) {
+        List<String> lines = new ArrayList<>();
+        lines.add("docker network create" + (network.has(Family.IPV4) ? "" : " --ipv4=false")
+                + (network.has(Family.IPV6) ? " --ipv6" : ""));
+        network.pools().forEach(pool -> lines.add("--subnet " + pool + " --gateway " + pool.firstHost()));
+        lines.add(OPTION + "bridge.name=" + network.bridge());
+        lines.add(OPTION + "driver.mtu=" + network.mtu());
+        lines.add(OPTION + "bridge.enable_ip_masquerade=false");
+        lines.add("$open " + Network.NAME);
+        return String.join(" \\\n  ", lines);
+    }
+
+    /** Older versions may set the policy DROP, and accept nothing from peers. The agent cannot write rules of iptables-legacy. */
+    private static String forward(Network network) {
+        StringBuilder text = new StringBuilder("if [ -z \"$open\" ]"
+                + (network.forwardRules() ? " && iptables -V 2>/dev/null | grep -q legacy" : "") + "; then\n");
+        for (Prefix pool : network.pools()) {
+            // Before version 27, Docker has no chain DOCKER-USER for IPv6.
+            String command = pool.family() == Family.IPV4 ? "iptables -%s DOCKER-USER" : "ip6tables -%s FORWARD";
+            for (Prefix overlay : pool.family().among(network.overlay())) {
+                String rule = command + " -s " + overlay + " -o " + network.bridge() + " -j ACCEPT";
+                text.append(rule.formatted("C") + " 2>/dev/null || " + rule.formatted("I") + "\n");
+            }
+        }
+        return text + "echo 'Docker accepts the mesh until the next boot; to keep that, "
+                + (network.forwardRules()
+                        ? "switch from iptables-legacy to iptables-nft"
+                        : "run: onlink set forward-rules=true")
+                + "'\nfi\n";
+    }
+}

@@ -1,0 +1,66 @@
+package io.onlink.feature.workload;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The network of this host's workloads.
+ *
+ * @param bridge name of the bridge; empty for none
+ * @param subnets all subnets of this node, in the order of the settings
+ * @param overlay the prefixes of the mesh
+ * @param mtu for workloads, in bytes
+ * @param masquerade whether the agent masquerades packets that leave the overlay
+ * @param forwardRules whether the agent keeps rules in the FORWARD chain
+ */
+public record Network(
+        String bridge, List<Prefix> subnets, List<Prefix> overlay, int mtu, boolean masquerade, boolean forwardRules) {
+    /** Its name in all runtimes. */
+    static final String NAME = "onlink";
+
+    /** The network by these settings, with the subnets that are set or chosen. */
+    public static Network of(Config config, List<Prefix> subnets, int mtu) {
+        // Below its minimum, the kernel turns IPv6 off on a link.
+        int least = (Family.IPV6.among(subnets).isEmpty() ? Family.IPV4 : Family.IPV6).minMtu();
+        String bridge = config.bridge().orElse("");
+        return new Network(
+                bridge, subnets, config.overlay(), Math.max(mtu, least), config.masquerade(), config.forwardRules());
+    }
+
+    /** The subnets of the bridge: the first of each family. Their gateway is {@link Prefix#firstHost}. */
+    public List<Prefix> pools() {
+        return Arrays.stream(Family.values())
+                .flatMap(family -> family.among(subnets).stream().limit(1))
+                .toList();
+    }
+
+    boolean has(Family family) {
+        return !family.among(subnets).isEmpty();
+    }
+
+    /**
+     * The content of {@code subnet.env}. The names do not start with {@code ONLINK_}: in a script that exports them, every
+     * onlink command would read them as settings.
+     */
+    String environment() {
+        return variables("MESH_", Family.IPV4) + variables("MESH_IPV6_", Family.IPV6) + "MESH_BRIDGE=" + bridge
+                + "\nMESH_MTU=" + mtu + "\nMESH_MASQUERADE=" + masquerade + "\n";
+    }
+
+    private String variables(String prefix, Family family) {
+        List<Prefix> pool = family.among(pools());
+        return variable(prefix + "SUBNET", pool, Prefix::toString)
+                + variable(
+                        prefix + "GATEWAY", pool, subnet -> subnet.firstHost().toString())
+                + variable(prefix + "OVERLAY", pool.isEmpty() ? pool : family.among(overlay), Prefix::toString);
+    }
+
+    private static String variable(String name, List<Prefix> values, Function<Prefix, String> text) {
+        return values.stream().map(text).collect(Collectors.joining(",", name + "=", "\n"));
+    }
+}

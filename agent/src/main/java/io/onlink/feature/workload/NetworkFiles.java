@@ -1,0 +1,82 @@
+package io.onlink.feature.workload;
+
+import io.onlink.core.state.AtomicFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The files that the agent writes for other programs: {@code subnet.env}, Podman's network and the CNI configuration.
+ *
+ * <p>The symbolic link {@code conflist} in the state directory points to the CNI configuration, so that it is found after
+ * the setting has changed.
+ */
+public final class NetworkFiles {
+    private final Path environment;
+    private final Path link;
+    private final Path podman;
+
+    /** The files of the agent with these directories. */
+    public NetworkFiles(Path runDir, Path stateDir) {
+        this.environment = runDir.resolve("subnet.env");
+        this.link = stateDir.resolve("conflist");
+        this.podman = stateDir.resolve("podman.json");
+    }
+
+    /** Podman reads it through a symbolic link. It stays after a leave, because Podman needs it to stop a container. */
+    public Path podman() {
+        return podman;
+    }
+
+    Path environment() {
+        return environment;
+    }
+
+    /** Replaces a file atomically, unless it has that content: runtimes reload at every change. Returns whether it did. */
+    public static boolean write(Path file, String content) throws IOException {
+        byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
+        if (Files.isReadable(file)
+                && Files.size(file) == bytes.length
+                && Arrays.equals(Files.readAllBytes(file), bytes)) {
+            return false;
+        }
+        AtomicFiles.replace(file, ByteBuffer.wrap(bytes));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        return true;
+    }
+
+    /** The CNI configuration that an agent has written. Never a file with another name: root deletes it. */
+    Optional<Path> conflist() throws IOException {
+        return Files.isSymbolicLink(link)
+                ? Optional.of(Files.readSymbolicLink(link).resolveSibling(CniFiles.CONFLIST))
+                : Optional.empty();
+    }
+
+    /** Notes where the CNI configuration is from now on, and deletes the one of an earlier setting. */
+    void moveConflist(Optional<Path> file) throws IOException {
+        Optional<Path> before = conflist();
+        if (before.equals(file)) {
+            return;
+        }
+        if (before.filter(Files::exists).isPresent()) {
+            Files.delete(before.get());
+        }
+        Files.deleteIfExists(link);
+        if (file.isPresent()) {
+            Files.createSymbolicLink(link, file.get());
+        }
+    }
+
+    /** Deletes {@code subnet.env} and the CNI configuration; returns the latter if there was one. */
+    public Optional<Path> remove() throws IOException {
+        Optional<Path> removed = conflist().filter(Files::exists);
+        moveConflist(Optional.empty());
+        Files.deleteIfExists(environment);
+        return removed;
+    }
+}

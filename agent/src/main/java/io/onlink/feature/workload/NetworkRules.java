@@ -1,0 +1,151 @@
+package io.onlink.feature.workload;
+
+import io.onlink.base.config.CarrierSettings;
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.feature.workload.nft.ForwardRules;
+import io.onlink.feature.workload.nft.NatScope;
+import io.onlink.feature.workload.nft.NatTable;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the rules of the settings {@code masquerade} and {@code forward-rules} in the kernel, or removes them. Not thread-safe. */
+public final class NetworkRules implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkRules.class);
+
+    private final Config config;
+    private final TunnelSettings links;
+    private @Nullable NatTable nat;
+    private @Nullable NatScope scope;
+    private @Nullable ForwardRules forward;
+    private List<String> direct = List.of();
+    private boolean natWritten;
+    private boolean natRemoved;
+    private boolean forwardRemoved;
+
+    /** Changes nothing yet. */
+    public NetworkRules(Config config, TunnelSettings links) {
+        this.config = config;
+        this.links = links;
+    }
+
+    /** What {@code masquerade} translates on a host with these links. */
+    public NatScope scope(List<Link> all) {
+        List<String> toPeers = new ArrayList<>(List.of(links.tunnel(), Device.PREFIX + "+"));
+        toPeers.addAll(directLinks(all));
+        return new NatScope(
+                links.subnets(), config.overlay(), config.lans(), config.acceptLans(), toPeers, links.bridge());
+    }
+
+    /** Direct routes share their link with the default route. So rules cover them only if the overlay's addresses tell their packets apart. */
+    private List<String> directLinks(List<Link> all) {
+        if (config.carriers().direct() != CarrierSettings.Direct.AUTO
+                || !config.overlayUnreachable()
+                || config.overlay().stream().anyMatch(prefix -> prefix.contains(links.nodeIp()))) {
+            return List.of();
+        }
+        return all.stream()
+                .filter(link ->
+                        link.allAddresses().anyMatch(address -> address.ip().equals(links.nodeIp())))
+                .map(Link::name)
+                .toList();
+    }
+
+    /** {@code restored} is called if another program had deleted the rules. */
+    void masquerade(List<Link> all, Runnable restored) throws KernelException {
+        if (!config.masquerade()) {
+            if (!natRemoved && NatTable.remove()) {
+                LOG.info("removed the masquerading of an earlier run");
+            }
+            natRemoved = true;
+            return;
+        }
+        NatScope now = scope(all);
+        if (nat == null || !now.equals(scope)) {
+            closeNat();
+            nat = new NatTable(now);
+            scope = now;
+        }
+        boolean deleted = natWritten && !nat.exists();
+        if (nat.ensure()) {
+            LOG.info("wrote the rules that masquerade {} outside {}", links.subnets(), config.overlay());
+            restartFlows(nat);
+        }
+        natWritten = true;
+        if (deleted) {
+            restored.run();
+        }
+    }
+
+    private static void restartFlows(NatTable table) {
+        try {
+            int flows = table.restartUnanswered();
+            if (flows > 0) {
+                LOG.info("the rules now also apply to earlier flows that had got no answer: {}", flows);
+            }
+        } catch (KernelException e) {
+            LOG.warn(
+                    "{}; UDP flows that began earlier are not masqueraded. Run 'modprobe nf_conntrack_netlink'",
+                    e.text());
+        }
+    }
+
+    /** Whether Podman's rules are there. Known only while masquerading is on. */
+    boolean seesPodman() throws KernelException {
+        return nat != null && nat.seesPodman();
+    }
+
+    void forward(List<Link> all) throws KernelException {
+        if (!config.forwardRules()) {
+            if (!forwardRemoved && ForwardRules.remove()) {
+                LOG.info("removed the forward rules of an earlier run");
+            }
+            forwardRemoved = true;
+            return;
+        }
+        List<String> now = config.encrypt() == Config.Encrypt.REQUIRE ? List.of() : directLinks(all);
+        if (forward == null || !now.equals(direct)) {
+            closeForward();
+            forward = new ForwardRules(ownLinks(config), now, Family.IPV4.among(config.overlay()));
+            direct = now;
+        }
+        if (forward.ensure(links.firstSubnets().stream().map(Prefix::family).toList())) {
+            LOG.info("wrote the chain {} of iptables", ForwardRules.CHAIN);
+        }
+    }
+
+    /** The links whose packets a firewall has to forward. A final {@code +} stands for any ending. */
+    public static List<String> ownLinks(Config config) {
+        return Stream.concat(Stream.of(config.tunnel(), Device.PREFIX + "+"), config.bridge().stream())
+                .toList();
+    }
+
+    private void closeNat() {
+        if (nat != null) {
+            nat.close();
+            nat = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        closeNat();
+        closeForward();
+    }
+
+    private void closeForward() {
+        if (forward != null) {
+            forward.close();
+            forward = null;
+        }
+    }
+}

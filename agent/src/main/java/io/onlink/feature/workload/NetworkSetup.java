@@ -1,0 +1,147 @@
+package io.onlink.feature.workload;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.error.IoErrors;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.rtnetlink.BridgeAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps rules, sysctls, {@code subnet.env} and the files for container runtimes as they should be. Not thread-safe. */
+public final class NetworkSetup implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkSetup.class);
+
+    private final NetworkFiles files;
+    private final Optional<Path> cni;
+    private final NetworkRules rules;
+    private final LinkSysctls sysctls;
+    private final Runnable natRestored;
+    private boolean bridgePinned;
+
+    /** Whether new workloads may get addresses. */
+    public enum Stage {
+        /** The mesh is not ready. An existing CNI configuration stays, so that containers can start during a restart. */
+        WAITING,
+        /** They may. */
+        READY,
+        /** Another host or link has the subnet. */
+        CONFLICT
+    }
+
+    /**
+     * The state after {@link #apply}.
+     *
+     * @param masquerading whether the rules are in the kernel
+     * @param conflist whether the CNI configuration exists and is current
+     * @param problems what failed, and what keeps runtimes from using the configuration
+     */
+    public record Result(boolean masquerading, boolean conflist, List<Problem> problems) {}
+
+    /** Changes nothing yet. {@code natRestored} is called when another program had deleted the masquerading. */
+    public NetworkSetup(Config config, TunnelSettings links, Notes notes, Runnable natRestored) {
+        this.natRestored = natRestored;
+        this.rules = new NetworkRules(config, links);
+        this.sysctls = new LinkSysctls(notes);
+        this.files = new NetworkFiles(config.runDir(), config.stateDir());
+        this.cni = config.cni();
+    }
+
+    /** Writes what differs; one failure does not stop the rest. Only the network's MTU may change between calls. */
+    public Result apply(Network network, List<Link> links, Stage stage) {
+        List<Problem> problems = new ArrayList<>(sysctls.refuseRouters(network, links));
+        problems.addAll(sysctls.keepRouters(links));
+        problems.addAll(sysctls.closeLoopback(network, links));
+        boolean masquerading = false;
+        try {
+            rules.masquerade(links, natRestored);
+            masquerading = network.masquerade();
+            // Only behind the rule that keeps workloads from this host's loopback.
+            if (masquerading
+                    && !network.bridge().isEmpty()
+                    && (Files.exists(ContainerRuntime.PODMAN_FILE) || rules.seesPodman())) {
+                problems.addAll(sysctls.routeLoopback(network.bridge()));
+            }
+        } catch (KernelException e) {
+            problems.add(Code.WORKLOAD.error("masquerade: " + e.text()));
+        }
+        try {
+            rules.forward(links);
+        } catch (KernelException e) {
+            problems.add(Code.WORKLOAD
+                    .error("forward-rules: " + e.text())
+                    .advise("run 'modprobe -a nft_compat xt_conntrack', or 'onlink set --force forward-rules=false'"));
+        }
+        try {
+            if (stage != Stage.CONFLICT
+                    && ContainerRuntime.PODMAN.objection(network).isEmpty()) {
+                NetworkFiles.write(files.podman(), ContainerRuntime.podmanFile(network));
+            }
+        } catch (IOException e) {
+            problems.add(Code.WORKLOAD.note("cannot write " + files.podman() + ": " + IoErrors.text(e)));
+        }
+        try {
+            NetworkFiles.write(files.environment(), network.environment());
+        } catch (IOException e) {
+            problems.add(Code.WORKLOAD.error("cannot write " + files.environment() + ": " + IoErrors.text(e)));
+        }
+        Optional<Path> file = cni.map(directory -> directory.resolve(CniFiles.CONFLIST));
+        try {
+            files.moveConflist(file);
+        } catch (IOException e) {
+            problems.add(Code.WORKLOAD
+                    .note("cannot keep track of " + CniFiles.CONFLIST + ": " + IoErrors.text(e))
+                    .advise("delete it by hand where it is no longer needed"));
+        }
+        boolean conflist = false;
+        boolean natMissing = stage == Stage.READY && network.masquerade() && !masquerading;
+        try {
+            conflist = file.isPresent() && conflist(file.get(), network, natMissing ? Stage.WAITING : stage);
+        } catch (IOException e) {
+            problems.add(Code.WORKLOAD
+                    .error("cannot write " + file.orElseThrow() + ": " + IoErrors.text(e))
+                    .run(
+                            "the agent needs write access to the directory; for the systemd service, run",
+                            "onlink doctor --fix"));
+        }
+        pinBridge(network, problems);
+        cni.map(directory -> CniFiles.others(directory, network)).ifPresent(problems::addAll);
+        return new Result(masquerading, conflist, List.copyOf(problems));
+    }
+
+    /** After a boot, the CNI plugin may have created the bridge. Containers lose packets when its address changes. */
+    private void pinBridge(Network network, List<Problem> problems) {
+        if (cni.isPresent() && !bridgePinned) {
+            try {
+                BridgeAddress.pin(network.bridge());
+                bridgePinned = true;
+            } catch (KernelException e) {
+                problems.add(Code.WORKLOAD.note(e.text()));
+            }
+        }
+    }
+
+    private static boolean conflist(Path file, Network network, Stage stage) throws IOException {
+        boolean wanted = stage == Stage.READY || (stage == Stage.WAITING && Files.exists(file));
+        if (wanted && NetworkFiles.write(file, CniFiles.merged(file, ContainerRuntime.CNI.text(network)))) {
+            LOG.info("wrote {}: {}, MTU {}", file, network.pools(), network.mtu());
+        } else if (stage == Stage.CONFLICT && Files.deleteIfExists(file)) {
+            LOG.warn("removed {}, because new containers would not be reachable", file);
+        }
+        return wanted;
+    }
+
+    @Override
+    public void close() {
+        rules.close();
+    }
+}

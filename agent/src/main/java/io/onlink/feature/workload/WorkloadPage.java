@@ -1,0 +1,122 @@
+package io.onlink.feature.workload;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.http.Response;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.workload.NetworkSetup.Stage;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * What the commands say about the network of this host's workloads. The bridge's ports are read for each answer.
+ *
+ * @param network how the network should be
+ * @param links this host's links at the last pass
+ * @param conflict which other host or link has the subnet
+ * @param setup state of files and masquerading
+ */
+public record WorkloadPage(
+        Config config, Network network, List<Link> links, Optional<String> conflict, NetworkSetup.Result setup) {
+    /** {@link NetworkSetup#apply}. */
+    interface Setup {
+        NetworkSetup.Result apply(Network network, List<Link> links, Stage stage);
+    }
+
+    /** The state after a pass, and after {@code setup} has acted on it. */
+    static WorkloadPage after(Config config, List<Prefix> subnets, PassReport report, Setup setup) {
+        Status status = report.status();
+        ReconcileResult result = Objects.requireNonNull(report.result());
+        Network network = Network.of(config, subnets, result.workloadMtu());
+        List<Link> links = result.dump().links();
+        Optional<String> conflict = refusal(config, network, status).or(() -> NetworkCheck.subnetInUse(network, links));
+        Stage stage = conflict.isPresent() ? Stage.CONFLICT : status.ready() ? Stage.READY : Stage.WAITING;
+        return new WorkloadPage(config, network, links, conflict, setup.apply(network, links, stage));
+    }
+
+    private static Optional<String> refusal(Config config, Network network, Status status) {
+        return status.view().rejections().stream()
+                .filter(one -> !network.bridge().isEmpty() && one.member().equals(config.nodeName()))
+                // These are about another host with this node's name.
+                .filter(one ->
+                        one.reason() != Rejection.Reason.OWN_NAME && one.reason() != Rejection.Reason.DUPLICATE_NAME)
+                .flatMap(one -> one.subnets().stream())
+                .filter(network.pools()::contains)
+                .findFirst()
+                .map(subnet -> "peers do not route " + subnet + " to this host (see 'refused' in 'onlink status'); "
+                        + (config.autoSubnet().isPresent() ? "run 'onlink renumber'" : "correct the settings")
+                        + ", then restart the workloads");
+    }
+
+    /** Whether the settings {@code masquerade} and {@code cni} are in effect. */
+    boolean ready() {
+        return setup.masquerading() == config.masquerade()
+                && (config.cni().isEmpty()
+                        || (setup.conflist() && setup.problems().stream().allMatch(Problem::isNote)));
+    }
+
+    /** Adds facts and problems. Unless it reads the bridge, the problems are the {@code known} ones. */
+    void describe(NodeStatus.Builder to, List<Problem> known) {
+        Consumer<NetworkCheck> summary = check -> config.bridge().ifPresent(name -> to.fact("bridge", check.summary()));
+        (to.isThorough() || !ready() ? check(summary) : known).forEach(to::problem);
+        if (setup.masquerading()) {
+            to.fact("nat", "masquerading outside " + Prefix.joined(network.overlay()));
+        }
+        config.cni()
+                .ifPresent(directory -> to.fact(
+                        "cni", directory.resolve(CniFiles.CONFLIST) + (setup.conflist() ? "" : " is not written yet")));
+    }
+
+    /** Adds to the facts of {@code onlink explain}. */
+    public void explain(Ip address, Map<String, Object> facts) {
+        if (!facts.containsKey("owner") && network.overlay().stream().noneMatch(prefix -> prefix.contains(address))) {
+            if (!network.bridge().isEmpty() || network.masquerade()) {
+                facts.put(
+                        "nat",
+                        setup.masquerading()
+                                ? "workloads reach it with this host's address"
+                                : "none by Onlink; workloads need 'masquerade: true', or a route back that avoids the mesh");
+            }
+            return;
+        }
+        List<Problem> problems = check(check -> check.locate(address).ifPresent(port -> facts.put("port", port)));
+        if (!problems.isEmpty()) {
+            facts.put("workload", problems.stream().map(Problem::toString).toList());
+        }
+    }
+
+    /** The answer to {@code onlink network}. */
+    public Response connect(ContainerRuntime runtime) {
+        return runtime.objection(network)
+                .or(() -> conflict)
+                .map(objection -> Response.text(409, objection))
+                .orElseGet(() -> Response.lines(200, runtime.text(network)));
+    }
+
+    /** Reads the bridge, shows it to {@code reader} if that succeeds, and returns all problems. */
+    List<Problem> check(Consumer<NetworkCheck> reader) {
+        List<Problem> problems = new ArrayList<>(setup.problems());
+        conflict.map(Code.WORKLOAD::error).ifPresent(problems::add);
+        try {
+            NetworkCheck check = NetworkCheck.read(network, links);
+            reader.accept(check);
+            problems.addAll(check.problems());
+        } catch (KernelException e) {
+            problems.add(Code.WORKLOAD.note(e.text()));
+        }
+        return problems;
+    }
+}

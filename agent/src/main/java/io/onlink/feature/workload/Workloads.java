@@ -1,0 +1,136 @@
+package io.onlink.feature.workload;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.thread.Job;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Trigger;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.feature.Subsystem;
+import io.onlink.feature.workload.nft.NatTable;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.HistoryEvent;
+import io.onlink.observe.history.ProblemLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maintains the network of this host's workloads after each pass. It has a thread of its own, because a slow disk must not
+ * delay routing.
+ */
+public final class Workloads implements Subsystem {
+    /** How often files and rules are compared without a pass. */
+    private static final Duration REPAIR = Duration.ofSeconds(5);
+
+    /** How often the bridge is checked for the log. That costs a request for each container. */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Workloads.class);
+
+    private final Job job = new Job("onlink-workloads", this::maintain);
+    private final Config config;
+    private final List<Prefix> subnets;
+    private final NetworkSetup setup;
+    private final ProblemLog problems;
+
+    private volatile @Nullable PassReport lastPass;
+    private volatile @Nullable WorkloadPage page;
+
+    /** Of the thread. */
+    private long nextCheck;
+
+    public Workloads(Config config, TunnelSettings links, Notes notes, History history) {
+        this.config = config;
+        this.subnets = links.subnets();
+        this.setup = new NetworkSetup(config, links, notes, () -> natRestored(history));
+        this.problems = new ProblemLog(history);
+    }
+
+    /** No repair is fast enough: the host resets a connection whose packet arrives while the table is missing. */
+    private static void natRestored(History history) {
+        String text =
+                "another program deleted the masquerading, as 'nft flush ruleset' does; restored it. Busy connections from workloads"
+                        + " to the outside may have ended. Let your firewall replace only its own tables";
+        LOG.warn("{}", text);
+        history.add(
+                HistoryEvent.What.REPAIRED,
+                "",
+                text,
+                Map.of("repair", "nft add table inet " + NatTable.NAME, "kind", "missing"));
+    }
+
+    /** Waits for a pass that has found the tunnel. */
+    @Override
+    public void afterPass(PassReport report) {
+        ReconcileResult result = report.result();
+        if (result != null && result.workloadMtu() > 0) {
+            lastPass = report;
+            // The first routes come first.
+            boolean joining =
+                    report.trigger() == Trigger.STARTUP && !report.status().ready();
+            job.runWithin(Duration.ofSeconds(joining ? 1 : 0));
+        }
+    }
+
+    private void maintain() {
+
+        WorkloadPage before = page;
+        WorkloadPage next = WorkloadPage.after(config, subnets, Objects.requireNonNull(lastPass), setup::apply);
+        if (before == null
+                || !before.setup().equals(next.setup())
+                || !before.conflict().equals(next.conflict())
+                || System.nanoTime() - nextCheck >= 0) {
+            nextCheck = System.nanoTime() + CHECK_NANOS;
+            problems.update(next.check(bridge -> {}));
+        }
+        page = next;
+        job.runWithin(REPAIR);
+    }
+
+    /** Empty before the first pass. Any thread. */
+    public Optional<WorkloadPage> page() {
+        return Optional.ofNullable(page);
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        WorkloadPage now = page;
+        to.readyIf(now == null ? !config.masquerade() && config.cni().isEmpty() : now.ready());
+        if (now != null) {
+            now.describe(to, problems.current());
+        }
+    }
+
+    @Override
+    public void leave(boolean clean) {
+        close();
+        removeFiles(config);
+    }
+
+    /** Deletes the files, because this host has no subnet now. Masquerading stays. */
+    public static void removeFiles(Config config) {
+        try {
+            new NetworkFiles(config.runDir(), config.stateDir()).remove();
+        } catch (IOException e) {
+            LOG.warn("cannot delete subnet.env or the CNI configuration: {}; delete them by hand", IoErrors.text(e));
+        }
+    }
+
+    @Override
+    public void close() {
+        if (job.stop()) {
+            setup.close();
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.onlink.feature.workload.nft;
+
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The addresses and links that decide about address translation.
+ *
+ * @param subnets this node's, at most 64; packets enter the mesh with the tunnel address of the first of their family
+ * @param overlay the prefixes of the mesh, at most 64
+ * @param lans the existing networks that this node offers
+ * @param remoteLans the prefixes of the LANs that it accepts from other nodes
+ * @param links the links through which packets leave for peers; a final {@code +} stands for any ending
+ * @param bridge may be empty
+ */
+public record NatScope(
+        List<Prefix> subnets,
+        List<Prefix> overlay,
+        List<Prefix> lans,
+        List<Prefix> remoteLans,
+        List<String> links,
+        String bridge) {
+
+    /** All addresses that may be behind peers. */
+    List<Prefix> mesh() {
+        return Stream.concat(overlay.stream(), remoteLans.stream()).toList();
+    }
+
+    /** Whether the table may translate a connection. */
+    boolean concerns(Ip source, Ip destination) {
+        return subnets.stream().anyMatch(subnet -> subnet.contains(source))
+                || Stream.concat(mesh().stream(), lans.stream()).anyMatch(prefix -> prefix.contains(destination));
+    }
+}

@@ -1,7 +1,0 @@
-/**
- * IPv4 and IPv6 addresses and prefixes. Values are immutable and always valid.
- */
-@NullMarked
-package io.onlink.inet;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Encryption between nodes: the key exchange, and the IPsec states and policies that follow from it. Pure. */
-@NullMarked
-package io.onlink.ipsec;
-
-import org.jspecify.annotations.NullMarked;

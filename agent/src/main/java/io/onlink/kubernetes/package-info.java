@@ -1,8 +1,0 @@
-/**
- * All that talks to the Kubernetes API: {@link io.onlink.kubernetes.Preparation} before the agent, and {@link io.onlink.kubernetes.Cluster}
- * beside it. No route needs the API. An agent without the setting {@code kubernetes} loads nothing of this.
- */
-@NullMarked
-package io.onlink.kubernetes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The kernel's IPsec states and policies, over NETLINK_XFRM. */
-@NullMarked
-package io.onlink.linux.xfrm;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Finds out whether the host of a peer lives when its agent is silent. The routes to a living host stay.
- *
- * <p>{@link io.onlink.liveness.SignOfLife} asks the host. {@link io.onlink.mesh.PeerState} says what each answer means for the routes.
- */
-@NullMarked
-package io.onlink.liveness;
-
-import org.jspecify.annotations.NullMarked;

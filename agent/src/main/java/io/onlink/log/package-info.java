@@ -1,5 +1,0 @@
-/** Log format, and a queue, so that a slow reader of the log cannot block the agent. */
-@NullMarked
-package io.onlink.log;
-
-import org.jspecify.annotations.NullMarked;

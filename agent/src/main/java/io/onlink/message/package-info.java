@@ -1,5 +1,0 @@
-/** How agents repeat their messages to each other, which can be lost. Pure: the time is an argument. */
-@NullMarked
-package io.onlink.message;
-
-import org.jspecify.annotations.NullMarked;

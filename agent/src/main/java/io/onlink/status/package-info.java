@@ -1,5 +1,0 @@
-/** What a node says about itself: its peers, its problems and other facts. Values only; all are immutable. */
-@NullMarked
-package io.onlink.status;
-
-import org.jspecify.annotations.NullMarked;

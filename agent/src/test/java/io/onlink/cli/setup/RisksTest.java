@@ -1,0 +1,110 @@
+package io.onlink.cli.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Capabilities;
+import io.onlink.core.mesh.Claim;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Reservations;
+import io.onlink.core.mesh.Run;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.mesh.grant.AuthorityKey;
+import io.onlink.core.mesh.grant.GrantToken;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RisksTest {
+    private static Config config(String flags) throws ConfigException {
+        return new ConfigReader()
+                .read(
+                        Stream.of(flags.split(" ")).map(flag -> "--" + flag).toList(),
+                        Map.of(
+                                "ONLINK_CONFIG",
+                                "/dev/null",
+                                "ONLINK_NODE_NAME",
+                                "a",
+                                "ONLINK_SUBNET",
+                                "auto",
+                                "ONLINK_OVERLAY_CIDR",
+                                "10.42.0.0/16"));
+    }
+
+    /** The mesh has the peer b. The word says what else is true of it, or names the carrier in use. */
+    private static Risks.Mesh mesh(String word) {
+        Advertisement b = new Advertisement(
+                new NodeName("b"),
+                new Run(1, 1, 5114, "0", Optional.empty()),
+                new Claim(
+                        Ipv4.parse("192.0.2.2"),
+                        List.of(Prefix.parse("10.42.200.0/24")),
+                        1,
+                        GrantToken.NONE,
+                        true,
+                        Reservations.NONE),
+                new Capabilities(word.equals("strict") ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of(), Attachment.NONE));
+        boolean alone = word.equals("alone");
+        return new Risks.Mesh(
+                List.of(Prefix.parse("10.42.1.0/24")),
+                alone ? List.of() : List.of(b),
+                word.equals("off") ? List.of(new NodeName("c")) : List.of(),
+                alone ? Set.of() : Set.of(word),
+                () -> word.equals("esp") ? Optional.empty() : Optional.of("b is plain"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            encrypt=off      | encrypt=prefer                      | off       |
+            encrypt=off      | encrypt=require                     | ipip      | all hosts: onlink set encrypt=prefer
+            encrypt=off      | encrypt=require                     | alone     |
+            encrypt=off      | encrypt=require                     | strict    |
+            encrypt=prefer   | encrypt=require                     | ipip      | b is plain
+            encrypt=prefer   | encrypt=require                     | esp       |
+            encrypt=require  | encrypt=off                         | strict    | would cut off b
+            encrypt=prefer   | encrypt=off                         | off       | hosts that are off: c
+            encrypt=prefer   | encrypt=off                         | esp       |
+            subnet=auto      | overlay-cidr=10.42.0.0/16,fd42::/48 | off       |
+            subnet=auto      | overlay-cidr=10.42.0.0/17           | ipip      | networks of b
+            subnet=auto      | overlay-cidr=fd42::/48              | alone     | would lose 10.42.1.0/24
+            subnet=auto      | subnet=10.42.1.0/24                 | ipip      |
+            subnet=auto      | subnet=auto/25                      | ipip      | would lose 10.42.1.0/24
+            subnet=auto      | min-prefix-length=24                | off       | hosts that are off: c
+            subnet=auto      | authority=/a grant=/g               | ipip      | not granted the claims of b
+            subnet=auto      | gossip-port=6000                    | ipip      | no safe order
+            subnet=auto      | bind=127.0.0.1                      | ipip      | gossip would listen
+            public-ip=auto   | public-ip=198.51.100.1              | ipip      | another address
+            subnet=auto      | public-ip=auto                      | ipip      |
+            bridge=mybr0     | bridge=none                         | alone     | workloads on mybr0
+            lan=10.9.0.0/24  | lan=none                            | ipip      | a LAN
+            wireguard=auto   | wireguard=never                     | wireguard | depends on wireguard
+            wireguard=auto   | wireguard=never                     | ipip      |
+            udp=auto         | probe=false                         | udp       | depends on udp
+            relay=auto       | relay=auto relay-limit=0            | relaying  | depends on relaying
+            """)
+    void changeIsJudgedByTheMesh(String before, String after, String mesh, String risk) throws ConfigException {
+        Risks risks = new Risks(
+                config(before),
+                config(after),
+                Optional.of(Authority.parse(AuthorityKey.generate().publicPem())));
+
+        String found = String.join("\n", risks.certain(mesh(mesh))) + String.join("\n", risks.present(mesh(mesh)));
+
+        if (risk == null) {
+            assertThat(found).isEmpty();
+        } else {
+            assertThat(found).contains(risk);
+        }
+    }
+}

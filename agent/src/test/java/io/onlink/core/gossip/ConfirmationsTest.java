@@ -1,0 +1,44 @@
+package io.onlink.core.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Identity;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Node 1 asks the agents on other loopback addresses. */
+class ConfirmationsTest {
+    private final int port = Node.freePort();
+
+    @Test
+    void onlyTheAgentAtTheAddressConfirms() throws Exception {
+        Advertisement two = Node.claim(2, 2, 1, port);
+        Advertisement three = Node.claim(3, 3, 1, port);
+        Identity other =
+                new Identity(NodeKeyPair.generate(new SplittableRandom(1)).key(), 0, Ipv4.ANY);
+        try (Node one = Node.started(Node.claim(1, 1, 1, port));
+                Node second = Node.started(two, Node.seed(1, port));
+                Node third = Node.started(three, Node.seed(1, port))) {
+            await().atMost(Duration.ofSeconds(30)).until(() -> one.names().size() == 2);
+
+            // The run says something else; no such run is there; the known run still answers.
+            one.membership.confirm(second.self.ranked(9, 9), two);
+            one.membership.confirm(Node.claim(2, 77, 9, port), two);
+            one.membership.confirm(third.self, two);
+            // As after a reinstallation.
+            await().atMost(Duration.ofSeconds(30))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> {
+                        one.membership.confirm(two, Node.claim(2, 55, 9, port).identified(other));
+                        return !one.confirmed.isEmpty();
+                    });
+
+            assertThat(one.confirmed).containsOnly(two);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.onlink.core.gossip;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.swim.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
+
+/** Records what gossip sends. Its clock stands still, and timers run when the test says so. */
+final class ManualIo implements GossipIo {
+    final List<Sent> sent = new ArrayList<>();
+    Receiver receiver;
+
+    private final List<Runnable> timers = new ArrayList<>();
+
+    record Sent(Contact to, Message message) {}
+
+    void runTimers() {
+        List<Runnable> due = List.copyOf(timers);
+        timers.clear();
+        due.forEach(Runnable::run);
+    }
+
+    @Override
+    public long now() {
+        return 0;
+    }
+
+    @Override
+    public void open(Receiver inbox) {
+        receiver = inbox;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        task.run();
+    }
+
+    @Override
+    public Timer schedule(Runnable task, long nanos) {
+        timers.add(task);
+        return () -> timers.remove(task);
+    }
+
+    @Override
+    public int send(Contact to, Message message) {
+        sent.add(new Sent(to, message));
+        return 0;
+    }
+
+    @Override
+    public CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer took) {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,40 @@
+package io.onlink.core.gossip;
+
+import io.onlink.core.gossip.swim.Contact;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RejoinStoreTest extends LoopbackMesh {
+    private static final class InMemoryStore implements RejoinStore {
+        private volatile List<Contact> members;
+
+        InMemoryStore(Contact... last) {
+            this.members = List.of(last);
+        }
+
+        @Override
+        public List<Contact> last() {
+            return members;
+        }
+
+        @Override
+        public void keep(List<Contact> current) {
+            members = current;
+        }
+    }
+
+    private Contact member(int n) {
+        return new Contact(Node.claim(n, n, 1, port).nodeIp(), port, 0);
+    }
+
+    @Test
+    void joinsThroughAMemberOfThePreviousRun() throws MembershipException {
+        Node first = start(1);
+        InMemoryStore store = new InMemoryStore(member(9), member(1));
+        Node second = new Node(Node.claim(2, 2, 1, port), store);
+        nodes.add(second);
+        second.membership.start();
+        eventually().until(() -> first.names().contains("n2") && second.names().contains("n1"));
+        eventually().until(() -> store.members.equals(List.of(member(1), member(9))));
+    }
+}

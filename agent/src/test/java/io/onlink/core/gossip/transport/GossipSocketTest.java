@@ -1,0 +1,49 @@
+package io.onlink.core.gossip.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.onlink.base.thread.InputFaults;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class GossipSocketTest {
+    @Test
+    void errorDropsOnlyThatDatagram() throws Exception {
+        CompletableFuture<Throwable> caught = new CompletableFuture<>();
+        MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(
+                1,
+                task -> {
+                    Thread thread = new Thread(task, "onlink-gossip");
+                    thread.setUncaughtExceptionHandler((where, error) -> caught.complete(error));
+                    return thread;
+                },
+                NioIoHandler.newFactory());
+        InetAddress here = InetAddress.getLoopbackAddress();
+        NoClassDefFoundError thrown = new NoClassDefFoundError("io/onlink/core/gossip/swim/Suspicion");
+        try (GossipSocket socket =
+                        GossipSocket.open(new InetSocketAddress(here, 0), group.next(), (packet, length, from) -> {
+                            if (packet[0] == 0) {
+                                throw new StackOverflowError("drops only this datagram");
+                            }
+                            throw thrown;
+                        });
+                DatagramChannel sender = DatagramChannel.open()) {
+            InetSocketAddress to = (InetSocketAddress) ((DatagramChannel) socket.selectableChannel()).getLocalAddress();
+            long before = InputFaults.GOSSIP.count();
+            assertThat(sender.send(ByteBuffer.wrap(new byte[] {0}), to)).isOne();
+            assertThat(sender.send(ByteBuffer.wrap(new byte[] {1}), to)).isOne();
+            await().atMost(30, TimeUnit.SECONDS).until(() -> InputFaults.GOSSIP.count() == before + 2);
+            assertThat(caught).isNotDone();
+        } finally {
+            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.onlink.core.gossip.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.core.gossip.Node;
+import io.onlink.core.gossip.Sockets;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.wire.Frame;
+import io.onlink.core.gossip.wire.FrameType;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** When a HELLO without an answer is repeated. */
+@Timeout(60)
+class HandshakeRetryTest {
+    /** HELLOs at short intervals, after which there is one per second. */
+    private static final int FAST_HELLOS = 5;
+
+    private final int port = Node.freePort();
+
+    private Contact at(int n) {
+        return new Contact(Node.claim(n, 1, 1, port).nodeIp(), port, 0);
+    }
+
+    private DatagramSocket openSilent(int n) throws IOException {
+        DatagramSocket socket = new DatagramSocket(Sockets.address(at(n)));
+        socket.setSoTimeout(5000);
+        return socket;
+    }
+
+    private static void await(DatagramSocket silent, int hellos) throws IOException {
+        for (int i = 0; i < hellos; i++) {
+            silent.receive(new DatagramPacket(new byte[1400], 1400));
+        }
+    }
+
+    /** Milliseconds from the first HELLO to the third, while another peer gets one per second. */
+    private long measure() throws Exception {
+        Transport one = new Transport(Node.settings(Node.claim(1, 101, 1, port)), new GossipStats(), frame -> {});
+        try (DatagramSocket slow = openSilent(9);
+                DatagramSocket fast = openSilent(7)) {
+            one.open();
+            one.send(at(9), Frame.oneWay(FrameType.MEMBERSHIP, new byte[1]), error -> {});
+            await(slow, FAST_HELLOS);
+            one.send(at(7), Frame.oneWay(FrameType.MEMBERSHIP, new byte[1]), error -> {});
+            await(fast, 1);
+            long first = System.nanoTime();
+            await(fast, 2);
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - first);
+        } finally {
+            one.close();
+        }
+    }
+
+    /** Tries several times, because a busy machine may delay one measurement. */
+    @Test
+    void slowHandshakeDoesNotDelayAnother() throws Exception {
+        long shortest = Long.MAX_VALUE;
+        for (int tries = 0; tries < 5 && shortest >= 900; tries++) {
+            shortest = Math.min(shortest, measure());
+        }
+        assertThat(shortest).isLessThan(900);
+    }
+}

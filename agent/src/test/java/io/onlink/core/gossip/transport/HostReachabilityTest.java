@@ -1,0 +1,274 @@
+package io.onlink.core.gossip.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.GossipIo.Answer;
+import io.onlink.core.gossip.Node;
+import io.onlink.core.gossip.Sockets;
+import io.onlink.core.mesh.member.LivenessTiming;
+import io.onlink.linux.Namespace;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketAddress;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 60, unit = TimeUnit.SECONDS)
+class HostReachabilityTest {
+    private static final int MILLIS = 1500;
+
+    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
+    @AfterEach
+    void end() {
+        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    private Bootstrap from(String address) {
+        return from(address, NioSocketChannel::new);
+    }
+
+    private Bootstrap from(String address, ChannelFactory<NioSocketChannel> sockets) {
+        return new Bootstrap()
+                .group(group)
+                .channelFactory(sockets)
+                .localAddress(Sockets.address(Ipv4.parse(address), 0));
+    }
+
+    private Answer ask(String from, InetSocketAddress where) {
+        return HostReachability.ask(group.next(), () -> from(from), where, () -> MILLIS, late -> {})
+                .join();
+    }
+
+    /** Asks again where the loop, for want of a processor, was too late to have listened. */
+    private static Answer heardOut(Supplier<Answer> question) {
+        Answer answer = question.get();
+        while (answer == Answer.NOT_SENT) {
+            answer = question.get();
+        }
+        return answer;
+    }
+
+    /** Counts what it asks the kernel to connect. */
+    private static final class Counted extends NioSocketChannel {
+        private final AtomicInteger connects;
+
+        Counted(AtomicInteger connects) {
+            this.connects = connects;
+        }
+
+        @Override
+        protected boolean doConnect(SocketAddress to, SocketAddress from) throws Exception {
+            connects.incrementAndGet();
+            return super.doConnect(to, from);
+        }
+    }
+
+    /** A port whose kernel drops what asks for a connection, until somebody takes those that wait. */
+    private static final class Full implements AutoCloseable {
+        private final ServerSocket socket;
+        private final List<SocketChannel> fill = new ArrayList<>();
+
+        Full() throws IOException {
+            socket = new ServerSocket(
+                    0, 1, Sockets.address(Ipv4.parse("127.0.0.1"), 0).getAddress());
+            for (int i = 0; i < 8; i++) {
+                SocketChannel channel = SocketChannel.open();
+                channel.configureBlocking(false);
+                channel.connect(where());
+                fill.add(channel);
+            }
+        }
+
+        InetSocketAddress where() {
+            return Sockets.address(Ipv4.parse("127.0.0.1"), socket.getLocalPort());
+        }
+
+        /** What asks from now on is refused, and that is an answer. */
+        void shut() throws IOException {
+            socket.close();
+        }
+
+        @Override
+        public void close() throws IOException {
+            shut();
+            for (SocketChannel channel : fill) {
+                channel.close();
+            }
+        }
+    }
+
+    @Test
+    void refusalIsAnAnswer() {
+        assertThat(ask("127.0.0.1", Sockets.address(Ipv4.parse("127.0.0.1"), Node.freePort())))
+                .isEqualTo(Answer.ACCEPTED_OR_REFUSED);
+    }
+
+    /** A process that stands still accepts nothing, and its kernel keeps but so many connections for it. */
+    @Test
+    void pausedAgentsHostAlwaysAnswers() throws IOException {
+        InetSocketAddress any = Sockets.address(Ipv4.parse("127.0.0.1"), 0);
+        try (ServerSocket still = new ServerSocket(0, 4, any.getAddress())) {
+            InetSocketAddress where = Sockets.address(Ipv4.parse("127.0.0.1"), still.getLocalPort());
+            for (int i = 0; i < 50; i++) {
+                assertThat(heardOut(() -> ask("127.0.0.1", where))).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
+            }
+        }
+    }
+
+    @Test
+    void noReplyIsSilence() throws IOException {
+        try (Full full = new Full()) {
+            assertThat(heardOut(() -> ask("127.0.0.1", full.where()))).isEqualTo(Answer.SILENT);
+        }
+    }
+
+    /** Where the kernel repeats a SYN but once (tcp_syn_retries), it gives up while the host is still listened to. */
+    @Test
+    void kernelTimeoutIsSilence() {
+        ChannelFactory<NioSocketChannel> givenUp = () -> new NioSocketChannel() {
+            @Override
+            protected boolean doConnect(SocketAddress remote, SocketAddress local) throws Exception {
+                throw new ConnectException("Connection timed out");
+            }
+        };
+        InetSocketAddress anywhere = Sockets.address(Ipv4.parse("127.0.0.1"), 9);
+        assertThat(heardOut(() -> HostReachability.ask(
+                                group.next(), () -> from("127.0.0.1", givenUp), anywhere, () -> MILLIS, late -> {})
+                        .join()))
+                .isEqualTo(Answer.SILENT);
+    }
+
+    /** As many as the reckoning needs by which one living host in a million is called silent for lost packets alone. */
+    @Test
+    void silentHostIsAskedFiveTimes() throws IOException {
+        AtomicInteger connects = new AtomicInteger();
+        try (Full full = new Full()) {
+            Supplier<Bootstrap> sockets = () -> from("127.0.0.1", () -> new Counted(connects));
+            assertThat(heardOut(() -> {
+                        connects.set(0);
+                        return HostReachability.ask(group.next(), sockets, full.where(), () -> MILLIS, late -> {})
+                                .join();
+                    }))
+                    .isEqualTo(Answer.SILENT);
+        }
+        assertThat(connects).hasValue(5);
+    }
+
+    @Test
+    void slowHostGetsMoreTime() throws Exception {
+        try (Full full = new Full()) {
+            BlockingQueue<Long> took = new LinkedBlockingQueue<>();
+            CompletableFuture<Answer> verdict = HostReachability.ask(
+                    group.next(), () -> from("127.0.0.1"), full.where(), () -> LivenessTiming.MOST_MILLIS, took::add);
+            assertThatThrownBy(() -> verdict.get(MILLIS + 100, TimeUnit.MILLISECONDS))
+                    .isInstanceOf(TimeoutException.class);
+            full.shut();
+            assertThat(verdict.join()).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
+            assertThat(took.take()).isBetween(800L, 5000L);
+        }
+    }
+
+    /** A ping that came back late meanwhile, say. */
+    @Test
+    void waitingTimeCanGrowWhileWaiting() throws Exception {
+        try (Full full = new Full()) {
+            assertThat(heardOut(() -> {
+                        AtomicInteger millis = new AtomicInteger(MILLIS);
+                        CompletableFuture<Answer> verdict = HostReachability.ask(
+                                group.next(), () -> from("127.0.0.1"), full.where(), millis::get, late -> {});
+                        millis.set(3000);
+                        assertThatThrownBy(() -> verdict.get(MILLIS + 500, TimeUnit.MILLISECONDS))
+                                .isInstanceOf(TimeoutException.class);
+                        return verdict.join();
+                    }))
+                    .isEqualTo(Answer.SILENT);
+        }
+    }
+
+    @Test
+    void lateAnswerIsMeasured() throws Exception {
+        try (Full full = new Full()) {
+            BlockingQueue<Long> took = new LinkedBlockingQueue<>();
+            assertThat(heardOut(() -> HostReachability.ask(
+                                    group.next(), () -> from("127.0.0.1"), full.where(), () -> MILLIS, took::add)
+                            .join()))
+                    .isEqualTo(Answer.SILENT);
+            full.shut();
+            assertThat(took.poll(10, TimeUnit.SECONDS)).isBetween((long) MILLIS, 5000L);
+        }
+    }
+
+    @Test
+    void missingSourceAddressIsNoSilence() {
+        assertThat(ask("203.0.113.7", Sockets.address(Ipv4.parse("127.0.0.1"), 9)))
+                .isEqualTo(Answer.NOT_SENT);
+    }
+
+    /** Both end the attempt with the same error; how many of its words a router sends in a second is limited. */
+    @Test
+    @Tag("netns")
+    void routerErrorIsSilence() throws Exception {
+        InetSocketAddress dead = Sockets.address(Ipv4.parse("203.0.113.7"), 9);
+        Namespace.inside(() -> {
+            assertThat(ask("10.42.1.0", dead)).isEqualTo(Answer.NOT_SENT);
+            // What goes out at one end of the cable comes in at the other, and is to be forwarded from there.
+            Namespace.run("sysctl -qw net.ipv4.ip_forward=1");
+            Namespace.run("ip link set far address 02:00:00:00:00:01");
+            Namespace.run("ip rule add iif far unreachable");
+            Namespace.run("ip neigh add 203.0.113.7 lladdr 02:00:00:00:00:01 dev tunl1 nud permanent");
+            Namespace.run("ip route add 203.0.113.7 dev tunl1");
+            assertThat(heardOut(() -> ask("10.42.1.0", dead))).isEqualTo(Answer.SILENT);
+        });
+    }
+
+    /** For want of a processor; the answer is there when it goes on, and is to be read before the question ends. */
+    @Test
+    void pausedLoopReadsTheAnswerFirst() {
+        InetSocketAddress closed = Sockets.address(Ipv4.parse("127.0.0.1"), Node.freePort());
+        CompletableFuture<Answer> verdict = new CompletableFuture<>();
+        group.next().execute(() -> {
+            var unused = HostReachability.ask(group.next(), () -> from("127.0.0.1"), closed, () -> MILLIS, late -> {})
+                    .thenAccept(verdict::complete);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(MILLIS + HostReachability.LATE_MILLIS / 2));
+        });
+        assertThat(verdict.join()).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
+    }
+
+    /** Each step is late by about 100 ms, and all together by more than the limit. */
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void busyLoopStillFindsSilence() throws IOException {
+        var busy = group.next()
+                .scheduleWithFixedDelay(
+                        () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(115)), 0, 1, TimeUnit.MILLISECONDS);
+        try (Full full = new Full()) {
+            assertThat(heardOut(() -> ask("127.0.0.1", full.where()))).isEqualTo(Answer.SILENT);
+        } finally {
+            busy.cancel(false);
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.onlink.core.loop;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.claim.ClaimPolicies;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.KeyProofs;
+import io.onlink.core.route.FakeKernel;
+import io.onlink.core.route.Reconciler;
+import io.onlink.core.route.plan.TunnelSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The agent of host a, step by step: with a fake kernel, a fake membership, and a clock that the test moves. */
+public final class DrivenAgent {
+    private static final Advertisement SELF = Claims.one("a 172.16.165.33 10.42.1.0/24 @0");
+
+    /** The keys of the previous run. */
+    private static final List<String> KEYS = List.of("old", "new");
+
+    public final FakeKernel kernel;
+    public final EventQueue events = new EventQueue();
+    public final List<PassReport> reports = new ArrayList<>();
+
+    /** What the agent has sent: its advertisements, and the names of the hosts it has probed. */
+    public final List<Advertisement> advertised = new ArrayList<>();
+
+    public final List<String> probed = new ArrayList<>();
+
+    /** What the agent has stored for its next run. */
+    final List<Advertisement> storedClaims = new ArrayList<>();
+
+    final List<List<Advertisement>> storedPeers = new ArrayList<>();
+
+    /** Addresses of the seeds that are given by name. */
+    public Set<Ipv4> seeds = Set.of();
+
+    final List<List<String>> storedKeys = new ArrayList<>();
+
+    final KeyProofs proofs;
+    final Exclusions exclusions = Exclusions.none();
+
+    /** The claims whose addresses the agent has asked. */
+    final List<Advertisement> toConfirm = new ArrayList<>();
+
+    final Agent agent;
+    private long now;
+
+    /** With plain routes, a hold of 60 s, a resync of 30 s, and the clock at so many nanoseconds. */
+    public DrivenAgent(long start) {
+        this(start, false);
+    }
+
+    DrivenAgent(long start, boolean nexthopObjects) {
+        this(start, nexthopObjects, SELF, Optional.empty());
+    }
+
+    /** As a node with that claim, in a mesh with or without an authority. */
+    public DrivenAgent(long start, boolean nexthopObjects, Advertisement self, Optional<Authority> authority) {
+        this(new FakeKernel("172.16.165.33/24", nexthopObjects), start, self, authority, List.of(), Set.of(), KEYS);
+    }
+
+    /** With these seeds, which may include this node. */
+    DrivenAgent(Set<Ipv4> seedAddresses) {
+        this(new FakeKernel("172.16.165.33/24", false), 0, SELF, Optional.empty(), List.of(), seedAddresses, KEYS);
+    }
+
+    /** After a previous run that had these peers. */
+    DrivenAgent(FakeKernel kernel, List<Advertisement> cachedPeers) {
+        this(kernel, 0, SELF, Optional.empty(), cachedPeers, Set.of(), KEYS);
+    }
+
+    /** The next run, with what this one has stored. */
+    DrivenAgent restart() {
+        List<Advertisement> peers = storedPeers.get(storedPeers.size() - 1);
+        return new DrivenAgent(
+                kernel, 0, SELF, Optional.empty(), peers, Set.of(), storedKeys.get(storedKeys.size() - 1));
+    }
+
+    private DrivenAgent(
+            FakeKernel kernel,
+            long start,
+            Advertisement self,
+            Optional<Authority> authority,
+            List<Advertisement> cachedPeers,
+            Set<Ipv4> seedAddresses,
+            List<String> keys) {
+        this.kernel = kernel;
+        proofs = new KeyProofs(keys, storedKeys::add);
+        now = start;
+        TunnelSettings links = new TunnelSettings(
+                "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", true);
+        NodeSettings settings = LoopSettings.of(
+                self,
+                links,
+                ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, authority),
+                seedAddresses,
+                Duration.ofSeconds(60),
+                Duration.ofSeconds(30),
+                Duration.ofHours(24));
+        AgentContext context = new AgentContext(
+                        new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of()),
+                        new FakeMembership(),
+                        events,
+                        () -> now)
+                .askHosts(peer -> probed.add(peer.name().text()))
+                .reportTo(reports::add)
+                .keyProofs(proofs)
+                .exclusions(exclusions)
+                .storeClaim(storedClaims::add)
+                .cachedPeers(cachedPeers)
+                .storePeers(storedPeers::add);
+        agent = new Agent(settings, self, context, ThreadLocalRandom.current());
+    }
+
+    /** Moves the clock, then handles the events there are. */
+    public void step(double seconds) throws InterruptedException {
+        now += Duration.ofMillis((long) (seconds * 1000)).toNanos();
+        agent.handle(events.take(0));
+    }
+
+    /** Lets any agent handle the events there are. */
+    public static void handle(Agent agent, EventQueue events) throws InterruptedException {
+        agent.handle(events.take(0));
+    }
+
+    /** Pauses the process, then handles the events there are. */
+    void pause(double seconds) throws InterruptedException {
+        long due = now + agent.idle(now);
+        now += Duration.ofMillis((long) (seconds * 1000)).toNanos();
+        agent.resumed(due);
+        agent.handle(events.take(0));
+    }
+
+    /** The key file now has these keys. */
+    void keys(String... fingerprints) {
+        proofs.keys(List.of(fingerprints), now);
+    }
+
+    double idleSeconds() {
+        return agent.idle(now) / 1e9;
+    }
+
+    public Status status() {
+        return lastReport().status();
+    }
+
+    PassReport lastReport() {
+        return reports.get(reports.size() - 1);
+    }
+
+    private final class FakeMembership implements Membership {
+        @Override
+        public void start() {}
+
+        @Override
+        public void advertise(Advertisement self) {
+            advertised.add(self);
+        }
+
+        @Override
+        public Set<Ipv4> seeds() {
+            return seeds;
+        }
+
+        @Override
+        public void confirm(Advertisement claim, Advertisement known) {
+            toConfirm.add(claim);
+        }
+
+        @Override
+        public void leave() {}
+
+        @Override
+        public void close() {}
+    }
+}

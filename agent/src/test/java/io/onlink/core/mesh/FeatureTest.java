@@ -1,0 +1,34 @@
+package io.onlink.core.mesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FeatureTest {
+    @ParameterizedTest
+    @CsvSource({
+        "DIRECT, 0",
+        "UDP, 1",
+        "UDP_ALWAYS, 2",
+        "GRE, 3",
+        "SIT, 4",
+        "VTI, 5",
+        "KEY_EXCHANGE, 6",
+        "ENCRYPT, 7",
+        "ENCRYPT_REQUIRED, 8",
+        "TRIAL_SOURCES, 16",
+        "AVOIDS_FRAGMENTS, 17"
+    })
+    void bitsNeverChange(Feature feature, int bit) {
+        assertThat(Feature.encode(Set.of(feature))).isEqualTo(1 << bit);
+        assertThat(Feature.decode(1 << bit)).containsExactly(feature);
+    }
+
+    @Test
+    void unknownBitsAreIgnored() {
+        assertThat(Feature.decode(0x8000_0003)).containsExactlyInAnyOrder(Feature.DIRECT, Feature.UDP);
+    }
+}

@@ -1,0 +1,212 @@
+package io.onlink.core.mesh.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Identity;
+import io.onlink.core.mesh.KeyedClaim;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.claim.ClaimPolicies;
+import io.onlink.core.mesh.grant.Grant;
+import io.onlink.core.mesh.grant.Grants;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Which claims reach the member table. The member m has the mesh key, and a copy of all that b has advertised. */
+class NodeKeyCheckTest {
+    private static final String B = "b 172.16.165.2 10.42.2.0/24";
+    private static final String B_ELSEWHERE = "b 172.16.165.9 10.42.2.0/24";
+
+    private final Random random = new Random(1);
+    private final NodeKeyPair keyOfB = NodeKeyPair.generate(random);
+    private final NodeKeyPair keyOfM = NodeKeyPair.generate(random);
+    private final Advertisement b = KeyedClaim.of(B, keyOfB).run(50, 5).signed();
+    private final MemberTable members = new MemberTable(
+            new MemberTable.Policy(Duration.ofMinutes(5), false, true, claim -> true), KeyProofs.none());
+    private final Exclusions exclusions = Exclusions.none();
+    private final List<Advertisement> asked = new ArrayList<>();
+    private final List<Advertisement> confirmed = new ArrayList<>();
+    private final NodeKeyCheck check = new NodeKeyCheck(
+            members,
+            ClaimPolicies.of(
+                    List.of(Prefix.parse("10.42.0.0/16")),
+                    8,
+                    Optional.of(Grants.of("ours").authority())),
+            exclusions,
+            (claim, known) -> asked.add(claim));
+    private long now;
+
+    /** Returns the claims that count. */
+    private List<Advertisement> hear(Advertisement... alive) {
+        MembershipSnapshot passed =
+                check.filter(new MembershipSnapshot(List.of(alive), Set.of(), List.of(), true), confirmed, now);
+        confirmed.clear();
+        members.gossip(passed, now);
+        return passed.alive();
+    }
+
+    private KeyedClaim withGrantForTheKey() {
+        Grant grant = new Grant(
+                "b", List.of(b.nodeIp()), b.subnets(), Optional.of(keyOfB.key().fingerprint()));
+        return KeyedClaim.of(B, keyOfB).grant(Grants.of("ours").token(grant));
+    }
+
+    @Test
+    void copiedGrantIsUselessWithoutItsNodeKey() {
+        assertThat(hear(withGrantForTheKey().signedBy(keyOfM))).isEmpty();
+
+        assertThat(hear(withGrantForTheKey().signed())).hasSize(1);
+    }
+
+    @Test
+    void floodOfClaimsGetsNoneThroughUnchecked() {
+        Advertisement real = withGrantForTheKey().signed();
+        Advertisement[] flood = Stream.concat(
+                        Stream.generate(() -> real.identified(new Identity(keyOfB.key(), 1, Ipv4.ANY)))
+                                .limit(NodeKeyCheck.MAX_SIGNATURES + 1),
+                        Stream.of(real))
+                .toArray(Advertisement[]::new);
+
+        assertThat(hear(flood)).isEmpty();
+        assertThat(hear(flood)).as("the next pass goes on").containsExactly(real);
+    }
+
+    @Test
+    void earlierRunCountsOnlyWithItsSignature() {
+        Advertisement earlier = KeyedClaim.of(B, keyOfB).run(40, 4).signed();
+        hear(b);
+
+        assertThat(hear(b, KeyedClaim.of(B, keyOfB).run(41, 4).signedBy(keyOfM)))
+                .containsExactly(b);
+        assertThat(hear(b, KeyedClaim.of(B, keyOfM).run(42, 4).signed())).containsExactly(b);
+        assertThat(hear(b, earlier)).containsExactly(b, earlier);
+    }
+
+    /** That release has dropped the features that it does not know. A relayed peer could not confirm them. */
+    @Test
+    void peerStoredByAnEarlierReleaseNeedsNoConfirmation() {
+        members.restore(List.of(b), Duration.ofHours(1), now);
+        Advertisement complete = KeyedClaim.of(B, keyOfB)
+                .run(50, 5)
+                .features(Set.of(Feature.FORGETS))
+                .signed();
+
+        assertThat(hear(complete)).containsExactly(complete);
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void formerNameOfAHostDoesNotReturn() {
+        hear(b);
+
+        assertThat(hear(
+                        b,
+                        KeyedClaim.of("old 172.16.165.2 10.42.7.0/24", keyOfB)
+                                .run(40, 4)
+                                .signed()))
+                .containsExactly(b);
+    }
+
+    @Test
+    void backupAtAnotherAddressNeedsAConfirmation() {
+        Advertisement restored = KeyedClaim.of(B_ELSEWHERE, keyOfB).run(40, 4).signed();
+        hear(b);
+
+        assertThat(hear(restored)).isEmpty();
+        assertThat(hear(restored)).isEmpty();
+        assertThat(asked).containsExactly(restored);
+
+        confirmed.add(restored);
+        assertThat(hear(restored)).containsExactly(restored);
+    }
+
+    @Test
+    void confirmationElsewhereDoesNotTakeASilentHostsName() {
+        hear(b);
+
+        for (NodeKeyPair shown : List.of(keyOfB, keyOfM)) {
+            Advertisement posing = KeyedClaim.of(B_ELSEWHERE, shown).run(60, 6).signedBy(keyOfM);
+            confirmed.add(posing);
+
+            assertThat(hear(posing)).isEmpty();
+        }
+    }
+
+    @Test
+    void namesakeIsListedWithoutItsSubnets() {
+        Advertisement namesake = KeyedClaim.of(B_ELSEWHERE, keyOfM).run(60, 6).signed();
+        hear(b);
+
+        assertThat(hear(b, namesake)).containsExactly(b, namesake.withoutRights());
+    }
+
+    @Test
+    void overwrittenRecordLeavesTheHostAlive() {
+        hear(b);
+
+        assertThat(hear(KeyedClaim.of(B_ELSEWHERE, keyOfM).run(b.boot(), 6).signed()))
+                .containsExactly(b);
+    }
+
+    @Test
+    void memberCannotChangeAHostsSeniority() {
+        hear(b);
+
+        assertThat(hear(KeyedClaim.of(B + " @9", keyOfB).run(50, 5).signedBy(keyOfM)))
+                .containsExactly(b);
+    }
+
+    @Test
+    void knownHostCannotMoveToAnothersAddress() {
+        hear(b, KeyedClaim.of("m 172.16.165.9 10.42.9.0/24", keyOfM).run(60, 1).signed());
+
+        assertThat(hear(
+                        b,
+                        KeyedClaim.of("m 172.16.165.2 10.42.9.0/24", keyOfM)
+                                .run(61, 2)
+                                .signed()))
+                .containsExactly(b);
+    }
+
+    @Test
+    void twoNewHostsWithOneNameAreJudgedAgain() {
+        hear(KeyedClaim.of("m 172.16.165.7 10.42.9.0/24", keyOfM).signed());
+        assertThat(check.dueAt(now)).isEmpty();
+
+        hear(b, KeyedClaim.of(B_ELSEWHERE, keyOfM).signed());
+        assertThat(check.dueAt(now)).isPresent();
+    }
+
+    @Test
+    void removalCountsAtOnceAndForOneHost() {
+        Advertisement m = KeyedClaim.of("m 172.16.165.9 10.42.9.0/24", keyOfM).signed();
+        hear(b, m);
+
+        exclusions.add(new Removal(KnownNode.of(m, 0), KnownNode.NONE), now);
+        exclusions.forget(List.of(b.name()));
+
+        assertThat(check.dueAt(now)).hasValue(now);
+        assertThat(hear(m)).isEmpty();
+        assertThat(members.peers()).containsExactly(b);
+        assertThat(exclusions.heard()).containsExactly(m);
+    }
+
+    @Test
+    void newHostsWaitOnlyAMinuteAfterARotation() {
+        exclusions.keepOnly(Set.of());
+        assertThat(hear(b)).isEmpty();
+
+        now += NodeKeyCheck.AFTER_ROTATION.toNanos();
+        assertThat(hear(b)).containsExactly(b);
+    }
+}

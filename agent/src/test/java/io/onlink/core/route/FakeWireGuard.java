@@ -1,0 +1,55 @@
+package io.onlink.core.route;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.WireGuardKey;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.model.WireGuardPeer;
+import io.onlink.linux.model.WireGuardState;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The WireGuard links of a {@link FakeKernel}. */
+final class FakeWireGuard {
+    private FakeWireGuard() {}
+
+    /** The link after a change, which may be for another link or of another kind. */
+    static Link after(Link link, Change change) {
+        WireGuardState state = link.tunnel().wireGuard();
+        if (change instanceof Change.SetWireGuard set && set.link().equals(link.name())) {
+            return link.with(new WireGuardState(
+                    Optional.of(set.settings().keys().key()), set.settings().port(), state.peers()));
+        }
+        Map<WireGuardKey, WireGuardPeer> peers = new LinkedHashMap<>();
+        state.peers().forEach(peer -> peers.put(peer.key(), peer));
+        if (change instanceof Change.SetWireGuardPeer set && set.link().equals(link.name())) {
+            WireGuardPeer peer = set.peer();
+            // A prefix belongs to one peer only.
+            peers.replaceAll((key, other) -> new WireGuardPeer(
+                    key,
+                    other.endpoint(),
+                    other.allowed().stream()
+                            .filter(dst -> !peer.allowed().contains(dst))
+                            .collect(Collectors.toSet())));
+            WireGuardPeer before = peers.getOrDefault(peer.key(), peer);
+            Set<Prefix> allowed = new HashSet<>(peer.allowed());
+            allowed.addAll(set.replace() ? Set.of() : before.allowed());
+            peers.put(peer.key(), new WireGuardPeer(peer.key(), peer.endpoint().or(before::endpoint), allowed));
+        } else if (change instanceof Change.SetWireGuardEndpoint set
+                && set.link().equals(link.name())) {
+            peers.computeIfPresent(
+                    set.key(), (key, peer) -> new WireGuardPeer(key, Optional.of(set.endpoint()), peer.allowed()));
+        } else if (change instanceof Change.DeleteWireGuardPeer delete
+                && delete.link().equals(link.name())) {
+            peers.remove(delete.key());
+        } else {
+            return link;
+        }
+        return link.with(new WireGuardState(state.key(), state.port(), List.copyOf(peers.values())));
+    }
+}

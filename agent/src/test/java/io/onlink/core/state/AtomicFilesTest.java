@@ -1,0 +1,40 @@
+package io.onlink.core.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AtomicFilesTest {
+    @TempDir
+    Path work;
+
+    private static void write(Path file) throws IOException {
+        AtomicFiles.replace(file, ByteBuffer.wrap("7\n".getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** systemd creates such a link for the state directory of a service with DynamicUser. */
+    @Test
+    void stateDirectoryMayBeASymbolicLink() throws IOException {
+        Path link = Files.createSymbolicLink(
+                work.resolve("onlink"), Files.createDirectories(work.resolve("private/onlink")));
+        AtomicFiles.makeDirectory(link);
+        write(link.resolve("before"));
+        assertThat(work.resolve("private/onlink/before")).hasContent("7\n");
+    }
+
+    @Test
+    @Tag("netns") // needs root
+    void rootsFilesBelongToTheDirectorysOwner() throws IOException {
+        Path directory = Files.createDirectory(work.resolve("onlink"));
+        Files.setAttribute(directory, "unix:uid", 61234);
+        write(directory.resolve("before"));
+        assertThat(Files.getAttribute(directory.resolve("before"), "unix:uid")).isEqualTo(61234);
+    }
+}

@@ -1,0 +1,132 @@
+package io.onlink.feature.path;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.control.Statuses;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.route.Hops;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Fallback;
+import io.onlink.core.route.plan.Hop;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.core.route.plan.Way;
+import io.onlink.core.status.PairStatus;
+import io.onlink.feature.path.fallback.Fallbacks;
+import io.onlink.feature.path.fallback.Offer;
+import io.onlink.feature.path.fallback.PathMessage;
+import io.onlink.feature.path.probe.Packet;
+import io.onlink.feature.path.probe.ProbeIo;
+import io.onlink.linux.model.Device;
+import io.onlink.observe.metrics.Scrapes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The facts of host a about its peer b. The test plays the loop, the key exchange and the peer. */
+class PathsTest implements ProbeIo {
+    private static final Ipv4 SELF = Ipv4.parse("192.0.2.1");
+    private static final Peer B = new Peer(
+            new NodeName("b"),
+            Ipv4.parse("192.0.2.2"),
+            List.of(Prefix.parse("10.42.2.0/24")),
+            0,
+            Set.of(Feature.ENCRYPT, Feature.WIREGUARD));
+
+    private static final Advertisement RUN = Claims.one("b 192.0.2.2 10.42.2.0/24");
+
+    private final QuietAgent agent = new QuietAgent();
+    private final Paths paths =
+            new Paths(QuietAgent.settings("tunl0", Config.Encrypt.PREFER), this, agent, new Random(1), 0);
+
+    @Override
+    public void sendProbe(Ip to, int port, Packet packet, int ecn) {}
+
+    @Override
+    public void sendTrial(String link, Ip from, Ip to, Packet packet) {}
+
+    private static Hop wireGuard() {
+        Way.Remote remote = new Way.Remote(
+                NodeKeyPair.generate(new Random(1)).wireGuard().key(), Optional.empty(), Optional.empty());
+        Way way = Way.through(Hops.ipip(B).way().carrier(), Device.WIREGUARD_LINK, SELF, B, remote);
+        return new Hop(B, way, List.of(way), false, 0);
+    }
+
+    private void routeBy(Hop hop) {
+        PeerView view = new PeerView(List.of(B), List.of());
+        ReconcileResult plain = Hops.result(view, List.of(), List.of(), true);
+        ReconcileResult result = new ReconcileResult(
+                view, plain.plan(), plain.dump(), plain.desired(), List.of(), List.of(), true, List.of(hop), 1480);
+        paths.afterPass(result, new PeerIndex(List.of(hop), List.of(RUN)), 0);
+    }
+
+    private void exchangeIs(PairStatus status) {
+        paths.esp(Map.of(B.nodeIp(), status));
+    }
+
+    @Test
+    void pairStaysOnWireGuardUntilItSendsEsp() {
+        routeBy(wireGuard());
+        assertThat(paths.table().lacksEsp(B)).as("after a restart").isTrue();
+
+        exchangeIs(new PairStatus(PairStatus.Kind.NEGOTIATING, "", 0, false, true));
+        assertThat(paths.table().lacksEsp(B)).as("with untested keys").isTrue();
+
+        exchangeIs(new PairStatus(PairStatus.Kind.ENCRYPTED, "", 1, true, true));
+        assertThat(paths.table().lacksEsp(B)).isFalse();
+    }
+
+    @Test
+    void pairLeavesTheTunnelOnlyIfEspFails() {
+        routeBy(Hops.ipip(B));
+        assertThat(paths.table().lacksEsp(B)).isFalse();
+
+        exchangeIs(PairStatus.plain(PairStatus.Kind.BLOCKED, "ESP does not pass"));
+        assertThat(paths.table().lacksEsp(B)).isTrue();
+    }
+
+    @Test
+    void newsGiveANewTableAndOnePassEach() {
+        routeBy(Hops.ipip(B));
+        PathFacts before = paths.table();
+        Offer offer = new Offer(
+                Fallback.Need.WIREGUARD,
+                false,
+                NodeKeyPair.generate(new Random(1)).wireGuard().key(),
+                Optional.empty(),
+                Optional.empty());
+
+        for (int copy = 0; copy < 2; copy++) {
+            exchangeIs(new PairStatus(PairStatus.Kind.ENCRYPTED, "", 1, true, true));
+            paths.received(new Fallbacks.Received(RUN, new PathMessage.Tell(1, 0, true, offer)), 0);
+            paths.tick(0);
+        }
+
+        assertThat(agent.passes).isEqualTo(2);
+        assertThat(paths.table().encrypted(B.nodeIp())).isTrue();
+        assertThat(paths.table().fallback(B.name())).isPresent();
+        assertThat(before.encrypted(B.nodeIp())).isFalse();
+        assertThat(before.fallback(B.name())).isEmpty();
+    }
+
+    @Test
+    void probesHaveNoSeriesBeforeTheirStart() throws Exception {
+        try (PathSubsystem idle = new PathSubsystem(
+                QuietAgent.settings("tunl0", Config.Encrypt.OFF), null, null, null, null, null, Statuses.history())) {
+            assertThat(Scrapes.lines(idle)).noneMatch(line -> line.startsWith("onlink_probe_up"));
+        }
+    }
+}

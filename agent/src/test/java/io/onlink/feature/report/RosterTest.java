@@ -1,0 +1,115 @@
+package io.onlink.feature.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Reports;
+import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Departure;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RosterTest {
+    private static final String B = "b 192.0.2.2 10.42.2.0/24";
+    private static final String C = "c 192.0.2.3 10.42.3.0/24";
+
+    @TempDir
+    Path state;
+
+    private Instant now = Instant.parse("2026-01-31T12:00:00Z");
+    private Roster roster;
+
+    @BeforeEach
+    void start() {
+        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), ListFile.dead(StateDirectory.of(state)), () -> now);
+    }
+
+    private String pass(String alive, String known, Map<NodeName, Departure> departed) {
+        roster.afterPass(Reports.of(
+                Status.STARTING,
+                new PassReport.News(
+                        Claims.of(alive), Claims.of(known), Set.of(), OptionalLong.empty(), departed, List.of())));
+        return roster.members().stream()
+                .map(member -> member.name() + ":" + member.kind())
+                .collect(Collectors.joining(" "));
+    }
+
+    private String pass(String members) {
+        return pass(members, members, Map.of());
+    }
+
+    private String loseB(Departure.Cause cause) {
+        pass(B + "\n" + C);
+        return pass(C, C, Map.of(new NodeName("b"), new Departure(cause, 0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SILENT, true", "EXPIRED, true", "LEFT, false", "EXPELLED, false", "REPLACED, false"})
+    void onlyADeathKeepsAHostListed(Departure.Cause cause, boolean listed) {
+        assertThat(loseB(cause)).isEqualTo(listed ? "a:SELF b:DEAD c:ALIVE" : "a:SELF c:ALIVE");
+    }
+
+    @Test
+    void deadHostOutlastsARestartForAnHour() {
+        loseB(Departure.Cause.SILENT);
+
+        assertThat(state.resolve("dead"))
+                .content(StandardCharsets.ISO_8859_1)
+                .startsWith("onlink dead 1\nb 192.0.2.2 -1 1769860800\n");
+        start();
+
+        now = now.plusSeconds(3599);
+        assertThat(pass(C)).isEqualTo("a:SELF b:DEAD c:ALIVE");
+        now = now.plusSeconds(1);
+        assertThat(pass(C)).isEqualTo("a:SELF c:ALIVE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b 192.0.2.9", "d 192.0.2.2"})
+    void nameOrAddressInUseEndsTheEntry(String successor) {
+        loseB(Departure.Cause.SILENT);
+
+        assertThat(pass(successor)).doesNotContain("DEAD");
+        assertThat(pass("")).isEqualTo("a:SELF");
+    }
+
+    @Test
+    void leaveThatOnlyOthersHaveSeenIsNoDeath() {
+        roster.haveLeft(Set.of(Claims.one(B).boot()));
+
+        assertThat(loseB(Departure.Cause.EXPIRED)).isEqualTo("a:SELF c:ALIVE");
+    }
+
+    @Test
+    void hostWhoseClaimDoesNotCountIsListed() {
+        assertThat(pass(B + "\n" + C + "\nb 192.0.2.9\na 192.0.2.1", B, Map.of()))
+                .isEqualTo("a:SELF b:ALIVE b:REFUSED c:REFUSED");
+    }
+
+    @Test
+    void ephemeralHostIsNotListedAsDead() {
+        List<Advertisement> known = List.of(Claims.ephemeral(B));
+        roster.afterPass(Reports.of(
+                Status.STARTING,
+                new PassReport.News(known, known, Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+        assertThat(pass("", "", Map.of(new NodeName("b"), new Departure(Departure.Cause.SILENT, 0))))
+                .isEqualTo("a:SELF");
+    }
+}

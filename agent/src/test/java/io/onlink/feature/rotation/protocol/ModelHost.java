@@ -1,0 +1,271 @@
+package io.onlink.feature.rotation.protocol;
+
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.base.message.Attempt;
+import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Capabilities;
+import io.onlink.core.mesh.Claim;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Identity;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Reservations;
+import io.onlink.core.mesh.Run;
+import io.onlink.core.mesh.grant.GrantToken;
+import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.FormerHost;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.state.StoredKeys;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** The real code of this package, with a disk in memory. It also plays the command's process. */
+final class ModelHost implements KeyStore, Recipient.Listener {
+    final NodeName name;
+    final NodeKeyPair keys;
+
+    /** The jobs of all its commands. */
+    final List<Transcript> jobs = new ArrayList<>();
+
+    Advertisement claim;
+    Keyring file;
+    boolean acceptsKeys = true;
+    boolean diskFull;
+    Set<Feature> features = Set.of(Feature.FORGETS);
+    boolean running;
+
+    /** Only hosts on the same side reach each other. */
+    int side;
+
+    /** Signs a statement. */
+    UnaryOperator<String> approve = statement -> KnownNode.NONE;
+
+    private final ModelMesh mesh;
+    private final int number;
+    private StoredKeys stored = StoredKeys.NONE;
+    private List<KnownNode> nodes = List.of();
+    private List<Removal> removals = List.of();
+    private List<FormerHost> former = List.of();
+    private List<Forgetting> forgotten = List.of();
+    private List<Object> source = List.of();
+    private Keyring counting;
+    private Coordinator.Parts parts;
+    private Coordinator coordinator;
+
+    ModelHost(ModelMesh mesh, int number, Keyring file) {
+        this.mesh = mesh;
+        this.number = number;
+        this.file = file;
+        this.name = new NodeName(Character.toString('a' + number));
+        this.keys = NodeKeyPair.generate(mesh.random);
+    }
+
+    /** Begins a new run. */
+    void start() {
+        long boot = mesh.random.nextLong() | 1;
+        running = true;
+        claim = new Advertisement(
+                        name,
+                        new Run(boot, 1, 5114, "test", Optional.empty()),
+                        new Claim(
+                                Ipv4.parse("172.16.0." + (number + 1)),
+                                List.of(Prefix.parse("10.42." + number + ".0/24")),
+                                1,
+                                GrantToken.NONE,
+                                false,
+                                Reservations.NONE),
+                        new Capabilities(features, Attachment.NONE))
+                .identified(new Identity(keys.key(), 0, Ipv4.ANY));
+        RotationIo link = link(boot);
+        Self self =
+                new Self(new Host(KnownNode.of(claim, 0), Host.State.ALIVE, boot), keys, acceptsKeys, mesh.authority);
+        Exclusions exclusions = new Exclusions(removals, all -> removals = diskFull ? removals : all);
+        Hosts hosts = new Hosts(
+                name,
+                new Stored<>(nodes, all -> nodes = diskFull ? nodes : all),
+                new Stored<>(former, all -> former = diskFull ? former : all),
+                new Forgettings(new Stored<>(forgotten, all -> forgotten = diskFull ? forgotten : all)),
+                exclusions,
+                (before, now) -> {});
+        Recipient own = new Recipient(self, this, hosts, link, this);
+        parts = new Coordinator.Parts(
+                self, this, hosts, own, new Orders(self, hosts, own, link, mesh.random), this::seconds);
+        coordinator = new Coordinator(parts, mesh.random);
+    }
+
+    private long seconds() {
+        return 1 + Duration.ofNanos(mesh.now()).toSeconds();
+    }
+
+    private RotationIo link(long boot) {
+        return new RotationIo() {
+            @Override
+            public void send(long to, FrameType type, byte[] payload, Attempt attempt) {
+                mesh.send(ModelHost.this, to, type, payload);
+            }
+
+            @Override
+            public void after(Duration delay, Runnable task) {
+                mesh.after(delay, () -> {
+                    if (running && claim.boot() == boot) {
+                        task.run();
+                    }
+                });
+            }
+
+            @Override
+            public long now() {
+                return mesh.now();
+            }
+        };
+    }
+
+    /** Whether each has the key that the other encrypts with. */
+    boolean understands(ModelHost other) {
+        return keyring().keys().contains(other.keyring().keys().get(0))
+                && other.keyring().keys().contains(keyring().keys().get(0));
+    }
+
+    boolean hasRemoved(ModelHost other) {
+        return parts.hosts().exclusions.isRemoved(other.claim);
+    }
+
+    /** Takes what gossip would report. */
+    void look() {
+        if (running) {
+            List<Advertisement> heard = mesh.hosts.stream()
+                    .filter(other -> !other.equals(this) && other.running && other.side == side && understands(other))
+                    .map(other -> other.claim)
+                    .toList();
+            parts.hosts()
+                    .exclusions
+                    .heard(heard.stream()
+                            .filter(parts.hosts().exclusions::isRemoved)
+                            .toList());
+            coordinator.spread(parts.hosts().update(heard, Set.of(), heard, seconds()), heard.size());
+        }
+    }
+
+    void receive(long from, FrameType type, byte[] payload) {
+        if (running && type == FrameType.ORDER) {
+            handle(payload).ifPresent(receipt -> mesh.send(this, from, FrameType.RECEIPT, receipt));
+        } else if (running) {
+            parts.orders().receive(payload);
+        }
+    }
+
+    Optional<byte[]> handle(byte[] order) {
+        return parts.own().handle(order);
+    }
+
+    Transcript job(BiConsumer<Coordinator, Transcript> command) {
+        Transcript out = new Transcript();
+        jobs.add(out);
+        command.accept(coordinator, out);
+        return out;
+    }
+
+    /** {@code onlink key rotate}. */
+    void rotate(boolean force) {
+        confirm(job((host, out) -> host.plan(force, out)), coordinator);
+    }
+
+    /** {@code onlink remove NAME --yes}. */
+    void remove(ModelHost other, Coordinator.Then then) {
+        statement(job((host, out) -> host.describe(other.name, out)))
+                .ifPresent(text -> confirm(
+                        job((host, out) -> host.remove(other.name, approve.apply(text), then, out)), coordinator));
+    }
+
+    /** {@code onlink forget --yes}. */
+    void forget() {
+        Transcript listed = job(Coordinator::listGone);
+        mesh.run(Duration.ofSeconds(5));
+        statement(listed).ifPresent(text -> job((host, out) -> host.forget(listed, approve.apply(text), out)));
+    }
+
+    Hosts hosts() {
+        return parts.hosts();
+    }
+
+    private void confirm(Transcript planned, Coordinator run) {
+        mesh.after(Duration.ofMillis(50), () -> {
+            if (!running || !run.equals(coordinator)) {
+                return;
+            } else if (!planned.from(0).ended()) {
+                confirm(planned, run);
+            }
+            statement(planned).ifPresent(text -> job((host, out) -> host.rotate(planned, approve.apply(text), out)));
+        });
+    }
+
+    private static Optional<String> statement(Transcript job) {
+        return job.from(0).lines().stream()
+                .filter(line -> line.charAt(0) == Transcript.STATEMENT)
+                .map(line -> line.substring(1))
+                .findFirst();
+    }
+
+    /** The output and the errors of its commands. */
+    String printed() {
+        return jobs.stream()
+                .flatMap(job -> job.from(0).lines().stream())
+                .filter(line -> line.charAt(0) != Transcript.STATEMENT)
+                .map(line -> line.substring(1) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    @Override
+    public Keyring fileKeys() {
+        return file;
+    }
+
+    @Override
+    public Keyring keyring() {
+        // The simulation asks for each frame.
+        List<Object> now = List.of(stored, file);
+        if (!now.equals(source)) {
+            source = now;
+            counting = stored.over(file);
+        }
+        return counting;
+    }
+
+    @Override
+    public StoredKeys stored() {
+        return stored;
+    }
+
+    @Override
+    public void store(StoredKeys next) throws IOException {
+        if (diskFull) {
+            throw new IOException("No space left on device");
+        }
+        stored = next;
+        mesh.check.run();
+    }
+
+    @Override
+    public void keysChanged(String what, NodeName by) {}
+
+    @Override
+    public void removed(Removal removal, NodeName by) {}
+
+    @Override
+    public String toString() {
+        return name + " " + keyring();
+    }
+}

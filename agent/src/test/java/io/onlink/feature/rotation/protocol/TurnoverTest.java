@@ -1,0 +1,238 @@
+package io.onlink.feature.rotation.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.key.Purpose;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.grant.Grants;
+import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.proto.v1.Order;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Short-lived hosts, and {@code onlink forget}. */
+class TurnoverTest {
+    private ModelMesh mesh = new ModelMesh(1, 4, Optional.empty());
+
+    private ModelHost host(char name) {
+        return mesh.hosts.get(name - 'a');
+    }
+
+    private void start(char name, Feature... features) {
+        host(name).features = Set.of(features);
+        host(name).start();
+        mesh.run(Duration.ofSeconds(15));
+    }
+
+    private void stop(char name) {
+        host(name).running = false;
+        mesh.run(Duration.ofSeconds(5));
+    }
+
+    private String run(char name, Consumer<ModelHost> command) {
+        host(name).jobs.clear();
+        command.accept(host(name));
+        mesh.run(Duration.ofSeconds(60));
+        return host(name).printed();
+    }
+
+    private String rotate(char name) {
+        return run(name, host -> host.rotate(false));
+    }
+
+    private List<String> gone(char observer) {
+        return host(observer).hosts().gone().stream()
+                .map(node -> node.name().text())
+                .toList();
+    }
+
+    @Test
+    void rotationListsALostEphemeralHostOnce() {
+        start('d', Feature.FORGETS, Feature.EPHEMERAL);
+        stop('d');
+        assertThat(gone('a')).isEmpty();
+        assertThat(rotate('a')).contains("lost recently, and do not get the new key:\n  d: ", "on 3 hosts.");
+        assertThat(rotate('b')).contains("on 3 hosts.").doesNotContain("lost recently");
+    }
+
+    @Test
+    void observerThatWasDownForgetsAnEphemeralHost() {
+        start('d', Feature.FORGETS, Feature.EPHEMERAL);
+        stop('a');
+        stop('d');
+        start('a', Feature.FORGETS);
+        assertThat(rotate('a')).contains("on 3 hosts.");
+    }
+
+    @Test
+    void stolenEphemeralHostCanBeRemovedLater() {
+        start('d', Feature.FORGETS, Feature.EPHEMERAL);
+        stop('d');
+        start('a', Feature.FORGETS);
+        assertThat(run('a', host -> host.remove(host('d'), Coordinator.Then.ROTATE)))
+                .contains("Removed d on 3 of 3", "revoke that key first", "on 3 hosts.");
+        assertThat(host('b').hasRemoved(host('d'))).isTrue();
+    }
+
+    @Test
+    void hostThatHasLeftCanBeRemoved() {
+        stop('d');
+        mesh.hosts.forEach(host -> host.hosts().drop(List.of(host('d').name)));
+        assertThat(run('a', host -> host.remove(host('d'), Coordinator.Then.ROTATE)))
+                .contains("on 3 hosts.");
+    }
+
+    @Test
+    void removalThatCannotChangeTheKeyFails() {
+        host('a').acceptsKeys = false;
+        start('a', Feature.FORGETS);
+        run('a', host -> host.remove(host('d'), Coordinator.Then.ROTATE));
+        assertThat(host('a').jobs.get(1).from(0).lines())
+                .anyMatch(line -> line.startsWith(Transcript.ERROR + "d still has the mesh key"));
+    }
+
+    @Test
+    void hostThatBecomesLastingIsMissed() {
+        start('d', Feature.FORGETS, Feature.EPHEMERAL);
+        start('d', Feature.FORGETS);
+        stop('d');
+        start('a', Feature.FORGETS);
+        assertThat(rotate('a')).contains("  d: it is silent", "run 'onlink forget'");
+    }
+
+    @Test
+    void returningHostBringsNoForgottenNameBack() {
+        stop('d');
+        stop('c');
+        assertThat(run('a', ModelHost::forget))
+                .startsWith(
+                        "These hosts are gone:\n  c: it was at 172.16.0.3\n  d: it was at 172.16.0.4\nForgot 2 hosts on 2 of 2 hosts.");
+        start('a', Feature.FORGETS);
+        start('b', Feature.FORGETS);
+        start('c', Feature.FORGETS);
+        assertThat(gone('c')).isEmpty();
+        assertThat(host('b').hosts().exclusions.removals()).isEmpty();
+        assertThat(rotate('c')).contains("on 3 hosts.");
+        assertThat(run('a', ModelHost::forget)).isEqualTo("No host is gone.\n");
+    }
+
+    @Test
+    void secondDeathIsNotForgottenByOldOrders() {
+        stop('d');
+        run('a', ModelHost::forget);
+        start('d', Feature.FORGETS);
+        stop('d');
+        List.copyOf(mesh.wire).forEach(host('b')::handle);
+        start('b', Feature.FORGETS);
+        assertThat(gone('b')).containsExactly("d");
+    }
+
+    @Test
+    void newHostForgetsWhatOnlyOthersRemember() {
+        stop('d');
+        mesh.join(mesh.firstKey);
+        mesh.run(Duration.ofSeconds(5));
+        assertThat(run('e', ModelHost::forget)).containsPattern("  d: [abc] remembers it");
+        assertThat(rotate('e')).contains("on 4 hosts.");
+    }
+
+    @Test
+    void forgettingNeedsTheAuthorityOnEveryHost() {
+        mesh = new ModelMesh(1, 4, Optional.of(Grants.of("ours").authority()));
+        stop('d');
+        host('a').approve = Grants.of("theirs")::approve;
+        assertThat(run('a', ModelHost::forget)).contains("nothing was forgotten");
+        for (String approval : List.of(
+                "-", Grants.of("ours").approve("forget 1 c"), Grants.of("ours").approve("forget 2 d"))) {
+            assertThat(order("1 d " + approval)).contains("needs the signature of its authority");
+        }
+        assertThat(gone('b')).containsExactly("d");
+        host('a').approve = Grants.of("ours")::approve;
+        assertThat(run('a', ModelHost::forget)).contains("on 3 of 3 hosts");
+        assertThat(gone('b')).isEmpty();
+    }
+
+    private String order(String forgettings) {
+        Order order = Order.newBuilder()
+                .setSender("c")
+                .setStep(Order.Step.FORGET)
+                .setForgettings(forgettings)
+                .build();
+        return new String(
+                host('b')
+                        .handle(OrderCodec.sign(order, Purpose.ORDER, host('c').keys)
+                                .toByteArray())
+                        .orElseThrow(),
+                StandardCharsets.ISO_8859_1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x", "0 d -", "1  -", "1 d/ -", "1 d 00", "9223372036854775807 d -"})
+    void malformedOrderIsRefused(String line) {
+        assertThat(order(line)).contains("cannot read the order");
+    }
+
+    @Test
+    void liveHostIsNotForgotten() {
+        order("1 d -");
+        stop('d');
+        assertThat(gone('b')).containsExactly("d");
+    }
+
+    @Test
+    void silentHostIsForgottenWithItsRoutes() {
+        Hosts hosts = host('b').hosts();
+        hosts.update(
+                List.of(host('a').claim, host('c').claim, host('d').claim),
+                Set.of(host('a').name, host('d').name),
+                List.of(),
+                9);
+        order("1 a,d -");
+        stop('d');
+        stop('a');
+        assertThat(gone('b')).as("a was heard after the order").containsExactly("a");
+    }
+
+    @Test
+    void olderMemberGetsNoOrderAndIsNamed() {
+        start('c');
+        stop('d');
+        mesh.join(mesh.firstKey);
+        mesh.run(Duration.ofSeconds(5));
+        assertThat(run('a', ModelHost::forget)).contains("on 3 of 4 hosts", "  c: its version is too old");
+        start('c');
+        assertThat(gone('c')).containsExactly("d");
+        assertThat(rotate('e')).contains("The version on c remembers every host", "need --force");
+        assertThat(rotate('a')).contains("on 4 hosts.");
+    }
+
+    @Test
+    void renamedHostLeavesNoDeadName() {
+        stop('d');
+        host('a').hosts().update(Claims.of("new 172.16.0.4 10.42.3.0/24"), Set.of(), List.of(), 9);
+        assertThat(gone('a')).containsExactly("b", "c");
+    }
+
+    @Test
+    void recordsAreBounded() {
+        Hosts hosts = host('a').hosts();
+        for (int i = 1; i <= Hosts.MAX_FORMER + 1; i++) {
+            hosts.update(Claims.of("s" + i + " 172.16.1.1 10.42.9.0/24"), Set.of(), List.of(), i);
+            hosts.lose(List.of(new NodeName("s" + i)));
+            hosts.forgettings.add(Forgetting.parse(i + " s -"));
+        }
+        assertThat(hosts.lostWithKey()).hasSize(Hosts.MAX_FORMER);
+        assertThat(hosts.findFormer(new NodeName("s1"))).isEmpty();
+        assertThat(hosts.forgettings.all()).hasSize(Forgettings.MAX_RUNS);
+        assertThat(hosts.forgettings.add(Forgetting.parse("1 s -"))).isFalse();
+    }
+}

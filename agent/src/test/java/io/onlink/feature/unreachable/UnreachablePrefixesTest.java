@@ -1,0 +1,201 @@
+package io.onlink.feature.unreachable;
+
+import static io.onlink.linux.Namespace.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.control.Statuses;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.route.Reconciler;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.state.StateDirectory;
+import io.onlink.linux.Namespace;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The unreachable routes of host a, on a real kernel. */
+@Tag("netns")
+class UnreachablePrefixesTest {
+    private static final Ipv4 NODE_IP = Ipv4.parse("172.16.165.33");
+    private static final String B = "b 172.16.165.244 10.42.2.0/24";
+    private static final String REQUIRE = "--overlay-cidr=10.42.0.0/16 --encrypt=require";
+    private static final String OVERLAY = "--overlay-cidr=10.42.0.0/16,fd42::/48 --overlay-unreachable=true";
+    private static final String TO_B = "unreachable 10.42.2.0/24 metric 4294967295";
+
+    @TempDir
+    Path state;
+
+    private UnreachablePrefixes prefixes(String flags) throws Exception {
+        String all = "--config=/dev/null --node-name=a --tunnel=tunl1 --subnet=10.42.1.0/24 --state-dir=" + state + " "
+                + flags;
+        Config config = new ConfigReader().read(List.of(all.split(" ", -1)), Map.of());
+        TunnelSettings own = new TunnelSettings("tunl0", config.subnets(), NODE_IP, 0, "", true);
+        UnreachablePrefixes prefixes = new UnreachablePrefixes(
+                config, own, StateDirectory.of(config.stateDir()), () -> List.of(Ip.parse("10.53.0.53")));
+        prefixes.resolvedSeeds(() -> Set.of(Ipv4.parse("10.54.0.1")));
+        return prefixes;
+    }
+
+    private static Reconciler reconciler(LinuxKernel kernel) {
+        return new Reconciler(
+                kernel,
+                new TunnelSettings("tunl1", List.of(Prefix.parse("10.42.1.0/24")), NODE_IP, 0, "", false),
+                Integer.MAX_VALUE,
+                List.of());
+    }
+
+    /** One run of an agent that has these peers, one set after the other. Returns its lines of the status. */
+    private String agent(String flags, String... peers) throws Exception {
+        try (LinuxKernel kernel = LinuxKernel.open("tunl1");
+                UnreachablePrefixes prefixes = prefixes(flags)) {
+            prefixes.install(kernel);
+            Reconciler reconciler = reconciler(kernel).with(prefixes);
+            for (String claims : peers) {
+                PeerView view = PeerView.of(Claims.atA(), Claims.of(claims));
+                assertThat(reconciler.reconcile(dump -> view, dst -> true).failures())
+                        .isEmpty();
+                assertThat(reconciler.reconcile(dump -> view, dst -> true).applied())
+                        .isEmpty();
+            }
+            return Statuses.text(prefixes);
+        }
+    }
+
+    private static String routes() throws Exception {
+        return (run("ip route show proto 114") + "\n" + run("ip -6 route show proto 114")).strip();
+    }
+
+    @Test
+    void peerStaysUnreachableWhenTheTunnelGoesDown() throws Exception {
+        Namespace.inside(() -> {
+            agent(REQUIRE, B);
+            assertThat(routes()).isEqualTo("10.42.2.0/24 via 172.16.165.244 dev tunl1 onlink\n" + TO_B);
+            run("ip link set tunl1 down");
+            assertThat(routes()).isEqualTo(TO_B);
+        });
+    }
+
+    @Test
+    void lostPeerIsUnreachableAfterAReboot() throws Exception {
+        Namespace.inside(() -> agent(REQUIRE, B, ""));
+        Namespace.inside(() -> {
+            run("ip link del tunl1");
+            agent(REQUIRE);
+            assertThat(routes()).isEqualTo(TO_B);
+        });
+    }
+
+    @Test
+    void lostPeerIsUnreachableWithoutTheStateFile() throws Exception {
+        Namespace.inside(() -> {
+            agent(REQUIRE, B, "");
+            Files.delete(state.resolve("subnets"));
+            agent(REQUIRE, "");
+            assertThat(routes()).isEqualTo(TO_B);
+        });
+    }
+
+    @Test
+    void upgradeCoversTheRoutesThatItFinds() throws Exception {
+        Namespace.inside(() -> {
+            run("ip route add 10.42.2.0/24 via 172.16.165.244 dev tunl1 onlink proto 114");
+            agent(REQUIRE, "");
+            assertThat(routes()).isEqualTo(TO_B);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "b 172.16.165.244 10.42.9.0/24, 10.42.9.0/24",
+        "c 172.16.168.113 10.42.2.0/23, 10.42.2.0/23",
+        "'b 172.16.165.244 10.42.2.0/24 10.42.9.0/24 @2\nc 172.16.168.113 10.42.2.0/25', 10.42.2.0/25 10.42.2.0/24 10.42.9.0/24",
+        "c 10.42.2.7 10.42.3.0/24,      10.42.3.0/24",
+        "c 172.16.168.113 10.42.2.0/25, 10.42.2.0/25 10.42.2.0/24"
+    })
+    void subnetOfLostPeerHidesNothingInUse(String later, String expected) throws Exception {
+        Namespace.inside(() -> {
+            agent(REQUIRE, B, "", later);
+            assertThat(run("ip route show type unreachable").lines().map(line -> line.split(" ", -1)[1]))
+                    .containsExactly(expected.split(" ", -1));
+        });
+    }
+
+    @Test
+    void routesGoWithTheirSettings() throws Exception {
+        Namespace.inside(() -> {
+            agent(OVERLAY + " --encrypt=require", B, "");
+            assertThat(routes()).isEqualTo("""
+                    unreachable 10.42.0.0/16 metric 4294967295
+                    unreachable 10.42.2.0/24 metric 4294967295
+                    unreachable fd42::/48 dev lo metric 4294967295 pref medium""");
+            agent("--overlay-cidr=10.0.0.0/8,fd42::/48 --encrypt=require", "");
+            assertThat(routes()).isEqualTo(TO_B);
+            agent("--encrypt=prefer", "");
+            assertThat(routes()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1024", "4294967295"})
+    void routesOfTheUserOutlastLeave(String metric) throws Exception {
+        Namespace.inside(() -> {
+            run("ip route add unreachable 10.42.0.0/16 metric " + metric);
+            run("ip route add unreachable fd42::/48 metric " + metric);
+            String before = run("ip route show table all type unreachable");
+            agent(OVERLAY, B);
+            assertThat(routes()).contains("unreachable 10.42.0.0/16");
+            try (LinuxKernel kernel = LinuxKernel.open("tunl1")) {
+                assertThat(reconciler(kernel).withdraw()).isEmpty();
+            }
+            assertThat(run("ip route show table all type unreachable")).isEqualTo(before);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "172.16.165.0/25,   node IP 172.16.165.33",
+        "172.16.165.128/25, node IP 172.16.165.244",
+        "10.52.0.0/16,      default gateway 10.52.0.1",
+        "10.53.0.0/16,      name server 10.53.0.53",
+        "10.54.0.0/16,      seed 10.54.0.1",
+        "10.55.0.0/16,      seed 10.55.0.1"
+    })
+    void overlayAroundTheUnderlayIsLeftOut(String prefix, String reason) throws Exception {
+        Namespace.inside(() -> {
+            run("ip route add default via 10.52.0.1 dev far onlink");
+            assertThat(agent(
+                            "--seed=10.55.0.1 --overlay-unreachable=true --overlay-cidr=10.42.0.0/16," + prefix, B, ""))
+                    .startsWith("overlay   " + prefix + " gets no unreachable route, because it contains the " + reason
+                            + ";");
+            assertThat(routes()).isEqualTo("unreachable 10.42.0.0/16 metric 4294967295");
+        });
+    }
+
+    @Test
+    void requireNamesTheSettingUntilItIsSet() throws Exception {
+        Namespace.inside(() -> {
+            assertThat(agent(REQUIRE)).contains("onlink set overlay-unreachable=true");
+            assertThat(agent(REQUIRE + " --overlay-unreachable=false")).isEmpty();
+        });
+    }
+
+    @Test
+    void defaultOverlayIsRefused() {
+        assertThatThrownBy(() -> prefixes("--overlay-unreachable=true")).hasMessageContaining("needs overlay-cidr");
+    }
+}

@@ -1,0 +1,139 @@
+package io.onlink.feature.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.control.Statuses;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Reports;
+import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Plan;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.linux.Namespace;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Table;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.HistoryEvent;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("netns")
+class WorkloadsTest {
+    private final History history = Statuses.history();
+    private boolean masquerade;
+    private Workloads workloads;
+
+    @TempDir
+    private Path directory;
+
+    private Config config() throws Exception {
+        return new ConfigReader()
+                .read(
+                        List.of(
+                                "--node-name=a",
+                                "--subnet=10.42.1.0/24",
+                                "--bridge=mybr0",
+                                "--overlay-cidr=10.42.0.0/16",
+                                "--masquerade=" + masquerade,
+                                "--cni=" + directory,
+                                "--run-dir=" + directory,
+                                "--state-dir=" + directory),
+                        Map.of("ONLINK_CONFIG", "/dev/null"));
+    }
+
+    private void running(Namespace.Body body) throws Exception {
+        Namespace.inside(() -> {
+            try (Workloads started = new Workloads(
+                    config(),
+                    new TunnelSettings("tunl0", config().subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true),
+                    OriginalState.in(directory),
+                    history)) {
+                workloads = started;
+                body.run();
+            }
+        });
+    }
+
+    /** Reports a pass and waits for its effect, which the MTU identifies. */
+    private WorkloadPage pass(int mtu, boolean complete, Rejection... rejections) {
+        PeerView view = new PeerView(List.of(), List.of(rejections));
+        Dump dump = new Dump(List.of(), Table.EMPTY, Set.of(), false, true);
+        ReconcileResult result =
+                new ReconcileResult(view, Plan.EMPTY, dump, Table.EMPTY, List.of(), List.of(), true, List.of(), mtu);
+        Status status = new Status(true, complete, 0, 0, 0, view, () -> 0, List.of(), 0, true, Map.of());
+        workloads.afterPass(
+                Reports.of("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+        return await().until(
+                        workloads::page,
+                        page -> page.isPresent() && page.get().network().mtu() == mtu)
+                .orElseThrow();
+    }
+
+    private static Rejection contested(String loser) {
+        return new Rejection(loser, Rejection.Reason.CONTESTED, "overlaps", List.of(Prefix.parse("10.42.1.0/24")));
+    }
+
+    @Test
+    void filesExistFromReadinessUntilLeave() throws Exception {
+        running(() -> {
+            assertThat(pass(1480, false).ready()).isFalse();
+            assertThat(Statuses.text(workloads)).contains("is not written yet");
+            assertThat(pass(1446, true).ready()).isTrue();
+            workloads.close();
+            assertThat(directory.toFile().list()).contains("10-onlink.conflist", "subnet.env");
+            workloads.leave(true);
+            assertThat(directory).isEmptyDirectory();
+        });
+    }
+
+    @Test
+    void notReadyWhilePodsUseAnotherNetwork() throws Exception {
+        Files.createFile(directory.resolve("10-flannel.conflist"));
+        running(() -> assertThat(pass(1480, true).ready()).isFalse());
+    }
+
+    @Test
+    void onlyTheLoserOfASubnetRefusesContainers() throws Exception {
+        running(() -> {
+            assertThat(pass(1480, true, contested("b"))
+                            .connect(ContainerRuntime.DOCKER)
+                            .status())
+                    .isEqualTo(200);
+            assertThat(pass(1446, true, contested("a"))
+                            .connect(ContainerRuntime.DOCKER)
+                            .status())
+                    .isEqualTo(409);
+            assertThat(Statuses.text(workloads)).contains("workload  peers do not route 10.42.1.0/24");
+            assertThat(directory.resolve("10-onlink.conflist")).doesNotExist();
+        });
+    }
+
+    @Test
+    void historyExplainsAFlushedRuleset() throws Exception {
+        masquerade = true;
+        running(() -> {
+            pass(1480, true);
+            Namespace.run("nft flush ruleset");
+            pass(1446, true);
+            assertThat(history.entries())
+                    .filteredOn(event -> event.what() == HistoryEvent.What.REPAIRED)
+                    .singleElement()
+                    .asString()
+                    .contains("nft flush ruleset", "connections from workloads to the outside may have ended");
+        });
+    }
+}
