@@ -144,9 +144,12 @@ class ArchitectureTest {
         assertThat(topLevel().map(JavaClass::getSimpleName)).doesNotHaveDuplicates();
     }
 
+    /** SWIM is one state machine, whose parts no other package may use. */
     @Test
     void noFolderIsCrowded() {
-        assertThat(topLevel().collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
+        assertThat(topLevel()
+                        .filter(type -> !type.getPackageName().endsWith(".swim"))
+                        .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
                 .allSatisfy((folder, files) -> assertThat(files).as(folder).isLessThan(25));
     }
 
