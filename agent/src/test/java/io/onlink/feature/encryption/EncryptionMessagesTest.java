@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.transport.Topic;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.KeyedClaim;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Host a gets key messages from the address of its peer b. It installs keys for one that it believes. */
-class EncryptionMessagesTest implements EspReconciler.Network {
+public class EncryptionMessagesTest implements EspReconciler.Network {
     private static final long BOOT = 7;
     private static final Set<Feature> PREFER = Set.of(Feature.ENCRYPT, Feature.KEY_EXCHANGE);
 
@@ -100,5 +102,32 @@ class EncryptionMessagesTest implements EspReconciler.Network {
         assertThat(receive(next, offer.signed(keyOfB, next, BOOT))).isTrue();
         assertThat(receive(next, new byte[3])).as("malformed").isFalse();
         assertThat(hasKeys()).isFalse();
+    }
+
+    /** For {@code BadFramesTest}. */
+    public Topic topic() throws Exception {
+        meetB();
+        return new Topic() {
+
+            @Override
+            public Contact sender() {
+                return new Contact(b.nodeIp(), 5114, b.boot());
+            }
+
+            @Override
+            public byte[] message(boolean forged) {
+                return offer.signed(forged ? NodeKeyPair.generate(random) : keyOfB, b.boot(), BOOT);
+            }
+
+            @Override
+            public boolean receive(Ipv4 from, long boot, byte[] payload) {
+                return EncryptionThread.receive(protection, BOOT, () -> {}, from, boot, payload);
+            }
+
+            @Override
+            public boolean hasActed() throws Exception {
+                return hasKeys();
+            }
+        };
     }
 }

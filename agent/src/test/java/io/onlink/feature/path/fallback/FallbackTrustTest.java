@@ -7,6 +7,8 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.key.WireGuardKey;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.transport.Topic;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.KeyedClaim;
@@ -35,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What host a believes of its peers b, c and d, whose messages the test writes. */
-class FallbackTrustTest implements PathFacts, RelayKernel {
+public class FallbackTrustTest implements PathFacts, RelayKernel {
     private static final Set<Feature> ALL = Set.of(Feature.WIREGUARD, Feature.RELAYED, Feature.RELAYS);
 
     private final Random random = new Random(1);
@@ -407,5 +409,35 @@ class FallbackTrustTest implements PathFacts, RelayKernel {
         pass();
 
         assertThat(keyFor(owner)).isEmpty();
+    }
+
+    /** For {@code BadFramesTest}. */
+    public Topic topic() throws Exception {
+        start(false);
+        return new Topic() {
+
+            @Override
+            public Contact sender() {
+                return new Contact(b.claim().nodeIp(), 5114, b.claim().boot());
+            }
+
+            @Override
+            public byte[] message(boolean forged) {
+                return MessageCodec.encode(
+                        new PathMessage.Request(b.address, c.address), (forged ? d : b).keys, b.boot, a.boot);
+            }
+
+            @Override
+            public boolean receive(Ipv4 from, long boot, byte[] payload) {
+                channel.receive(boot, payload, index, () -> FallbackTrustTest.this, now)
+                        .ifPresent(fallbacks::receive);
+                return true;
+            }
+
+            @Override
+            public boolean hasActed() throws Exception {
+                return !forwarded.isEmpty();
+            }
+        };
     }
 }

@@ -2,7 +2,10 @@ package io.onlink.feature.rotation.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.Purpose;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.transport.Topic;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
@@ -12,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Host a rotates the key. The order to install it never reaches b, but a receipt in its name arrives. */
-class ReceiptsTest {
+public class ReceiptsTest {
     private static final String STOPPED = "b: it does not answer";
     private static final String SWITCHED = "2 of 3: switching";
 
@@ -75,5 +78,41 @@ class ReceiptsTest {
         assertThat(printedAfterReceipt(lost, b, Purpose.ORDER))
                 .contains(STOPPED)
                 .doesNotContain(SWITCHED);
+    }
+
+    /** For {@code BadFramesTest}. */
+    public Topic topic() throws Exception {
+        loseTheOrder();
+        return new Topic() {
+
+            @Override
+            public Contact sender() {
+                return new Contact(b.claim.nodeIp(), 5114, b.claim.boot());
+            }
+
+            @Override
+            public byte[] message(boolean forged) {
+                return OrderCodec.sign(
+                                Receipt.newBuilder()
+                                        .setSender("b")
+                                        .setOrder(OrderCodec.hash(lost))
+                                        .build(),
+                                Purpose.RECEIPT,
+                                (forged ? c : b).keys)
+                        .toByteArray();
+            }
+
+            @Override
+            public boolean receive(Ipv4 from, long boot, byte[] payload) {
+                a.receive(boot, FrameType.RECEIPT, payload);
+                mesh.run(Duration.ofMillis(200));
+                return true;
+            }
+
+            @Override
+            public boolean hasActed() throws Exception {
+                return a.printed().contains(SWITCHED);
+            }
+        };
     }
 }

@@ -6,8 +6,12 @@ import com.google.protobuf.ByteString;
 import io.onlink.base.crypto.KeyBox;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.crypto.MeshKey;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.key.Purpose;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.transport.Topic;
+import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.claim.ClaimPolicies;
 import io.onlink.core.mesh.member.KeyProofs;
@@ -28,7 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Host b gets orders that its peer a has signed, among them some that no honest coordinator sends. */
-class RecipientTest {
+public class RecipientTest {
     private static final String SUPERSEDED = "another rotation has begun meanwhile";
 
     private final ModelMesh mesh = new ModelMesh(1, 3, Optional.empty());
@@ -278,5 +282,33 @@ class RecipientTest {
                         order(Step.REMOVE).setRemovals("c"),
                         order(Step.FORGET).setForgettings("c")))
                 .allMatch(order -> refusal(order).equals("it cannot read the order"));
+    }
+
+    /** For {@code BadFramesTest}. */
+    public Topic topic() throws Exception {
+        return new Topic() {
+
+            @Override
+            public Contact sender() {
+                return new Contact(a.claim.nodeIp(), 5114, a.claim.boot());
+            }
+
+            @Override
+            public byte[] message(boolean forged) {
+                return OrderCodec.sign(order(Step.PROMISE).setSender("a").build(), Purpose.ORDER, (forged ? c : a).keys)
+                        .toByteArray();
+            }
+
+            @Override
+            public boolean receive(Ipv4 from, long boot, byte[] payload) {
+                b.receive(boot, FrameType.ORDER, payload);
+                return true;
+            }
+
+            @Override
+            public boolean hasActed() throws Exception {
+                return !b.stored().rotation().isEmpty();
+            }
+        };
     }
 }
