@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
 from dataclasses import dataclass, field
+from ipaddress import ip_address
 
 from . import saved
 from .events import VERDICT_SECONDS, Event
@@ -64,7 +65,13 @@ def judged_packets(mesh: Mesh, packets: Iterable[Packet]) -> list[Packet]:
     for name, node in mesh.model.nodes.items():
         if node.release:
             others |= {mesh.network.address(name), mesh.network.public(name)}
-    return [packet for packet in packets if others.isdisjoint(packet.ends)]
+    # Version 0.2.0 has no unreachable routes, so its containers send to a dead peer along the default route.
+    old = [subnet for host in mesh.hosts.values() if host.node.release == "0.2.0" for subnet in host.subnets]
+    return [
+        packet
+        for packet in packets
+        if others.isdisjoint(packet.ends) and not any(ip_address(packet.ends[0]) in subnet for subnet in old)
+    ]
 
 
 def unsteady(mesh: Mesh, step: Step) -> list[Flow]:
