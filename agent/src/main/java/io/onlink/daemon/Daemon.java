@@ -335,7 +335,7 @@ public final class Daemon implements ControlApi.Agent {
         AgentContext context = host.node
                 .context(driver, events, System::nanoTime)
                 .askHosts(peer -> hosts.ask(peer, answer -> events.answered(peer.name(), peer.boot(), answer)))
-                .paths(host.routing.paths())
+                .paths(host.routing.paths(), host.routing.probes())
                 .storePeers(peerCache::keep)
                 .keyProofs(startup.keyProofs())
                 .exclusions(startup.exclusions())

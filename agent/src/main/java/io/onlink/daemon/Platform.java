@@ -6,6 +6,7 @@ import io.onlink.core.liveness.TunnelQuestions;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.feature.Subsystems;
 import io.onlink.feature.carrier.CarrierReport;
@@ -36,10 +37,15 @@ public interface Platform {
     Platform HOST = new Platform() {};
 
     /** What the subsystems add to each pass. */
-    record Routing(Carriers carriers, List<Protection> protections, Supplier<PathFacts> paths, TunnelQuestions tunnel) {
+    record Routing(
+            Carriers carriers,
+            List<Protection> protections,
+            Supplier<PathFacts> paths,
+            ProbeResults probes,
+            TunnelQuestions tunnel) {
         /** The tunnel only. */
         public static final Routing PLAIN =
-                new Routing(Carriers.PLAIN, List.of(), () -> PathFacts.NONE, TunnelQuestions.NONE);
+                new Routing(Carriers.PLAIN, List.of(), () -> PathFacts.NONE, PathFacts.NONE, TunnelQuestions.NONE);
     }
 
     /** Keeps other agents out of this network namespace. */
@@ -111,6 +117,7 @@ public interface Platform {
                         .flatMap(List::stream)
                         .toList(),
                 paths::table,
+                paths,
                 paths);
     }
 }

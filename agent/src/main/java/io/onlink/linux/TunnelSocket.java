@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  * <p>It never fragments and ignores the kernel's path MTU (IP_PMTUDISC_PROBE, ip(7)), because the prober measures that
  * MTU. It reports ICMP errors together with the destination they concern (IP_RECVERR).
  *
- * <p>Not thread-safe, except  {@link #close()}.
+ * <p>Not thread-safe, except {@link #close()}.
  */
 public final class TunnelSocket implements AutoCloseable {
     /** Bytes read of each datagram. Of a longer datagram only its length is reported. */

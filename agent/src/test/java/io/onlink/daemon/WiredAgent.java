@@ -131,7 +131,7 @@ final class WiredAgent implements AutoCloseable {
                 .cachedPeers(PeerCacheFile.read(config.stateDir()))
                 .storePeers(new PeerCacheFile(StateDirectory.of(config.stateDir()))::keep)
                 .askHosts(peer -> events.answered(peer.name(), peer.boot(), Reachability.SILENT))
-                .paths(WorkingPaths::new)
+                .paths(WorkingPaths::new, new WorkingPaths())
                 .reportTo(report -> last = report);
         agent = new Agent(
                 LoopSettings.of(self, links, rules, Set.of(), config.hold(), config.resync(), config.viewMaxAge()),
@@ -163,7 +163,7 @@ final class WiredAgent implements AutoCloseable {
     private void probe(Family family) {
         Prober prober = new Prober(random, now);
         observers.add(report -> {
-            prober.peers(Target.after(report.result(), report.peers(), report.paths(), family), 1480, now);
+            prober.peers(Target.after(report.result(), report.peers(), PathFacts.NONE, family), 1480, now);
             prober.tick(now);
         });
         subsystems.add(new Subsystem() {
@@ -191,7 +191,7 @@ final class WiredAgent implements AutoCloseable {
                 random);
         EspProtection protection = new EspProtection(esp, () -> now, result -> {});
         observers.add(report -> {
-            protection.observe(report.result(), report.peers(), report.latestPaths(), false);
+            protection.observe(report.result(), report.peers(), report.paths(), false);
             try {
                 // With require, one failed pair would keep back the routes of all new peers.
                 assertThat(protection.pass().pairs().values()).noneMatch(pair -> pair.kind() == PairStatus.Kind.FAILED);

@@ -63,8 +63,7 @@ class ConvergenceTimerTest {
                 report.newMtu(),
                 report.news(),
                 PeerIndex.NONE,
-                report.paths(),
-                () -> report.paths());
+                report.paths());
     }
 
     private void peersAreThere() throws InterruptedException {

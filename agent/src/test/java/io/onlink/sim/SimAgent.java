@@ -159,7 +159,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                     membership,
                     peer -> hosts.ask(peer, answer -> answered(peer.name(), peer.boot(), answer)),
                     view::keep,
-                    paths.paths::table,
+                    paths.paths,
                     this::afterPass);
         } else {
             return false;

@@ -56,7 +56,7 @@ final class SimEncryption implements EspReconciler.Network {
     }
 
     void afterPass(PassReport report) {
-        protection.observe(report.result(), report.peers(), report.latestPaths(), false);
+        protection.observe(report.result(), report.peers(), report.paths(), false);
         wake();
     }
 

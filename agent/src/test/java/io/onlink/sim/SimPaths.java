@@ -86,8 +86,9 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
         if (type == FrameType.HEARD) {
             paths.heardThere(boot, agent.now());
         } else {
-            channel.receive(boot, payload, peers, paths::table, agent.now())
+            channel.receive(boot, payload, peers, paths, agent.now())
                     .ifPresent(message -> paths.received(message, agent.now()));
+            paths.offerSoon(agent.now());
             expireLeases();
         }
         wake();

@@ -60,7 +60,7 @@ public final class SignOfLife implements Suspects {
         this.throughTunnel = throughTunnel;
     }
 
-    /** Asks the peer's host. The result comes on the thread of gossip, after 5 s at most. Any thread. */
+    /** Asks the peer's host. The result comes on the thread of gossip, after 5 s at most. A second question to the host ends the first. Any thread. */
     public void ask(Advertisement peer, Consumer<Reachability> result) {
         io.execute(() -> FatalErrors.onResult(ask(peer), result));
     }

@@ -17,7 +17,6 @@ import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.core.mesh.member.NodeKeyCheck;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Hop;
-import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
@@ -292,14 +291,13 @@ public final class Agent {
                 context.keyProofs.isPending(), hosts -> others.complete() || members.expelsUnknown(hosts), start);
         List<Advertisement> claims = updateMembers(departures, start);
 
-        PathFacts paths = context.paths.get();
         ReconcileResult result = null;
         List<Change> repairs = List.of();
         Optional<Change.SetMtu> newMtu = Optional.empty();
         List<Rejection> rejections = List.of();
         try {
             result = context.reconciler.reconcile(
-                    dump -> admit(dump, claims), this::mayDelete, paths, OptionalLong.of(start));
+                    dump -> admit(dump, claims), this::mayDelete, context.paths.get(), OptionalLong.of(start));
             newMtu = drift.newMtu(result);
             repairs = adoptionEnds
                             || !result.view().equals(view)
@@ -334,8 +332,7 @@ public final class Agent {
                 new PassReport.News(
                         authentic.alive(), members.peers(), authentic.left(), gossipAt, departures, rejections),
                 index,
-                paths,
-                context.paths);
+                context.probes);
         drift.passed(report);
         context.reports.accept(report);
         context.keyProofs.afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), end);

@@ -6,6 +6,7 @@ import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.ProbeResults;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -29,6 +30,7 @@ public final class AgentContext {
 
     Consumer<List<Advertisement>> peerStore = peers -> {};
     Supplier<PathFacts> paths = () -> PathFacts.NONE;
+    ProbeResults probes = PathFacts.NONE;
     KeyProofs keyProofs = KeyProofs.none();
     Exclusions exclusions = Exclusions.none();
     String subnetAdvice = "choose another --subnet";
@@ -83,9 +85,10 @@ public final class AgentContext {
         return this;
     }
 
-    /** What decides about the carrier and the MTU of each peer. */
-    public AgentContext paths(Supplier<PathFacts> facts) {
-        paths = facts;
+    /** Each pass chooses carriers and MTUs by one of the {@code tables}. Its report passes on the {@code newest} results. */
+    public AgentContext paths(Supplier<PathFacts> tables, ProbeResults newest) {
+        paths = tables;
+        probes = newest;
         return this;
     }
 

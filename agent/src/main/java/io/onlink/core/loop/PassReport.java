@@ -7,8 +7,8 @@ import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.route.ReconcileResult;
-import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Failure;
 import java.util.Collection;
@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param newMtu the tunnel's new MTU, if the underlay's MTU has changed
  * @param news what gossip reported before the pass
  * @param peers the peers and their agents; after a failed pass, with the hops of the pass before
- * @param paths the facts by which the pass has chosen carriers and MTUs
- * @param latestPaths the same facts at the time of the call, on any thread. A change that affects no route causes no pass
+ * @param paths answers with the newest results, on any thread. A result that affects no route causes no pass
  */
 public record PassReport(
         Trigger trigger,
@@ -47,8 +45,7 @@ public record PassReport(
         Optional<Change.SetMtu> newMtu,
         News news,
         PeerIndex peers,
-        PathFacts paths,
-        Supplier<PathFacts> latestPaths) {
+        ProbeResults paths) {
     /** Subnets without a route because another program has a route to the same destination. */
     public Set<Prefix> conflicts() {
         if (result == null) {

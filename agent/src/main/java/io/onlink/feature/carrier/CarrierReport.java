@@ -7,7 +7,7 @@ import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Carrier;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Hop;
-import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
@@ -92,7 +92,7 @@ public final class CarrierReport implements Subsystem {
                         && hop.ways().stream().noneMatch(way -> way.carrier().equals(wanted)));
     }
 
-    private static Cause cause(Carrier wanted, Hop hop, PathFacts paths) {
+    private static Cause cause(Carrier wanted, Hop hop, ProbeResults paths) {
         if (!wanted.format().families().contains(hop.family())) {
             return Cause.FAMILY;
         }

@@ -240,7 +240,7 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
         byWireGuard = result == null ? byWireGuard : byWireGuard(result.hops());
         planChanged.set(true);
         if (thread != null) {
-            thread.protection.observe(result, report.peers(), report.latestPaths(), loop.expelling.getAsBoolean());
+            thread.protection.observe(result, report.peers(), report.paths(), loop.expelling.getAsBoolean());
             thread.wake();
         }
     }

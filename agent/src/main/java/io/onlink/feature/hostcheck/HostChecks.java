@@ -5,7 +5,7 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.route.ReconcileResult;
-import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
@@ -50,7 +50,7 @@ public final class HostChecks implements Subsystem {
 
     /** Finds the problems after a pass that has read the kernel. */
     public interface Check {
-        Findings after(ReconcileResult result, PathFacts paths) throws KernelException;
+        Findings after(ReconcileResult result, ProbeResults paths) throws KernelException;
     }
 
     /** What a check has found. */
@@ -88,9 +88,7 @@ public final class HostChecks implements Subsystem {
         Duration overload = Duration.ofNanos(10 * overloadDelay.getAsLong());
         notBefore = System.nanoTime() + PAUSE.plus(overload).toNanos();
         try {
-            Findings found = check.after(
-                    Objects.requireNonNull(report.result()),
-                    report.latestPaths().get());
+            Findings found = check.after(Objects.requireNonNull(report.result()), report.paths());
             problems.update(found.problems);
             forwarding = found.forwarding;
         } catch (KernelException e) {

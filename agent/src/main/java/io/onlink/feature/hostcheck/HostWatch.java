@@ -7,7 +7,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.LinkPlan;
-import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.route.plan.Way;
@@ -77,7 +77,7 @@ public final class HostWatch {
      * @param paths says which peers' packets arrive
      * @param all whether to check all peers, not only those whose turn it is
      */
-    public List<Problem> check(Dump dump, List<Hop> hops, PathFacts paths, boolean all) throws KernelException {
+    public List<Problem> check(Dump dump, List<Hop> hops, ProbeResults paths, boolean all) throws KernelException {
         Firewall rules = firewall == null ? Firewall.read() : firewall.refreshed();
         firewall = rules;
         int groups = Math.max(1, (hops.size() + GROUP - 1) / GROUP);
@@ -156,7 +156,7 @@ public final class HostWatch {
                 .toList();
     }
 
-    private HostFacts facts(Dump dump, List<Hop> hops, PathFacts paths, Firewall rules, List<BlockingRule> avoided)
+    private HostFacts facts(Dump dump, List<Hop> hops, ProbeResults paths, Firewall rules, List<BlockingRule> avoided)
             throws KernelException {
         String underlay = LinkPlan.underlay(dump, settings).map(Link::name).orElse("");
         // The higher of both values counts, so loose (2) beats strict.
@@ -238,7 +238,7 @@ public final class HostWatch {
     }
 
     /** A peer needs the way in use, and would take a better one if that passed. */
-    private Remote remote(Hop hop, Device link, PathFacts paths) {
+    private Remote remote(Hop hop, Device link, ProbeResults paths) {
         List<Way> wanted = hop.ways().subList(0, hop.ways().indexOf(hop.way()) + 1);
         List<Outer> outers = Stream.concat(wanted.stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
                 .distinct()
@@ -255,7 +255,7 @@ public final class HostWatch {
     }
 
     /** A path that fails depends on the fallbacks that both hosts offer. Those inside ESP do not help. */
-    private Stream<Outer> fallback(Hop hop, PathFacts paths) {
+    private Stream<Outer> fallback(Hop hop, ProbeResults paths) {
         boolean fails = paths.inUse(hop.peer().name(), hop.family()) == Trial.FAILS;
         boolean plain = !hop.encrypted() && !hop.way().esp();
         return carriers.list().stream()

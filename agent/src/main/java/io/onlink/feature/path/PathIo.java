@@ -28,6 +28,6 @@ public interface PathIo extends Fallbacks.Sender {
     /** The path to this peer has become ok. */
     void works(NodeName peer);
 
-    /** Replaces the problems whose begin and end are logged. */
+    /** Takes the current problems, and logs those that are new or gone. */
     void report(List<Problem> problems);
 }

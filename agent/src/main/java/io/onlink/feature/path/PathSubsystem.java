@@ -1,6 +1,7 @@
 package io.onlink.feature.path;
 
 import io.onlink.base.crypto.Keyring;
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.message.Attempt;
 import io.onlink.base.thread.Job;
@@ -18,6 +19,8 @@ import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.core.route.plan.ProbeResults;
+import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PathStatus;
@@ -51,7 +54,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects {@link Paths} to the loop, to gossip and to the packet guard. Any thread. */
-public final class PathSubsystem implements Subsystem, TunnelQuestions {
+public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuestions {
     private static final Logger LOG = LoggerFactory.getLogger(PathSubsystem.class);
 
     private final PathSettings settings;
@@ -61,10 +64,18 @@ public final class PathSubsystem implements Subsystem, TunnelQuestions {
     private final PathThread thread;
     private final TrafficWatch traffic;
 
-    /** For all work that must not delay the reply to a probe: signatures, the relay's table, the guard's counters and the log. */
-    private final Worker slow = new Worker("onlink-path-io");
+    /** Signatures, the relay's table and the log must not delay the reply to a probe. */
+    private final Worker slow = new Worker("onlink-fallback");
 
     private final Job leases = new Job(slow, this::expireLeases);
+
+    /** Runs behind the waiting messages and signatures, so that a backlog causes no further offers. */
+    private final Job afterMessages = new Job(slow, this::followMessages);
+
+    /** Reading the guard of a large mesh must delay neither probes nor offers. */
+    private final Worker guardReader = new Worker("onlink-traffic");
+
+    private final Job drops = new Job(guardReader, this::readDrops);
 
     private volatile List<String> tunnels = List.of();
     private volatile PeerIndex peers = PeerIndex.NONE;
@@ -101,7 +112,7 @@ public final class PathSubsystem implements Subsystem, TunnelQuestions {
         started = new Started(messenger, membership, channel);
         thread.start(keys.get());
         if (!settings.probed().isEmpty()) {
-            slow.after(Flows.INTERVAL, this::readTraffic);
+            guardReader.after(Flows.INTERVAL, this::readTraffic);
         }
         messenger.listen(FrameType.HEARD, (from, boot, payload) -> {
             thread.tell((paths, now) -> paths.heardThere(boot, now));
@@ -109,9 +120,9 @@ public final class PathSubsystem implements Subsystem, TunnelQuestions {
         });
         if (settings.hasWireGuard() || settings.has(Feature.RELAYS)) {
             messenger.listen(FrameType.FALLBACK, slow::execute, (from, boot, payload) -> {
-                channel.receive(boot, payload, peers, this::table, System.nanoTime())
+                channel.receive(boot, payload, peers, this, System.nanoTime())
                         .ifPresent(message -> thread.tell((paths, now) -> paths.received(message, now)));
-                leases.runWithin(Duration.ZERO);
+                afterMessages.runWithin(Duration.ZERO);
                 return true;
             });
         }
@@ -148,6 +159,8 @@ public final class PathSubsystem implements Subsystem, TunnelQuestions {
         peers = report.peers();
         if (result != null) {
             tunnels = result.tunnelLinks(settings.tunnel());
+        }
+        if (settings.has(Feature.RELAYS)) {
             leases.runWithin(Duration.ZERO);
         }
     }
@@ -167,6 +180,26 @@ public final class PathSubsystem implements Subsystem, TunnelQuestions {
         return peers.isRelayed(peer.name());
     }
 
+    @Override
+    public Trial inUse(NodeName peer, Family family) {
+        return thread.read(paths -> paths.inUse(peer, family));
+    }
+
+    @Override
+    public Trial trial(NodeName peer, Family family, int carrier) {
+        return thread.read(paths -> paths.trial(peer, family, carrier));
+    }
+
+    private void followMessages() {
+        thread.tell(Paths::offerSoon);
+        expireLeases();
+    }
+
+    private void readDrops() {
+        Set<DroppedSource> sources = guard.droppedSources();
+        thread.tell((paths, now) -> paths.dropped(sources, now));
+    }
+
     private void expireLeases() {
         if (started().channel.expireLeases(peers, System.nanoTime())) {
             leases.runWithin(Fallbacks.TICK);
@@ -174,7 +207,7 @@ public final class PathSubsystem implements Subsystem, TunnelQuestions {
     }
 
     private void readTraffic() {
-        slow.after(Flows.INTERVAL.plusNanos(10 * started().gossip.overloadDelay()), this::readTraffic);
+        guardReader.after(Flows.INTERVAL.plusNanos(10 * started().gossip.overloadDelay()), this::readTraffic);
         Flows flows = traffic.read(thread::takeSent);
         if (!flows.answered().isEmpty() || !flows.unanswered().isEmpty()) {
             thread.tell((paths, now) -> paths.traffic(flows, now));
@@ -217,8 +250,9 @@ public final class PathSubsystem implements Subsystem, TunnelQuestions {
 
     @Override
     public void close() {
-        leases.close();
         thread.close();
+        drops.close();
+        leases.close();
     }
 
     private final class Io implements PathIo {
@@ -259,10 +293,7 @@ public final class PathSubsystem implements Subsystem, TunnelQuestions {
 
         @Override
         public void readDrops() {
-            slow.execute(() -> {
-                Set<DroppedSource> sources = guard.droppedSources();
-                thread.tell((paths, now) -> paths.dropped(sources, now));
-            });
+            drops.runWithin(Duration.ZERO);
         }
 
         @Override

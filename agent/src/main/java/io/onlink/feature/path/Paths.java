@@ -12,6 +12,8 @@ import io.onlink.core.route.plan.Fallback;
 import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerEntry;
 import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.core.route.plan.ProbeResults;
+import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PathStatus;
@@ -43,9 +45,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns probe results, offers of peers and the state of IPsec into the facts by which a pass chooses carriers and MTUs.
  *
- * <p>It has no socket, lock or clock; times are nanoseconds of a monotonic clock. A {@link #tick} must follow each input.
+ * <p>It has no socket, lock or clock; times are nanoseconds of a monotonic clock. The caller runs a {@link #tick} after its inputs.
  */
-public final class Paths {
+public final class Paths implements ProbeResults {
     /** How often paths with a problem are looked at again. */
     private static final Duration REVIEW = Duration.ofSeconds(2);
 
@@ -71,7 +73,7 @@ public final class Paths {
     public Paths(PathSettings settings, ProbeIo sockets, PathIo io, RandomGenerator random, long now) {
         this.settings = settings;
         this.io = io;
-        this.fallbacks = new Fallbacks(settings.self(), io, random);
+        this.fallbacks = new Fallbacks(settings.self(), this, peer -> espFacts().lacksEsp(peer), io, random);
         this.guardAskedAt = now - GUARD_INTERVAL.toNanos();
         settings.probed()
                 .forEach(subnet -> families.put(
@@ -86,6 +88,21 @@ public final class Paths {
         return new PathTable(settings, peers, rows, esp, fallbacks.agreed());
     }
 
+    /** A table that knows only the state of IPsec. It costs nothing to make. */
+    private PathFacts espFacts() {
+        return new PathTable(settings, peers, Map.of(), esp, Map.of());
+    }
+
+    @Override
+    public Trial inUse(NodeName peer, Family family) {
+        return families.containsKey(family) ? of(family).inUse(peer) : Trial.UNKNOWN;
+    }
+
+    @Override
+    public Trial trial(NodeName peer, Family family, int carrier) {
+        return families.containsKey(family) ? of(family).trial(peer, carrier) : Trial.UNKNOWN;
+    }
+
     /** Takes the peers and routes after a pass. The result is null if the pass has failed. */
     public void afterPass(@Nullable ReconcileResult result, PeerIndex index, long now) {
         peers = index;
@@ -96,8 +113,8 @@ public final class Paths {
                 || result.desired().all().stream()
                         .anyMatch(route -> !route.via().isTunnel());
         int mtu = result.dump().link(settings.tunnel()).map(Link::mtu).orElse(0);
-        PathFacts keys = new PathTable(settings, peers, Map.of(), esp, Map.of());
-        families.forEach((family, probes) -> probes.peers(Target.after(result, peers, keys, family), mtu, now));
+
+        families.forEach((family, probes) -> probes.peers(Target.after(result, peers, espFacts(), family), mtu, now));
         fallbacks.observe(result, peers);
         offerSoon(now);
     }
@@ -136,12 +153,9 @@ public final class Paths {
         return families.values();
     }
 
-    /** Takes an offer, or the answer of a relay. */
+    /** Takes an offer, or the answer of a relay. {@link #offerSoon} must follow, once for a burst of messages. */
     public void received(Fallbacks.Received message, long now) {
-        if (settings.hasWireGuard()) {
-            fallbacks.receive(message);
-            offerSoon(now);
-        }
+        fallbacks.receive(message, now);
     }
 
     /** The run with this boot id reports by gossip that our probes reach it. */
@@ -166,7 +180,7 @@ public final class Paths {
         troubled(now);
     }
 
-    /** Whether probes must be free to take any link. A socket that is bound to the tunnel would skip the route that workloads take. */
+    /** Whether the socket must not be bound to the tunnel: a carrier has another link, or another program's route takes the packets of workloads. */
     boolean needsAllLinks() {
         return hasOtherLinks || shadowed;
     }
@@ -228,7 +242,8 @@ public final class Paths {
         nextReview.within(hasProblems ? REVIEW : REVIEW.dividedBy(4), now);
     }
 
-    private void offerSoon(long now) {
+    /** Has the next tick look at the fallbacks of all peers. */
+    public void offerSoon(long now) {
         if (settings.hasWireGuard()) {
             nextOffers.within(Duration.ZERO, now);
         }
@@ -236,7 +251,7 @@ public final class Paths {
 
     private void offer(long now) {
         Map<NodeName, Fallback> before = fallbacks.agreed();
-        if (fallbacks.tick(table(), now)) {
+        if (fallbacks.tick(now)) {
             nextOffers.within(Fallbacks.TICK, now);
         }
         if (!fallbacks.agreed().equals(before)) {

@@ -10,8 +10,8 @@ import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.SubnetChoice;
 import io.onlink.core.mesh.member.Reachability;
-import io.onlink.core.route.plan.PathFacts;
 import io.onlink.daemon.Node;
+import io.onlink.feature.path.Paths;
 import io.onlink.linux.model.KernelException;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Node} of the simulation: its loop runs when the test calls it. */
@@ -59,12 +58,12 @@ public final class BareAgent {
             Membership membership,
             Consumer<Advertisement> askHost,
             Consumer<List<Advertisement>> keep,
-            Supplier<PathFacts> paths,
+            Paths paths,
             Consumer<PassReport> afterPass) {
         agent = node.agent(node.context(membership, events, clock)
                 .askHosts(askHost)
                 .storePeers(keep)
-                .paths(paths)
+                .paths(paths::table, paths)
                 .reportTo(report -> {
                     last = report;
                     afterPass.accept(report);

@@ -28,8 +28,7 @@ public final class Reports {
                 Optional.empty(),
                 news,
                 PeerIndex.NONE,
-                PathFacts.NONE,
-                () -> PathFacts.NONE);
+                PathFacts.NONE);
     }
 
     /** A pass without news from gossip. */
@@ -52,7 +51,6 @@ public final class Reports {
                 Optional.empty(),
                 new PassReport.News(List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
                 PeerIndex.NONE,
-                PathFacts.NONE,
-                () -> PathFacts.NONE);
+                PathFacts.NONE);
     }
 }

@@ -103,8 +103,7 @@ class CarrierReportTest implements PathFacts {
                 Optional.empty(),
                 null,
                 PeerIndex.NONE,
-                this,
-                () -> this));
+                this));
         assertThat(Statuses.of(report).problems())
                 .as("while the pair may still move")
                 .isEmpty();

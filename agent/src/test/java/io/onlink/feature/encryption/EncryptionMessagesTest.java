@@ -50,7 +50,7 @@ public class EncryptionMessagesTest implements EspReconciler.Network {
     @BeforeEach
     void meetB() throws KernelException {
         protection.widen(Hops.plan(new PeerView(List.of(new Peer(b.name(), b.nodeIp(), b.subnets())), List.of())));
-        protection.observe(null, new PeerIndex(List.of(), List.of(b)), () -> PathFacts.NONE, false);
+        protection.observe(null, new PeerIndex(List.of(), List.of(b)), PathFacts.NONE, false);
         protection.pass();
     }
 

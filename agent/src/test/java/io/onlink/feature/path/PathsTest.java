@@ -3,6 +3,7 @@ package io.onlink.feature.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -27,6 +28,9 @@ import io.onlink.feature.path.fallback.Offer;
 import io.onlink.feature.path.fallback.PathMessage;
 import io.onlink.feature.path.probe.Packet;
 import io.onlink.feature.path.probe.ProbeIo;
+import io.onlink.feature.path.probe.Probes;
+import io.onlink.feature.path.probe.Target;
+import io.onlink.feature.path.probe.Targets;
 import io.onlink.linux.model.Device;
 import io.onlink.observe.metrics.Scrapes;
 import java.util.List;
@@ -34,6 +38,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The facts of host a about its peer b. The test plays the loop, the key exchange and the peer. */
@@ -112,6 +118,7 @@ class PathsTest implements ProbeIo {
         for (int copy = 0; copy < 2; copy++) {
             exchangeIs(new PairStatus(PairStatus.Kind.ENCRYPTED, "", 1, true, true));
             paths.received(new Fallbacks.Received(RUN, new PathMessage.Tell(1, 0, true, offer)), 0);
+            paths.offerSoon(0);
             paths.tick(0);
         }
 
@@ -128,5 +135,27 @@ class PathsTest implements ProbeIo {
                 QuietAgent.settings("tunl0", Config.Encrypt.OFF), null, null, null, null, null, Statuses.history())) {
             assertThat(Scrapes.lines(idle)).noneMatch(line -> line.startsWith("onlink_probe_up"));
         }
+    }
+
+    @Test
+    void blockedPathTriesUdpAfterTheTunnelIsRepaired() {
+        Probes probes = paths.of(Family.IPV4);
+        Function<Boolean, List<Target>> routed =
+                is -> List.of(Targets.of(B.name(), List.of(Ipv4.parse("10.42.2.0")), true, is, B.nodeIp(), 0));
+        probes.peers(routed.apply(true), 1480, 0);
+        long now = 0;
+        while (now < TimeUnit.SECONDS.toNanos(15)) {
+            now += paths.tick(now);
+        }
+        assertThat(paths.table().blocked(B.name(), Family.IPV4)).isTrue();
+
+        paths.socketFailed(Family.IPV4, "the tunnel is gone", now);
+        probes.peers(routed.apply(false), 1480, now);
+        probes.peers(routed.apply(true), 1480, now);
+        paths.tick(now);
+        probes.trouble("");
+        paths.tick(now);
+
+        assertThat(paths.table().blocked(B.name(), Family.IPV4)).isTrue();
     }
 }

@@ -29,7 +29,7 @@ class QuietAgent implements PathIo, Membership {
                         new NodeName("a"),
                         NodeKeyPair.generate(new Random(0)).wireGuard().key(),
                         Optional.of(subnet.tunnelAddress().v4()),
-                        Set.of(Feature.AVOIDS_FRAGMENTS, Feature.WIREGUARD),
+                        Set.of(Feature.AVOIDS_FRAGMENTS, Feature.WIREGUARD, Feature.UDP),
                         false),
                 List.of(subnet),
                 tunnel,

@@ -8,22 +8,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /** What is known about the paths to peers at one moment. The defaults know nothing. */
-public interface PathFacts {
+public interface PathFacts extends ProbeResults {
     PathFacts NONE = new PathFacts() {};
 
     /** The measured path MTU through a {@code Via.link} in bytes: 0 for all that the carrier allows, empty while it is unknown. */
     default OptionalInt mtu(Peer peer, Family family, String link) {
         return OptionalInt.of(peer.mtu());
-    }
-
-    /** The result of probes through the carrier with this {@link Carrier.Format#id}. */
-    default Trial trial(NodeName peer, Family family, int carrier) {
-        return Trial.UNKNOWN;
-    }
-
-    /** Whether probes through the carrier in use are answered: {@link Trial#PASSES} or {@link Trial#FAILS} if that is known. */
-    default Trial inUse(NodeName peer, Family family) {
-        return Trial.UNKNOWN;
     }
 
     /** Whether gossip hears the peer's agent. Without the agent, trials fail although traffic passes. */

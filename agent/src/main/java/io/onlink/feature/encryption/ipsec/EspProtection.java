@@ -10,6 +10,7 @@ import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.core.route.plan.Plan;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.PairStatus;
 import io.onlink.linux.model.KernelException;
@@ -21,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +48,13 @@ public final class EspProtection implements Protection {
 
     private long peersAt;
     private volatile Plan plan = Plan.EMPTY;
-    private volatile Observed observed = new Observed(PeerIndex.NONE, Set.of(), () -> PathFacts.NONE, true);
+    private volatile Observed observed = new Observed(PeerIndex.NONE, Set.of(), PathFacts.NONE, true);
     private volatile Map<Ipv4, EspPeer> lastPeers = Map.of();
 
     /** Endpoints that nothing unencrypted can be sent to. Belongs to the loop's thread. */
     private Set<Ipv4> secured = Set.of();
 
-    private record Observed(PeerIndex index, Set<Ipv4> onVti, Supplier<PathFacts> paths, boolean linger) {}
+    private record Observed(PeerIndex index, Set<Ipv4> onVti, ProbeResults paths, boolean linger) {}
 
     /** Called after each pass, before the next one begins. */
     public interface Listener {
@@ -123,8 +123,7 @@ public final class EspProtection implements Protection {
      * @param result null if the pass has failed
      * @param expelling whether hosts without routes lose their keys at once
      */
-    public void observe(
-            @Nullable ReconcileResult result, PeerIndex index, Supplier<PathFacts> paths, boolean expelling) {
+    public void observe(@Nullable ReconcileResult result, PeerIndex index, ProbeResults paths, boolean expelling) {
         Set<Ipv4> onVti = result == null
                 ? observed.onVti
                 : result.hops().stream()
@@ -186,12 +185,12 @@ public final class EspProtection implements Protection {
     Map<Ipv4, EspPeer> peers() {
         Plan planned = plan;
         Observed now = observed;
-        PathFacts paths = now.paths.get();
+
         Map<Ipv4, EspPeer> all = new HashMap<>();
         planned.endpoints().forEach(endpoint -> all.put(endpoint, EspPeer.SILENT));
         for (Plan.Candidates to : planned.peers()) {
             NodeName name = to.peer().name();
-            boolean down = Stream.of(Family.values()).anyMatch(family -> paths.inUse(name, family) == Trial.FAILS);
+            boolean down = Stream.of(Family.values()).anyMatch(family -> now.paths.inUse(name, family) == Trial.FAILS);
             Advertisement agent = now.index.agentOf(to.peer()).orElse(null);
             for (Ipv4 endpoint : to.endpoints()) {
                 all.put(endpoint, new EspPeer(agent, requires(to), down, now.onVti.contains(endpoint)));

@@ -5,18 +5,17 @@ import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.message.Attempt;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
-import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerEntry;
 import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.linux.model.UdpEndpoint;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Supplier;
 
 /**
  * Signs and verifies the messages about WireGuard and relays. It answers requests for a relay itself, because they concern the paths of two
- * other hosts. That can wait for the kernel, so it must not run on the thread that answers probes.
+ * other hosts. That writes rules of nftables and can block, so it must not run on the thread that answers probes.
  */
 public final class FallbackChannel implements Fallbacks.Sender {
     private final NodeKeyPair keys;
@@ -49,7 +48,7 @@ public final class FallbackChannel implements Fallbacks.Sender {
      * So is a message of an unknown run, whose sender repeats it.
      */
     public Optional<Fallbacks.Received> receive(
-            long sender, byte[] payload, PeerIndex peers, Supplier<PathFacts> facts, long now) {
+            long sender, byte[] payload, PeerIndex peers, ProbeResults facts, long now) {
         PeerEntry from = peers.ofRun(sender).orElse(null);
         if (from == null) {
             return Optional.empty();
@@ -58,7 +57,7 @@ public final class FallbackChannel implements Fallbacks.Sender {
         Optional<PathMessage> message = MessageCodec.decode(payload, run, boot);
         if (message.orElse(null) instanceof PathMessage.Request request) {
             peers.atTunnel(request.peer())
-                    .flatMap(other -> grant(from, other, request, facts.get(), now))
+                    .flatMap(other -> grant(from, other, request, facts, now))
                     .ifPresent(port -> send(run, new PathMessage.Answer(request.peer(), port), Attempt.REPLY));
             return Optional.empty();
         }
@@ -67,7 +66,7 @@ public final class FallbackChannel implements Fallbacks.Sender {
 
     /** A host may ask only for its own address, and both ends must allow relays. */
     private Optional<UdpEndpoint> grant(
-            PeerEntry from, PeerEntry other, PathMessage.Request request, PathFacts facts, long now) {
+            PeerEntry from, PeerEntry other, PathMessage.Request request, ProbeResults facts, long now) {
         if (address.isEmpty()
                 || other.name().equals(from.name())
                 || !from.hasTunnelAddress(request.sender())

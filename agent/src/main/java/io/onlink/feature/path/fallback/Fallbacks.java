@@ -7,26 +7,27 @@ import io.onlink.base.message.Attempt;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Fallback;
 import io.onlink.core.route.plan.Fallback.Need;
 import io.onlink.core.route.plan.Hop;
-import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerEntry;
 import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.route.plan.Way;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.UdpEndpoint;
 import io.onlink.linux.model.WireGuardPeer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -42,12 +43,12 @@ public final class Fallbacks {
     private final Self self;
 
     private final Sender sender;
+    private final ProbeResults facts;
+    private final Predicate<Peer> lacksEsp;
     private final RandomGenerator random;
     private final Map<NodeName, Pairing> pairings = new HashMap<>();
-    private final List<Received> inbox = new ArrayList<>();
 
     private PeerIndex peers = PeerIndex.NONE;
-    private PathFacts facts = PathFacts.NONE;
 
     /** The endpoints of the relay link, by the destinations behind them. */
     private final Map<Prefix, UdpEndpoint> installed = new HashMap<>();
@@ -77,7 +78,10 @@ public final class Fallbacks {
     /** A message that this run of a peer has signed. */
     public record Received(Advertisement from, PathMessage message) {}
 
-    public Fallbacks(Self self, Sender sender, RandomGenerator random) {
+    /** {@code lacksEsp} is {@code PathFacts.lacksEsp}. */
+    public Fallbacks(Self self, ProbeResults facts, Predicate<Peer> lacksEsp, Sender sender, RandomGenerator random) {
+        this.facts = facts;
+        this.lacksEsp = lacksEsp;
         this.self = self;
         this.sender = sender;
         this.random = random;
@@ -102,16 +106,8 @@ public final class Fallbacks {
         }
     }
 
-    /** Keeps an offer or the answer of a relay for the next {@link #tick}. */
-    public void receive(Received message) {
-        inbox.add(message);
-    }
-
     /** To be called after a pass or a message, when a path has failed, and after {@link #TICK} if it returns true. */
-    public boolean tick(PathFacts known, long now) {
-        facts = known;
-        inbox.forEach(received -> handle(received, now));
-        inbox.clear();
+    public boolean tick(long now) {
         sent = 0;
         for (PeerEntry peer : peers.all()) {
             if (shares(peer, Feature.WIREGUARD) || shares(peer, Feature.RELAYED)) {
@@ -130,7 +126,7 @@ public final class Fallbacks {
     }
 
     private void step(PeerEntry peer, long now) {
-        boolean first = shares(peer, Feature.WIREGUARD) && (self.always || facts.lacksEsp(peer.peer()));
+        boolean first = shares(peer, Feature.WIREGUARD) && (self.always || lacksEsp.test(peer.peer()));
         Need wanted = needOf(peer).or(first ? Need.WIREGUARD : Need.NONE);
         if (wanted == Need.NONE && !pairings.containsKey(peer.name()) && !peer.hasWireGuardWay()) {
             return;
@@ -191,8 +187,8 @@ public final class Fallbacks {
         });
     }
 
-    /** Drops the message if its sender is no longer the agent of a peer. */
-    private void handle(Received received, long now) {
+    /** Takes an offer or the answer of a relay, unless its sender is no longer the agent of a peer. */
+    public void receive(Received received, long now) {
         PeerEntry from = peers.ofRun(received.from.boot()).orElse(null);
         if (from == null
                 || !from.name().equals(received.from.name())

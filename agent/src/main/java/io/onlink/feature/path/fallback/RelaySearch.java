@@ -5,9 +5,9 @@ import io.onlink.base.message.Attempt;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerEntry;
 import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.feature.carrier.Relayed;
 import io.onlink.linux.model.UdpEndpoint;
@@ -84,7 +84,7 @@ final class RelaySearch {
             PeerEntry peer,
             Optional<UdpEndpoint> installed,
             PeerIndex peers,
-            PathFacts facts,
+            ProbeResults facts,
             RandomGenerator random,
             long now) {
         Trial trial = facts.trial(peer.name(), Family.IPV4, Relayed.FORMAT.id());
@@ -143,7 +143,7 @@ final class RelaySearch {
         state = next;
     }
 
-    private boolean isCandidate(PeerEntry one, PathFacts facts, long now) {
+    private boolean isCandidate(PeerEntry one, ProbeResults facts, long now) {
         return one.has(Feature.RELAYS)
                 && one.agent().isPresent()
                 && !isAvoided(one.name(), now)

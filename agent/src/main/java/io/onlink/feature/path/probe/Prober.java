@@ -397,7 +397,7 @@ public final class Prober {
         return false;
     }
 
-    /** What this host's packet guard has dropped lately. Call it before {@link #tick}, with all there is. */
+    /** Takes all that this host's packet guard has dropped lately. */
     public void dropped(Collection<DroppedSource> sources, long now) {
         Map<Ip, DroppedSource> byInner = new HashMap<>();
         Map<Ip, DroppedSource> byOuter = new HashMap<>();

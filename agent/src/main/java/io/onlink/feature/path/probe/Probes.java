@@ -100,6 +100,10 @@ public final class Probes {
     /** Sets why no packet can be sent; empty if the socket works. Without a socket, all paths are unknown. */
     public void trouble(String reason) {
         trouble = reason;
+        if (!reason.isEmpty()) {
+            // The verdicts up to a failure are not reported.
+            prober.changes();
+        }
     }
 
     public String trouble() {
@@ -138,8 +142,6 @@ public final class Probes {
      */
     public News tick(long minInterval, long now) {
         if (!trouble.isEmpty()) {
-            // Verdicts mean nothing while no probe can leave.
-            prober.changes();
             return new News(List.of(), List.of(), false);
         }
         prober.minInterval(minInterval);
@@ -218,6 +220,14 @@ public final class Probes {
         sent.clear();
     }
 
+    public Trial inUse(NodeName peer) {
+        return trouble.isEmpty() ? prober.inUse(peer) : Trial.UNKNOWN;
+    }
+
+    public Trial trial(NodeName peer, int carrier) {
+        return trials.result(peer, carrier);
+    }
+
     /** A copy of the results. It leaves out the peers whose row is {@link PathRow#UNKNOWN}. */
     public Map<NodeName, PathRow> rows() {
         Map<NodeName, PathRow> rows = new HashMap<>();
@@ -227,7 +237,7 @@ public final class Probes {
             PathRow row = new PathRow(
                     target.link(),
                     mtu == null ? OptionalInt.empty() : OptionalInt.of(mtu),
-                    trouble.isEmpty() ? prober.inUse(peer) : Trial.UNKNOWN,
+                    inUse(peer),
                     trials.results(target),
                     windows.isOpen(peer));
             if (!row.equals(PathRow.UNKNOWN)) {

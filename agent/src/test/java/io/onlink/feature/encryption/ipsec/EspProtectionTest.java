@@ -74,7 +74,7 @@ class EspProtectionTest {
         protection.observe(
                 null,
                 new PeerIndex(List.of(), List.of(run(1, B.nodeIp()), run(2, B.nodeIp()), run(3, ELSEWHERE))),
-                () -> PathFacts.NONE,
+                PathFacts.NONE,
                 false);
         assertThat(protection.peers().get(B.nodeIp()).agent()).isEqualTo(run(2, B.nodeIp()));
     }
@@ -104,7 +104,7 @@ class EspProtectionTest {
         prefer.widen(planWith(Feature.ENCRYPT_REQUIRED));
 
         prefer.widen(Hops.plan(VIEW));
-        prefer.observe(null, new PeerIndex(List.of(), List.of(run(1, B.nodeIp()))), () -> PathFacts.NONE, false);
+        prefer.observe(null, new PeerIndex(List.of(), List.of(run(1, B.nodeIp()))), PathFacts.NONE, false);
         prefer.pass();
 
         assertThat(plainTextIsBlocked()).isFalse();
@@ -122,7 +122,7 @@ class EspProtectionTest {
     @Test
     void peerThatTurnsRequireOnIsNotRefused() throws KernelException {
         EspProtection prefer = prefer(result -> {});
-        prefer.observe(null, new PeerIndex(List.of(), List.of(run(1, B.nodeIp()))), () -> PathFacts.NONE, false);
+        prefer.observe(null, new PeerIndex(List.of(), List.of(run(1, B.nodeIp()))), PathFacts.NONE, false);
         prefer.widen(planWith(Feature.ENCRYPT_REQUIRED));
 
         assertThat(prefer.pass().pairs().get(B.nodeIp()).kind()).isEqualTo(PairStatus.Kind.PEER_OFF);
@@ -135,7 +135,7 @@ class EspProtectionTest {
         protection.observe(
                 null,
                 new PeerIndex(List.of(), List.of()),
-                () -> new PathFacts() {
+                new PathFacts() {
                     @Override
                     public Trial inUse(NodeName peer, Family family) {
                         return probes;

@@ -91,18 +91,10 @@ public class FallbackTrustTest implements PathFacts, RelayKernel {
         }
 
         void sends(PathMessage message) {
-            arrives(message);
-            fallbacks.tick(FallbackTrustTest.this, now);
-        }
 
-        void arrives(PathMessage message) {
-            channel.receive(
-                            boot,
-                            MessageCodec.encode(message, keys, boot, a.boot),
-                            index,
-                            () -> FallbackTrustTest.this,
-                            now)
-                    .ifPresent(fallbacks::receive);
+            channel.receive(boot, MessageCodec.encode(message, keys, boot, a.boot), index, FallbackTrustTest.this, now)
+                    .ifPresent(verified -> fallbacks.receive(verified, now));
+            fallbacks.tick(now);
         }
 
         void offers(Need need, WireGuardKey key) {
@@ -152,7 +144,11 @@ public class FallbackTrustTest implements PathFacts, RelayKernel {
         channel = new FallbackChannel(
                 a.keys, a.boot, Optional.of(a.address), relay, (to, payload, attempt) -> deliver(to, payload));
         fallbacks = new Fallbacks(
-                new Fallbacks.Self(a.name, a.key(), Optional.of(a.address), a.features, always), channel, random);
+                new Fallbacks.Self(a.name, a.key(), Optional.of(a.address), a.features, always),
+                this,
+                this::lacksEsp,
+                channel,
+                random);
         pass();
     }
 
@@ -173,7 +169,7 @@ public class FallbackTrustTest implements PathFacts, RelayKernel {
                         .map(Host::claim)
                         .toList());
         fallbacks.observe(result, index);
-        fallbacks.tick(this, now);
+        fallbacks.tick(now);
     }
 
     private Optional<Fallback> agreedWith(Host peer) {
@@ -399,14 +395,18 @@ public class FallbackTrustTest implements PathFacts, RelayKernel {
     @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
     void waitingOfferDoesNotCountForAnotherOwnerOfTheBootId(boolean otherKey, boolean otherName) {
-        b.arrives(new PathMessage.Tell(
-                1, 0, true, new Offer(Need.WIREGUARD, false, d.key(), Optional.empty(), Optional.empty())));
+        Fallbacks.Received verified = new Fallbacks.Received(
+                b.claim(),
+                new PathMessage.Tell(
+                        1, 0, true, new Offer(Need.WIREGUARD, false, d.key(), Optional.empty(), Optional.empty())));
         Host owner = otherName ? c : b;
         long boot = b.boot++;
         owner.boot = boot;
         owner.keys = otherKey ? NodeKeyPair.generate(random) : b.keys;
 
         pass();
+        fallbacks.receive(verified, now);
+        fallbacks.tick(now);
 
         assertThat(keyFor(owner)).isEmpty();
     }
@@ -429,8 +429,8 @@ public class FallbackTrustTest implements PathFacts, RelayKernel {
 
             @Override
             public boolean receive(Ipv4 from, long boot, byte[] payload) {
-                channel.receive(boot, payload, index, () -> FallbackTrustTest.this, now)
-                        .ifPresent(fallbacks::receive);
+                channel.receive(boot, payload, index, FallbackTrustTest.this, now)
+                        .ifPresent(verified -> fallbacks.receive(verified, now));
                 return true;
             }
 
