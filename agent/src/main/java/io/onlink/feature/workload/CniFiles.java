@@ -1,6 +1,7 @@
 package io.onlink.feature.workload;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.onlink.base.config.InputText;
@@ -36,13 +37,11 @@ public final class CniFiles {
 
     private static final int MAX_BYTES = 64 * 1024;
 
-    /** Loaded only on hosts that have a foreign file. The parser recurses, so the depth has a limit. */
+    /** Most starts parse no file, and so do not load Jackson. The parser recurses, so the depth has a limit. */
     private static final class Parser {
-        static final JSON JSON_READER = JSON.builder(JsonFactory.builder()
-                        .streamReadConstraints(StreamReadConstraints.builder()
-                                .maxNestingDepth(200)
-                                .build())
-                        .build())
+        static final JsonFactory FACTORY = JsonFactory.builder()
+                .streamReadConstraints(
+                        StreamReadConstraints.builder().maxNestingDepth(200).build())
                 .build();
     }
 
@@ -86,8 +85,8 @@ public final class CniFiles {
 
     /** The members of a JSON object; none if the text is something else. */
     private static Map<?, ?> object(String text) {
-        try {
-            return !text.isBlank() && Parser.JSON_READER.anyFrom(text) instanceof Map<?, ?> members
+        try (JsonParser parser = Parser.FACTORY.createParser(text)) {
+            return JSON.std.anyFrom(parser) instanceof Map<?, ?> members && parser.nextToken() == null
                     ? members
                     : Map.of();
         } catch (IOException e) {

@@ -15,6 +15,7 @@ class ForeignCniFileTest {
         return Stream.of(
                 "",
                 "null",
+                "{\"plugins\": [{\"type\": \"istio-cni\"}]}}",
                 "[]",
                 "{\"plugins\": [{\"type\"",
                 "{\"a\": 1, \"a\": 2}",
