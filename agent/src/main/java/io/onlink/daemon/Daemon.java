@@ -192,6 +192,7 @@ public final class Daemon implements ControlApi.Agent {
             Startup loaded = Startup.load(given, platform, shared);
             nodeIp = loaded.links().nodeIp();
             metrics.add(passMetrics);
+            subsystems.add(new DiskReport(loaded.memory().directory()));
             ControlApi api = resources.add(new ControlApi(given, this, subsystems, watchdog, metrics, history));
             if (given.kubernetes()) {
                 subsystems.add(
@@ -361,7 +362,7 @@ public final class Daemon implements ControlApi.Agent {
     private void addMemberSubsystems(Startup startup, Advertisement self, GossipDriver driver, ControlApi api) {
         StateDirectory disk = startup.memory().directory();
         subsystems.add(new StaleSeeds(given.seeds(), self, driver::namedSeeds));
-        subsystems.add(new DiskReport(disk));
+
         subsystems.add(new SizeReport(driver::isFull, history));
         Roster roster = subsystems.add(new Roster(self, ListFile.dead(disk), InstantSource.system()));
         Rotations rotations = subsystems.add(rotations(startup, self, roster));

@@ -9,9 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -42,7 +40,7 @@ public final class FactsFile {
     }
 
     private final StateDirectory state;
-    private final Map<Fact, List<?>> unwritten = new ConcurrentHashMap<>();
+
     private volatile List<String> lines;
 
     /** Reads the file, if this user may. */
@@ -87,13 +85,7 @@ public final class FactsFile {
             return;
         }
         lines = with(lines, fact, values);
-        unwritten.put(fact, values);
-        state.now(FILE, directory -> {
-            for (Map.Entry<Fact, List<?>> one : Map.copyOf(unwritten).entrySet()) {
-                write(one.getKey(), one.getValue());
-                unwritten.remove(one.getKey(), one.getValue());
-            }
-        });
+        state.now(FILE, directory -> write(fact, values));
     }
 
     /** Replaces a fact in the file, and returns when it is on the disk. */

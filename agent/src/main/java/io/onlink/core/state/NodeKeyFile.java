@@ -54,21 +54,19 @@ public final class NodeKeyFile {
 
     /** The agent has started with this key. If the key is new, it replaces that of the former name. */
     public static void settle(StateDirectory state, String name, NodeKey key) {
-        if (next(state.path(), name).filter(next -> next.key().equals(key)).isPresent()) {
-            state.now(
-                    FILE,
-                    directory -> Files.move(NEXT.in(directory), FILE.in(directory), StandardCopyOption.ATOMIC_MOVE));
-        }
+        state.now(() -> {
+            if (next(state.path(), name).filter(next -> next.key().equals(key)).isPresent()) {
+                state.attempt(
+                        FILE,
+                        directory ->
+                                Files.move(NEXT.in(directory), FILE.in(directory), StandardCopyOption.ATOMIC_MOVE));
+            }
+        });
     }
 
     private static NodeKeyPair create(StateDirectory state, StateFile file, String name) {
         NodeKeyPair keys = NodeKeyPair.generate(new SecureRandom());
-        state.now(file, directory -> {
-            // A late repeat must not replace a key that 'onlink join' has stored meanwhile.
-            if (read(directory, name).isEmpty()) {
-                file.write(directory, encode(name, keys));
-            }
-        });
+        state.now(file, directory -> file.write(directory, encode(name, keys)));
         return keys;
     }
 

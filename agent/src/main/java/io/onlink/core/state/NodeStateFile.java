@@ -102,26 +102,28 @@ public final class NodeStateFile {
     /** Writes both for the next run. Without subnets, the last claim stays: this node chooses its subnet again. */
     public void keep(long generation, long seniority, List<Prefix> subnets) {
 
-        write(StateFile.GENERATION, Long.toString(generation));
-        if (!subnets.isEmpty()) {
-            write(StateFile.SENIORITY, seniority + " " + text(Family.IPV4.among(subnets)));
-            keepIpv6(seniority, Family.IPV6.among(subnets));
-        }
+        state.now(() -> {
+            write(StateFile.GENERATION, Long.toString(generation));
+            if (!subnets.isEmpty()) {
+                write(StateFile.SENIORITY, seniority + " " + text(Family.IPV4.among(subnets)));
+                keepIpv6(seniority, Family.IPV6.among(subnets));
+            }
+        });
     }
 
     /** This node leaves the mesh, so other nodes may take over its subnets: its next claim starts without seniority. */
     public void surrender() {
 
-        write(StateFile.SENIORITY, "0");
-        keepIpv6(0, List.of());
+        state.now(() -> {
+            write(StateFile.SENIORITY, "0");
+            keepIpv6(0, List.of());
+        });
     }
 
     private void keepIpv6(long seniority, List<Prefix> subnets) {
-        state.now(IPV6_FILE, directory -> {
-            if (!subnets.isEmpty() || Files.exists(IPV6_FILE.in(directory))) {
-                IPV6_FILE.write(directory, (seniority + " " + text(subnets) + "\n").getBytes(StandardCharsets.UTF_8));
-            }
-        });
+        if (!subnets.isEmpty() || Files.exists(IPV6_FILE.in(state.path()))) {
+            write(IPV6_FILE, seniority + " " + text(subnets));
+        }
     }
 
     private String text(List<Prefix> subnets) {
@@ -129,7 +131,7 @@ public final class NodeStateFile {
     }
 
     private void write(StateFile file, String text) {
-        state.now(file, directory -> file.write(directory, (text + "\n").getBytes(StandardCharsets.UTF_8)));
+        state.attempt(file, directory -> file.write(directory, (text + "\n").getBytes(StandardCharsets.UTF_8)));
     }
 
     /** The file's text; empty if there is none or it cannot be read. */

@@ -3,14 +3,18 @@ package io.onlink.core.state;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.thread.Job;
 import io.onlink.base.thread.Worker;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,8 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when the {@link StateFile}s are written, and knows which writes have failed. Any thread.
  *
- * <p>Routing must go on while the disk is full, read-only or frozen for a snapshot. So an agent writes on one thread of its own. It logs a failure once, and
- * tries again every minute.
+ * <p>Routing must go on while the disk is full, read-only or frozen for a snapshot. So an agent writes on one thread of its own.
  */
 public final class StateDirectory implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -32,16 +35,17 @@ public final class StateDirectory implements AutoCloseable {
     private final boolean background;
     private final Duration retry;
     private final Worker thread = new Worker("onlink-state");
-    private final Job later = new Job(thread, this::writePending);
+    private final Job later = new Job(thread, this::writeAllPending);
 
-    /** The newest write of each file that has not succeeded yet. */
+    /** The newest write of each file that waits for its pause or its next attempt. */
     private final Map<StateFile, Write> pending = new ConcurrentHashMap<>();
 
     private final Map<StateFile, String> failures = new ConcurrentSkipListMap<>();
     private final AtomicLong failureCount = new AtomicLong();
     private volatile boolean hangs;
+    private volatile boolean closed;
 
-    /** Brings one file up to date. It can run several times. */
+    /** Brings one file up to date. */
     public interface Write {
         void to(Path directory) throws IOException;
     }
@@ -66,31 +70,38 @@ public final class StateDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Writes within five seconds, so that a burst of changes is written once. Returns at once. */
+    /** Writes within five seconds, so that a burst of changes is written once. Returns at once. A failed write is repeated every minute. */
     void soon(StateFile file, Write write) {
         pending.put(file, write);
         if (background) {
             later.runWithin(PAUSE);
         } else {
-            attempt(file);
+            writePending(file);
         }
     }
 
     /** Begins the pending write of this file without its pause. Returns at once. */
     void hurry(StateFile file) {
         if (background) {
-            thread.execute(() -> attempt(file));
+            thread.execute(() -> writePending(file));
         }
     }
 
-    /** Writes at once, and waits for one second at most. While the disk hangs, it does not wait at all. */
-    public void now(StateFile file, Write write) {
-        pending.put(file, write);
+    /** Writes at once; see {@link #now(Runnable)}. */
+    void now(StateFile file, Write write) {
+        now(() -> attempt(file, write));
+    }
+
+    /**
+     * Runs these {@link #attempt}s after all earlier ones, and waits for one second at most. While the disk hangs, it does not wait at all.
+     * A failed write is not repeated, because {@code onlink join} may write the same files meanwhile.
+     */
+    void now(Runnable attempts) {
         if (!background) {
-            attempt(file);
+            attempts.run();
             return;
         }
-        hurry(file);
+        thread.execute(attempts);
         if (!hangs && !thread.await(WRITE_WAIT)) {
             hangs = true;
             thread.execute(() -> hangs = false);
@@ -112,14 +123,25 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    private void attempt(StateFile file) {
-        Write write = pending.remove(file);
+    /** The same for a caller that can go on. Returns whether the file was written. */
+    boolean attempt(StateFile file, Write write) {
         try {
-            if (write != null) {
-                beforeReturn(file, write);
-            }
+            beforeReturn(file, write);
+            return true;
         } catch (IOException reported) {
-            pending.putIfAbsent(file, write);
+            return false;
+        }
+    }
+
+    private void writePending(StateFile file) {
+        Write write = pending.get(file);
+        if (write == null || closed) {
+            return;
+        }
+        if (attempt(file, write)) {
+            pending.remove(file, write);
+        } else if (background) {
+            later.runWithin(retry);
         }
     }
 
@@ -129,23 +151,24 @@ public final class StateDirectory implements AutoCloseable {
         if (failures.put(file, text) == null) {
             LOG.warn("{}", text);
         }
-        if (background) {
-            thread.after(retry, () -> {
-                if (!pending.containsKey(file)) {
-                    failures.remove(file);
-                }
-            });
-            later.runWithin(retry);
-        }
     }
 
-    private void writePending() {
-        Stream.of(StateFile.values()).forEach(this::attempt);
+    private void writeAllPending() {
+        Stream.of(StateFile.values()).forEach(this::writePending);
     }
 
-    /** Why a file could not be written lately, and what follows. Empty if all writes have succeeded. */
-    public Optional<String> failure() {
-        return failures.values().stream().findFirst();
+    /** One note that names all files whose last write has failed; empty if there is none. */
+    public Optional<Problem> problem() {
+        Map<StateFile, String> failed = new TreeMap<>(failures);
+        String others =
+                failed.keySet().stream().skip(1).map(StateFile::fileName).collect(Collectors.joining(", "));
+        boolean repeated = pending.keySet().containsAll(failed.keySet());
+        return failed.values().stream()
+                .findFirst()
+                .map(first -> Code.STATE_DIR
+                        .note(first + (others.isEmpty() ? "" : ". These files were not written either: " + others))
+                        .advise("make room on that disk, or make it writable"
+                                + (repeated ? "" : "; then restart the agent")));
     }
 
     /** How many attempts to write have failed. */
@@ -153,19 +176,20 @@ public final class StateDirectory implements AutoCloseable {
         return failureCount.get();
     }
 
-    /** Writes all pending changes, and waits for two seconds at most. */
-    public void flush() {
-        thread.execute(this::writePending);
-        if (!thread.await(FLUSH_WAIT)) {
+    /** Writes all pending changes. Returns false if that has not ended after two seconds. */
+    public boolean flush() {
+        thread.execute(this::writeAllPending);
+        return thread.await(FLUSH_WAIT);
+    }
+
+    /** The writes of {@link #now} still follow when a frozen disk thaws, because the process may go on with another run. */
+    @Override
+    public void close() {
+        if (!flush()) {
             LOG.warn(
                     "cannot write to {} before stopping: the disk does not respond; the next start uses the previous state",
                     path);
         }
-    }
-
-    @Override
-    public void close() {
-        flush();
-        thread.close();
+        closed = true;
     }
 }

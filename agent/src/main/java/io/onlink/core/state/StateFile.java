@@ -49,7 +49,7 @@ public enum StateFile {
             "this host cannot take part in a change of the mesh key"),
     FACTS(
             "lines with a name and a URL-encoded value; `FactsFile` describes the names",
-            "this host finds out its addresses again"),
+            "at its start, the agent has to find out this host's addresses again"),
     GENERATION("the number of the last run", "peers may take longer to accept this host after its next restart"),
     SENIORITY(
             "the age rank of this host's claim, its IPv4 subnets and its name",

@@ -1,7 +1,6 @@
 package io.onlink.feature.report;
 
 import io.onlink.core.state.StateDirectory;
-import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.feature.Subsystem;
 import io.onlink.observe.metrics.Metric;
@@ -11,9 +10,7 @@ import io.onlink.observe.metrics.Readings;
 public record DiskReport(StateDirectory state) implements Subsystem {
     @Override
     public void describe(NodeStatus.Builder to) {
-        state.failure()
-                .ifPresent(text ->
-                        to.problem(Code.STATE_DIR.note(text).advise("make room on that disk, or make it writable")));
+        state.problem().ifPresent(to::problem);
     }
 
     @Override

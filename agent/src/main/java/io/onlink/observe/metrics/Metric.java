@@ -36,10 +36,7 @@ public enum Metric {
             Type.GAUGE,
             "onlink_members_remembered",
             "Peers known from the previous run only; if this stays above 0, no other host answers"),
-    STATE_WRITE_ERRORS(
-            Type.COUNTER,
-            "onlink_state_write_errors_total",
-            "Failed attempts to write a state file; retried every minute"),
+    STATE_WRITE_ERRORS(Type.COUNTER, "onlink_state_write_errors_total", "Failed attempts to write a state file"),
     MEMBERS_SUSPECTED(
             Type.GAUGE,
             "onlink_members_suspected",

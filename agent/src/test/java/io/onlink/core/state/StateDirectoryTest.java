@@ -40,19 +40,21 @@ class StateDirectoryTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"VIEW", "FINGERPRINTS", "FACTS", "GENERATION", "BEFORE"})
+    @EnumSource(names = {"VIEW", "FINGERPRINTS"})
     void failedWriteIsShownAndRepeated(StateFile file) throws IOException {
         try (StateDirectory state = new StateDirectory(path, true, Duration.ofMillis(100))) {
-            switch (file) {
-                case VIEW -> new PeerCacheFile(state).keep(PEERS);
-                case FINGERPRINTS -> ListFile.fingerprints(state).keep(List.of("630dcd29"));
-                case FACTS -> new FactsFile(state).keep(FactsFile.Fact.CARD, List.of("eth0"));
-                case GENERATION -> new NodeStateFile(state, new NodeName("a")).keep(1, 0, List.of());
-                default -> NotesFile.write(state, Map.of("made mybr0", "7"));
+            if (file == StateFile.VIEW) {
+                new PeerCacheFile(state).keep(PEERS);
+            } else {
+                ListFile.fingerprints(state).keep(List.of("630dcd29"));
             }
             state.hurry(file);
             await().atMost(SOON).until(() -> state.failureCount() > 1);
-            assertThat(notes(state)).singleElement().asString().startsWith("cannot write " + file.in(path));
+            assertThat(notes(state))
+                    .singleElement()
+                    .asString()
+                    .startsWith("cannot write " + file.in(path))
+                    .doesNotContain("restart the agent");
 
             Files.delete(path);
             await().atMost(SOON).until(() -> notes(state).isEmpty());
@@ -71,37 +73,42 @@ class StateDirectoryTest {
         assertThat(PeerCacheFile.read(path)).isEqualTo(PEERS);
     }
 
-    /** The rotation was told of the failure, so its keys must not appear later. */
+    /** A repeat could undo what {@code onlink join} has written meanwhile. */
     @Test
-    void failedWriteOfKeysIsShownButNotRepeated() throws IOException {
-        try (StateDirectory state = new StateDirectory(path, true, Duration.ofSeconds(3))) {
+    void otherFailedWritesAreShownButNotRepeated() throws IOException {
+        try (StateDirectory state = StateDirectory.ofAgent(path)) {
             assertThatThrownBy(() -> state.beforeReturn(StateFile.KEYS, StoredKeys.NONE::write))
                     .isInstanceOf(IOException.class);
-            assertThat(state.failure()).isPresent();
+            new FactsFile(state).keep(FactsFile.Fact.CARD, List.of("eth0"));
+            new NodeStateFile(state, new NodeName("a")).keep(1, 7, PEERS.get(0).subnets());
+            NotesFile.write(state, Map.of("made mybr0", "7"));
+            await().atMost(SOON).until(() -> state.failureCount() == 5 && state.flush());
+            assertThat(notes(state))
+                    .singleElement()
+                    .asString()
+                    .contains(
+                            "cannot write " + StateFile.KEYS.in(path),
+                            "facts, generation, seniority, before",
+                            "restart the agent");
             Files.delete(path);
-            await().atMost(SOON).until(() -> state.failure().isEmpty());
         }
         assertThat(path).doesNotExist();
     }
 
     @Test
-    void frozenDiskDelaysOnlyTheWrites() throws IOException {
+    void frozenDiskLosesNoWriteOfARunThatEnds() throws IOException {
         Files.delete(path);
+        NodeKeyFile.readOrCreate(StateDirectory.of(path), "old");
         Semaphore thawed = new Semaphore(0);
         try (StateDirectory state = StateDirectory.ofAgent(path)) {
-            state.now(StateFile.BEFORE, directory -> thawed.acquireUninterruptibly());
-            FactsFile facts = new FactsFile(state);
-            facts.keep(FactsFile.Fact.CARD, List.of("eth0"));
-            facts.keep(FactsFile.Fact.SEED, List.of("192.0.2.2"));
-            assertThat(path).doesNotExist();
-
-            thawed.release();
-            await().atMost(SOON).until(() -> {
-                FactsFile stored = new FactsFile(state);
-                return stored.get(FactsFile.Fact.CARD).size()
-                                + stored.get(FactsFile.Fact.SEED).size()
-                        == 2;
-            });
+            state.now(thawed::acquireUninterruptibly);
+            NodeKeyFile.settle(
+                    state, "new", NodeKeyFile.readOrCreate(state, "new").key());
         }
+        assertThat(NodeKeyFile.read(path, "new")).isEmpty();
+
+        thawed.release();
+
+        await().atMost(SOON).until(() -> NodeKeyFile.read(path, "new").isPresent());
     }
 }
