@@ -22,9 +22,9 @@ final class PortsTable {
 
     private PortsTable() {}
 
-    /** What most firewalls between hosts have to pass. It leaves out the links for each peer. */
+    /** What most firewalls between hosts have to pass.  */
     static String common() {
-        return HEAD + rows(kind -> kind.purpose().contains("mode:") ? "" : outer(kind), Outer.ESP);
+        return HEAD + rows(kind -> kind.purpose().matches("`mode: (sit|vti)`") ? "" : outer(kind), Outer.ESP);
     }
 
     static String all() {

@@ -1,6 +1,6 @@
 package io.onlink.base.error;
 
-/** A command cannot do its work: one line that names the cause and the next step, and an exit status of sysexits.h. */
+/** A command ends without doing its work: one line that names the cause and the next step, and an exit status of sysexits.h. */
 public final class ExitException extends Exception {
     private static final long serialVersionUID = 1L;
 

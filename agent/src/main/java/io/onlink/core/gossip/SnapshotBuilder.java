@@ -22,7 +22,7 @@ final class SnapshotBuilder {
     private SnapshotBuilder() {}
 
     /**
-     * Builds a snapshot without this node. It may contain several agents with the same name; {@code mesh} decides
+     * Builds a snapshot without this node. It may contain several agents with the same name; {@code core.mesh} decides
      * between them.
      *
      * @param left the tokens of the members that have left, by boot id

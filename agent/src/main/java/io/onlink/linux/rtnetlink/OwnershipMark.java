@@ -10,7 +10,7 @@ import io.onlink.linux.netlink.Uapi;
  * Tells the agent's routes, nexthop objects and addresses from those of other programs.
  *
  * <p>The agent marks everything it adds with protocol 114 ({@link Route#PROTOCOL}), so a later run recognizes it. {@code
- * route.Device} has the mark of the carriers' links. For tunnel and bridge, {@code host.restore} records which ones an agent has created.
+ * Device} has the mark of the carriers' links. For tunnel and bridge, {@code host.restore} records which ones an agent has created.
  */
 public final class OwnershipMark {
     private OwnershipMark() {}

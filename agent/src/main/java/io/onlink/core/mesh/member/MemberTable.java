@@ -327,9 +327,9 @@ public final class MemberTable {
         entry.askedAt = OptionalLong.empty();
         if (entry.state == PeerState.GONE) {
             remove(entry, Departure.Cause.SILENT, entry.answeredAt);
-        } else if (!checkKey(entry, now)) {
+        } else if (!judgeKey(entry, now)) {
             remove(entry, Departure.Cause.EXPELLED, now);
-        } else if (!hold(entry, now)) {
+        } else if (!updateHold(entry, now)) {
             remove(entry, Departure.Cause.EXPIRED, entry.lostAt);
         } else if (entry.state != before) {
             changes.add(new Change(name, entry.state));
@@ -340,7 +340,7 @@ public final class MemberTable {
     }
 
     /** Records whether a lost peer's host has answered. Returns false if the peer has used up its {@code hold}. */
-    private boolean hold(Entry entry, long now) {
+    private boolean updateHold(Entry entry, long now) {
         if (entry.state != PeerState.ISOLATED) {
             lastAnswerAt = OptionalLong.of(now);
             lastAnswerOf = entry.advertisement.name();
@@ -382,7 +382,7 @@ public final class MemberTable {
     }
 
     /** Whether a lost peer may stay after the deletion of a key. Makes it ISOLATED if that is the reason. */
-    private boolean checkKey(Entry entry, long now) {
+    private boolean judgeKey(Entry entry, long now) {
         OptionalLong deletedAt = proofs.unprovenSince(entry.advertisement);
         if (deletedAt.isEmpty()) {
             return true;

@@ -9,7 +9,7 @@ import io.onlink.linux.model.WireGuardState;
 import java.util.Optional;
 import java.util.Set;
 
-/** A way in which packets to a peer leave this host. The package {@code route.carrier} has all but plain IPIP. */
+/** A way in which packets to a peer leave this host. The package {@code feature.carrier} has all but plain IPIP. */
 public interface Carrier {
     /**
      * What a carrier's packets look like.

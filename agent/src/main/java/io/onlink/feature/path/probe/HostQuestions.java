@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * runs: it says that nothing listens at the port. A frozen agent still occupies its port, so two of the probes go to
  * {@link #UNUSED_PORT}.
  *
- * <p> Not thread-safe; times are in nanoseconds of a monotonic clock.
+ * <p>{@link LivenessTiming} has the number of probes. Not thread-safe; times are in nanoseconds of a monotonic clock.
  */
 final class HostQuestions {
 
