@@ -95,6 +95,8 @@ public record Startup(
         Kernel kernel = platform.kernel(linux, original);
         UnreachablePrefixes.restore(config, kernel);
         HostSetup host = new HostSetup(config, kernel, linux, original);
+
+        // The mesh keys say whether the stored members belong to this mesh. The route to a member gives the node IP.
         ListFile<String> fingerprints = ListFile.fingerprints(disk);
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
         KeyReloader keys = shared.subsystems().add(keys(config, disk, proofs, shared));
@@ -103,18 +105,17 @@ public record Startup(
         Ipv4 nodeIp = host.nodeIp(memory.seeds());
         NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(disk, config.nodeName());
         GrantFiles grants = GrantFiles.read(config, nodeIp, nodeKey.key());
-        ListFile<Removal> removals = ListFile.removed(disk);
-        Exclusions exclusions = new Exclusions(removals.last(), removals::keepNow);
-        if (exclusions.isRemoved(new KnownNode(
-                new NodeName(config.nodeName()),
-                nodeIp,
-                Optional.of(nodeKey.key()),
-                KnownNode.Granted.of(grants.grant()),
-                0))) {
-            // The status of a leave, so that the service is not started again and again.
-            throw new ExitException(
-                    0, "this host was removed from the mesh; to bring it back, run " + Problem.INVITE + " on a member");
-        }
+        Exclusions exclusions = exclusions(
+                disk,
+                new KnownNode(
+                        new NodeName(config.nodeName()),
+                        nodeIp,
+                        Optional.of(nodeKey.key()),
+                        KnownNode.Granted.of(grants.grant()),
+                        0));
+
+        // The subnets need the grant. All that follows needs the subnets or the node IP.
+
         NodeStateFile state = new NodeStateFile(disk, new NodeName(config.nodeName()));
         AutoSubnet auto = null;
         if (config.autoSubnet().isPresent()) {
@@ -127,25 +128,7 @@ public record Startup(
         Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
         UnreachablePrefixes unreachable = shared.subsystems()
                 .add(new UnreachablePrefixes(config, links, disk, () -> NameServers.of(Path.of("/"))));
-        PublicAddress publicAddress = shared.subsystems()
-                .add(new PublicAddress(
-                        config,
-                        nodeIp,
-                        grants.verified(),
-                        Optional.ofNullable(shared.foundAddress().get()),
-                        memory.facts().publicIp(nodeIp),
-                        address -> {
-                            shared.foundAddress().set(address);
-                            shared.restart().run();
-                        },
-                        shared.history()));
-        memory.facts()
-                .keep(
-                        FactsFile.Fact.PUBLIC_IP,
-                        publicAddress
-                                .advertised()
-                                .map(address -> List.of(nodeIp, address))
-                                .orElse(List.of()));
+        PublicAddress publicAddress = publicAddress(config, nodeIp, grants, memory, shared);
         shared.subsystems()
                 .add(new SeedReport(
                         config,
@@ -177,6 +160,42 @@ public record Startup(
         startup.keepSeedsReachable(Set::of);
         keys.checkForDeletion(keys.keyring());
         return startup;
+    }
+
+    /** Reads the removed hosts, and ends the start if this host is among them. */
+    private static Exclusions exclusions(StateDirectory disk, KnownNode self) throws ExitException {
+        ListFile<Removal> removals = ListFile.removed(disk);
+        Exclusions exclusions = new Exclusions(removals.last(), removals::keepNow);
+        if (exclusions.isRemoved(self)) {
+            // The status of a leave, so that the service is not started again and again.
+            throw new ExitException(
+                    0, "this host was removed from the mesh; to bring it back, run " + Problem.INVITE + " on a member");
+        }
+        return exclusions;
+    }
+
+    private static PublicAddress publicAddress(
+            Config config, Ipv4 nodeIp, GrantFiles grants, HostMemory memory, Daemon.Shared shared) {
+        PublicAddress publicAddress = shared.subsystems()
+                .add(new PublicAddress(
+                        config,
+                        nodeIp,
+                        grants.verified(),
+                        Optional.ofNullable(shared.foundAddress().get()),
+                        memory.facts().publicIp(nodeIp),
+                        address -> {
+                            shared.foundAddress().set(address);
+                            shared.restart().run();
+                        },
+                        shared.history()));
+        memory.facts()
+                .keep(
+                        FactsFile.Fact.PUBLIC_IP,
+                        publicAddress
+                                .advertised()
+                                .map(address -> List.of(nodeIp, address))
+                                .orElse(List.of()));
+        return publicAddress;
     }
 
     private static KeyReloader keys(Config config, StateDirectory disk, KeyProofs proofs, Daemon.Shared shared)

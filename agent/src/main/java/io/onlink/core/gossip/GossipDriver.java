@@ -20,15 +20,11 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.MembershipSnapshot;
 import java.net.InetAddress;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -37,7 +33,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,17 +53,16 @@ public final class GossipDriver implements Membership {
     /** Multiplies {@link #REST} while no other member is heard. */
     private static final int REST_ALONE = 20;
 
-    /** How long the only seed tries the members of the previous run before it starts a mesh of its own, in seconds. */
-    static final int REJOIN_SECONDS = 30;
-
     private static final Logger LOG = LoggerFactory.getLogger(GossipDriver.class);
 
     private final GossipIo io;
     private final Listener listener;
     private final RejoinPlaces rejoinPlaces;
     private final GossipSettings settings;
+
     private final RandomGenerator random;
     private final Seeds seeds;
+    private final MeshSearch search;
     private final Swim swim;
     private final AtomixService atomix;
     private final Hearing hearing;
@@ -81,16 +75,7 @@ public final class GossipDriver implements Membership {
     /** By boot id. */
     private final Map<Long, Integer> unansweredPings = new ConcurrentHashMap<>();
 
-    /** Where the previous run knew members; empty once a member is heard. */
-    private volatile List<Contact> rejoin = List.of();
-
-    /** Whether this node still waits for a member of the previous run. */
-    private boolean rejoining;
-
     private GossipIo.@Nullable Timer alarm;
-
-    /** Null from a report until a stranger's packet needs it. */
-    private @Nullable Set<InetAddress> expected;
 
     private Suspects suspects = new Suspects() {};
     private Advertisement advertised;
@@ -121,7 +106,6 @@ public final class GossipDriver implements Membership {
         this.io = io;
         this.listener = listener;
 
-        this.random = random;
         this.settings = settings;
         this.seeds = new Seeds(settings.seeds(), settings.endpoint(), self.ip(), InetAddress::getAllByName);
         Bytes token = settings.keys().map(RunKeys::leaveToken).orElseGet(() -> RunKeys.newToken(random));
@@ -130,6 +114,8 @@ public final class GossipDriver implements Membership {
         this.rejoinPlaces = new RejoinPlaces(swim, rejoinStore);
         this.confirmations = new Confirmations(io, settings.site(), random, listener::confirmed);
         this.near = new PrivateAddresses(settings.site());
+        this.search = new MeshSearch(io, swim, seeds, rejoinPlaces, near, this::step, this::report);
+        this.random = random;
         this.hearing = new Hearing(io::now, swim::responseTimeout);
         this.detours = advertised.features().contains(Feature.DETOURS)
                 ? new Detours(io::now, new DetourMembers(), random)
@@ -143,7 +129,7 @@ public final class GossipDriver implements Membership {
     @Override
     public void start() throws MembershipException {
         io.open(new Inbox());
-        io.execute(this::join);
+        io.execute(() -> search.start(settings.remembered(), random));
     }
 
     /** What comes straight from other members. */
@@ -219,46 +205,6 @@ public final class GossipDriver implements Membership {
                 return false;
             }
         }
-    }
-
-    private void join() {
-        io.expect(this::expects);
-        settings.remembered().forEach(near::learn);
-        step(now -> rejoin = rejoinPlaces.restore(settings.remembered(), now, random));
-        rejoining = !rejoin.isEmpty();
-        contactSeeds();
-        resolveSeeds();
-        report();
-        if (rejoining) {
-            var unused = io.schedule(
-                    () -> {
-                        rejoining = false;
-                        report();
-                    },
-                    TimeUnit.SECONDS.toNanos(REJOIN_SECONDS));
-        }
-    }
-
-    private void contactSeeds() {
-        Set<Contact> places = new TreeSet<>(Comparator.comparing(Contact::ip).thenComparing(Contact::port));
-        seeds.endpoints().forEach(seed -> places.add(seed));
-        places.addAll(rejoin);
-        step(now -> swim.seeds(now, places));
-    }
-
-    /** Resolves the seeds that are names, again and again. */
-    private void resolveSeeds() {
-        if (!seeds.hasNames()) {
-            return;
-        }
-        long pause = seeds.refresh(
-                io.now(),
-                swim.members().isEmpty(),
-                () -> io.execute(() -> {
-                    contactSeeds();
-                    report();
-                }));
-        var unused = io.schedule(this::resolveSeeds, pause);
     }
 
     private void step(LongConsumer input) {
@@ -367,16 +313,7 @@ public final class GossipDriver implements Membership {
 
     private void report() {
         rejoinPlaces.keep(hearing.hearsNobody() || swim.members().isEmpty());
-        expected = null;
-        if (swim.complete() && !rejoin.isEmpty()) {
-            rejoin = List.of();
-            rejoining = false;
-            contactSeeds();
-        }
-        boolean alone = seeds.onlySelf() && !rejoining;
-        if (alone && !swim.complete()) {
-            step(now -> swim.setComplete());
-        }
+        boolean alone = search.update();
         MembershipSnapshot now = SnapshotBuilder.of(
                 atomix.members(),
                 swim.departed().stream()
@@ -390,24 +327,6 @@ public final class GossipDriver implements Membership {
             last = now;
             listener.gossip(now, eventAt);
         }
-    }
-
-    private boolean expects(InetAddress address) {
-        if (expected == null) {
-            expected = expectedAddresses();
-        }
-        return expected.contains(address);
-    }
-
-    /** Where members should be. A run that has just begun has heard none, and its key may differ from theirs. */
-    private Set<InetAddress> expectedAddresses() {
-        Set<InetAddress> addresses = new HashSet<>();
-        seeds.endpoints().forEach(seed -> addresses.add(Sockets.address(seed).getAddress()));
-        rejoin.forEach(place -> addresses.add(Sockets.address(near.of(place)).getAddress()));
-        swim.members()
-                .forEach(member ->
-                        addresses.add(Sockets.address(near.of(member.contact())).getAddress()));
-        return addresses;
     }
 
     @Override
@@ -501,8 +420,7 @@ public final class GossipDriver implements Membership {
     public void discovered(Set<Ipv4> addresses) {
         io.execute(() -> {
             seeds.discovered(addresses);
-            contactSeeds();
-            report();
+            search.seedsChanged();
         });
     }
 
@@ -513,10 +431,7 @@ public final class GossipDriver implements Membership {
 
     @Override
     public List<Contact> places() {
-        return Stream.of(seeds.endpoints(), rejoin, rejoinPlaces.latest())
-                .flatMap(Collection::stream)
-                .distinct()
-                .toList();
+        return search.places();
     }
 
     @Override

@@ -89,6 +89,7 @@ public final class MemberTable {
 
     private final Policy policy;
     private final KeyProofs proofs;
+    private final KeyExpiry keyExpiry;
 
     /** Mostly in the order of names, as gossip reports them. That saves sorting. */
     private final Map<NodeName, Entry> entries = new LinkedHashMap<>();
@@ -121,13 +122,9 @@ public final class MemberTable {
     /** Whether nothing was heard since the last question that left a peer isolated. */
     private boolean alone;
 
-    /** When this host was last unable to hear proofs of keys. {@link KeyProofs#GRACE} begins again then. */
-    private OptionalLong interruptedAt = OptionalLong.empty();
-
-    private boolean keyMayBeWrong;
-
     public MemberTable(Policy policy, KeyProofs proofs) {
         this.proofs = proofs;
+        this.keyExpiry = new KeyExpiry(proofs, this::hearsPeerWithKey, this::keepsRoutesAlone);
         this.policy = policy;
     }
 
@@ -327,7 +324,10 @@ public final class MemberTable {
         entry.askedAt = OptionalLong.empty();
         if (entry.state == PeerState.GONE) {
             remove(entry, Departure.Cause.SILENT, entry.answeredAt);
-        } else if (!judgeKey(entry, now)) {
+            return true;
+        }
+        entry.state = keyExpiry.judge(entry.advertisement, entry.state, entry.lostAt, now);
+        if (entry.state == PeerState.GONE) {
             remove(entry, Departure.Cause.EXPELLED, now);
         } else if (!updateHold(entry, now)) {
             remove(entry, Departure.Cause.EXPIRED, entry.lostAt);
@@ -381,24 +381,6 @@ public final class MemberTable {
                 && !entries.values().stream().allMatch(entry -> entry.advertisement.isEphemeral());
     }
 
-    /** Whether a lost peer may stay after the deletion of a key. Makes it ISOLATED if that is the reason. */
-    private boolean judgeKey(Entry entry, long now) {
-        OptionalLong deletedAt = proofs.unprovenSince(entry.advertisement);
-        if (deletedAt.isEmpty()) {
-            return true;
-        }
-        long grace = KeyProofs.GRACE.toNanos();
-        boolean overdue = now - deletedAt.getAsLong() >= grace && now - entry.lostAt >= grace;
-        if (!hearsPeerWithKey()) {
-            keyMayBeWrong |= overdue && proofs.isPending();
-            if (keepsRoutesAlone()) {
-                interrupted(now);
-                entry.state = overdue ? PeerState.ISOLATED : entry.state;
-            }
-        }
-        return !overdue || (interruptedAt.isPresent() && now - interruptedAt.getAsLong() < grace);
-    }
-
     private boolean hearsPeerWithKey() {
         return entries.values().stream()
                 .anyMatch(entry -> (entry.state == PeerState.ALIVE || entry.state == PeerState.REACHABLE)
@@ -413,19 +395,18 @@ public final class MemberTable {
         if (hosts == 0 || !entries.isEmpty()) {
             return false;
         }
-        keyMayBeWrong = true;
+        keyExpiry.nobodyAnswers();
         return !policy.keepWhenIsolated() || hosts < FEW;
     }
 
     /** This host could not hear its peers until now, so they get more time to show a remaining key. */
     public void interrupted(long now) {
-        interruptedAt = OptionalLong.of(now);
+        keyExpiry.interrupted(now);
     }
 
     /** Whether no peer answers under a remaining key after a deletion, although they had time. */
     public boolean keyMayBeWrong() {
-        keyMayBeWrong = keyMayBeWrong && !hearsPeerWithKey();
-        return keyMayBeWrong;
+        return keyExpiry.keyMayBeWrong();
     }
 
     /** Removes cached peers that could be neither heard nor asked for too long. */

@@ -1,0 +1,57 @@
+package io.onlink.core.mesh.member;
+
+import io.onlink.core.mesh.Advertisement;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * After a mesh key is deleted, a silent peer must show another key within {@link KeyProofs#GRACE}, or it loses its routes. If no peer does, this
+ * host may have deleted the wrong key. Times are nanoseconds of a monotonic clock.
+ */
+final class KeyExpiry {
+    private final KeyProofs proofs;
+    private final BooleanSupplier hearsPeerWithKey;
+    private final BooleanSupplier keepsRoutesAlone;
+
+    /** When this host was last unable to hear proofs of keys. {@link KeyProofs#GRACE} begins again then. */
+    private OptionalLong interruptedAt = OptionalLong.empty();
+
+    private boolean keyMayBeWrong;
+
+    KeyExpiry(KeyProofs proofs, BooleanSupplier hearsPeerWithKey, BooleanSupplier keepsRoutesAlone) {
+        this.proofs = proofs;
+        this.hearsPeerWithKey = hearsPeerWithKey;
+        this.keepsRoutesAlone = keepsRoutesAlone;
+    }
+
+    /** The next state of a peer that gossip has lost at {@code lostAt}. It stays as it is while the peer has time. */
+    PeerState judge(Advertisement peer, PeerState state, long lostAt, long now) {
+        OptionalLong deletedAt = proofs.unprovenSince(peer);
+        if (deletedAt.isEmpty()) {
+            return state;
+        }
+        long grace = KeyProofs.GRACE.toNanos();
+        boolean overdue = now - deletedAt.getAsLong() >= grace && now - lostAt >= grace;
+        if (!hearsPeerWithKey.getAsBoolean()) {
+            keyMayBeWrong |= overdue && proofs.isPending();
+            if (keepsRoutesAlone.getAsBoolean()) {
+                interrupted(now);
+                return overdue ? PeerState.ISOLATED : state;
+            }
+        }
+        return overdue && now - interruptedAt.orElse(now - grace) >= grace ? PeerState.GONE : state;
+    }
+
+    void interrupted(long now) {
+        interruptedAt = OptionalLong.of(now);
+    }
+
+    void nobodyAnswers() {
+        keyMayBeWrong = true;
+    }
+
+    boolean keyMayBeWrong() {
+        keyMayBeWrong = keyMayBeWrong && !hearsPeerWithKey.getAsBoolean();
+        return keyMayBeWrong;
+    }
+}
