@@ -6,6 +6,7 @@ traffic.py transfer FROM TO ADDRESS MEGABYTES      sends a known text over TCP; 
 traffic.py stream FROM TO ADDRESS                  the same slowly, on one connection until SIGTERM; prints the bytes
 traffic.py inject FROM TO CARRIER NODE_IP SRC DST  sends 10 unencrypted tunnel packets; prints how many arrive
 """
+
 import ctypes
 import select
 import signal
@@ -14,6 +15,7 @@ import struct
 import sys
 import threading
 import time
+from collections.abc import Callable
 
 PORT = 7777
 FOU_PORT = 5117
@@ -23,33 +25,33 @@ IP_PMTUDISC_DO = 2
 SO_RCVBUFFORCE = 33
 
 
-def socket_in(namespace, *arguments):
+def socket_in(namespace: str, *arguments: int) -> socket.socket:
     with open("/run/netns/" + namespace) as file:
         if ctypes.CDLL(None).setns(file.fileno(), 0):
             sys.exit("cannot enter " + namespace)
     return socket.socket(*arguments)
 
 
-def family(address):
+def family(address: str) -> int:
     return socket.AF_INET6 if ":" in address else socket.AF_INET
 
 
-def with_checksum(data, offset, pseudo_header=b""):
+def with_checksum(data: bytes, offset: int, pseudo_header: bytes = b"") -> bytes:
     total = int.from_bytes(pseudo_header + data, "big") % 0xFFFF
-    return data[:offset] + struct.pack("!H", 0xFFFF - total) + data[offset + 2:]
+    return data[:offset] + struct.pack("!H", 0xFFFF - total) + data[offset + 2 :]
 
 
-def ping(*paths):
+def ping(*paths: str) -> None:
     sockets = []
     for namespace, address in (path.split(",") for path in paths):
         sockets.append((socket_in(namespace, socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP), address))
         # A busy kernel delivers replies in bursts.
         sockets[-1][0].setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
-    answered = {address + str(one.fileno()): set() for one, address in sockets}
-    stop = []
+    answered: dict[str, set[bytes]] = {address + str(one.fileno()): set() for one, address in sockets}
+    stop: list[bool] = []
     signal.signal(signal.SIGTERM, lambda *_: stop.append(True))
 
-    def receive(until):
+    def receive(until: float) -> None:
         while ready := select.select([one for one, _ in sockets], [], [], max(0, until - time.monotonic()))[0]:
             for one in ready:
                 packet, (source, _) = one.recvfrom(100)
@@ -63,7 +65,9 @@ def ping(*paths):
         sent += 1
         for one, address in sockets:
             try:
-                one.sendto(with_checksum(struct.pack("!BBHHHI", 8, 0, 0, 1, 0, sent), 2), socket.MSG_DONTWAIT, (address, 0))
+                one.sendto(
+                    with_checksum(struct.pack("!BBHHHI", 8, 0, 0, 1, 0, sent), 2), socket.MSG_DONTWAIT, (address, 0)
+                )
             except OSError:
                 pass  # counts as lost
         # On a busy machine the rate falls. Catching up would leave no CPU to the agents.
@@ -102,7 +106,7 @@ def stream(sender: str, receiver: str, address: str) -> None:
     signal.signal(signal.SIGTERM, lambda *_: stop.set())
     sent: list[int] = []
 
-    def send():
+    def send() -> None:
         with client:
             while not stop.wait(0.2):
                 client.sendall(block)
@@ -118,12 +122,12 @@ def stream(sender: str, receiver: str, address: str) -> None:
     print(len(received))
 
 
-def transfer(sender, receiver, address, megabytes):
+def transfer(sender: str, receiver: str, address: str, megabytes: str) -> None:
     socket.setdefaulttimeout(60)
     client, connection = connect(sender, receiver, address)
     megabyte = b"TOP-SECRET" * 100_000
 
-    def send():
+    def send() -> None:
         with client:
             for _ in range(int(megabytes)):
                 client.sendall(megabyte)
@@ -139,7 +143,7 @@ def transfer(sender, receiver, address, megabytes):
     print(round(received * 8 / 1e6 / (time.monotonic() - start)))
 
 
-def inject(sender, receiver, carrier, node_ip, source, destination):
+def inject(sender: str, receiver: str, carrier: str, node_ip: str, source: str, destination: str) -> None:
     ipv6 = family(source) == socket.AF_INET6
     addresses = b"".join(socket.inet_pton(family(source), address) for address in (source, destination))
     udp = with_checksum(struct.pack("!HHHH", PORT, PORT, 8, 0), 6, addresses + struct.pack("!HH", 17, 8))
@@ -167,4 +171,11 @@ def inject(sender, receiver, carrier, node_ip, source, destination):
     print(arrived)
 
 
-{"ping": ping, "reach": reach, "transfer": transfer, "stream": stream, "inject": inject}[sys.argv[1]](*sys.argv[2:])
+COMMANDS: dict[str, Callable[..., None]] = {
+    "ping": ping,
+    "reach": reach,
+    "transfer": transfer,
+    "stream": stream,
+    "inject": inject,
+}
+COMMANDS[sys.argv[1]](*sys.argv[2:])

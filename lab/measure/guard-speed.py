@@ -16,6 +16,7 @@ import struct
 import subprocess
 import sys
 import time
+from collections.abc import Callable
 
 CASES = ["none", "none:again"] + [f"{b}:{n}" for b in ("nftables", "tc") for n in (3, 300, 3000)] + ["tc:300:alike"]
 RECEIVER = ("10.42.1.1", 7777)
@@ -24,31 +25,36 @@ CLONE_NEWNET = 0x40000000
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 
-def checked(result):
+def checked(result: int) -> int:
     if result < 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
     return result
 
 
-def enter(namespace):
+def enter(namespace: str) -> None:
     with open(f"/run/netns/{namespace}") as file:
         checked(LIBC.setns(file.fileno(), CLONE_NEWNET))
 
 
-def ip(*commands):
+def ip(*commands: str) -> None:
     subprocess.run(["ip", "-batch", "-"], input="\n".join(commands) + "\n", text=True, check=True)
 
 
-def set_up_host(own, peer):
-    ip(f"address add 10.99.0.{own}/24 dev eth0", "link set eth0 up", "link set lo up",
-       f"address add 10.42.{own}.1/32 dev tunl0", "link set tunl0 up",
-       f"route add 10.42.{peer}.0/24 via 10.99.0.{peer} dev tunl0 onlink")
+def set_up_host(own: int, peer: int) -> None:
+    ip(
+        f"address add 10.99.0.{own}/24 dev eth0",
+        "link set eth0 up",
+        "link set lo up",
+        f"address add 10.42.{own}.1/32 dev tunl0",
+        "link set tunl0 up",
+        f"route add 10.42.{peer}.0/24 via 10.99.0.{peer} dev tunl0 onlink",
+    )
 
 
 class Pair:
     """A receiver and a sender, connected by UDP and TCP through a tunnel."""
 
-    def __init__(self, receiver, sender):
+    def __init__(self, receiver: str, sender: str) -> None:
         self.receiver = receiver
         enter(receiver)
         ip(f"link add eth0 type veth peer name eth0 netns {sender}")
@@ -64,12 +70,12 @@ class Pair:
             self.tcp_in = server.accept()[0]
         self.tcp_in.settimeout(30)
 
-    def discarded(self):
+    def discarded(self) -> int:
         enter(self.receiver)
         with open("/proc/thread-self/net/udp") as sockets:
             return int(sockets.read().split()[-1])
 
-    def small(self, seconds):
+    def small(self, seconds: float) -> float:
         """Thousand packets per second."""
         payload = ctypes.create_string_buffer(64 - 28)
         iovec = ctypes.create_string_buffer(struct.pack("PN", ctypes.addressof(payload), len(payload)))
@@ -80,7 +86,7 @@ class Pair:
             checked(LIBC.sendmmsg(self.udp.fileno(), messages, BATCH, 0))
         return (self.discarded() - before) / elapsed / 1e3
 
-    def bulk(self, seconds):
+    def bulk(self, seconds: float) -> float:
         """Mbit/s."""
         block = bytearray(1 << 20)
         sent, received, start = 0, 0, time.monotonic()
@@ -91,9 +97,11 @@ class Pair:
         return received * 8 / elapsed / 1e6
 
 
-def report(title, measure, pairs, rounds, seconds):
+def report(
+    title: str, measure: Callable[[Pair, float], float], pairs: dict[str, Pair], rounds: int, seconds: float
+) -> None:
     order = random.Random(1)
-    rates = {case: [] for case in CASES}
+    rates: dict[str, list[float]] = {case: [] for case in CASES}
     for pair in pairs.values():
         measure(pair, seconds)  # warm-up
     for _ in range(rounds):
@@ -106,14 +114,16 @@ def report(title, measure, pairs, rounds, seconds):
         print(f"{case:16}{statistics.median(rates[case]):8.0f}   {middle:.2f} ({low:.2f} to {high:.2f})", flush=True)
 
 
-def main():
+def main() -> None:
     rounds, seconds, install = int(sys.argv[1]), float(sys.argv[2]), sys.argv[3:]
     hosts = {case: (f"onlink-speed-{i}a", f"onlink-speed-{i}b") for i, case in enumerate(CASES)}
     namespaces = [name for both in hosts.values() for name in both]
     ip(*(f"netns add {name}" for name in namespaces))
     try:
         pairs = {case: Pair(*hosts[case]) for case in CASES}
-        subprocess.run(install + [f"{hosts[case][0]}:{case}" for case in CASES if not case.startswith("none")], check=True)
+        subprocess.run(
+            install + [f"{hosts[case][0]}:{case}" for case in CASES if not case.startswith("none")], check=True
+        )
         report("Small packets, thousand per second", Pair.small, pairs, rounds, seconds)
         report("Bulk TCP, Mbit/s", Pair.bulk, pairs, rounds, seconds)
     finally:

@@ -11,7 +11,12 @@ import select
 import socket
 import struct
 import sys
+from collections.abc import Callable, Iterable, Iterator
 from ipaddress import ip_address
+
+Content = tuple[int, bytes]
+Sending = tuple[str, str, bytes]
+Case = tuple[str, Sending, str]
 
 NODE_IP = {"a": "172.16.165.33", "b": "172.16.165.244", "d": "172.16.168.114"}
 IN_A = {4: "10.42.1.1", 6: "fd42:1::1"}
@@ -23,11 +28,11 @@ PORT, FOU_PORT = 7777, 5117
 CLONE_NEWNET = 0x40000000
 
 
-def checksum(data):
+def checksum(data: bytes) -> bytes:
     return struct.pack("!H", 0xFFFF - int.from_bytes(data, "big") % 0xFFFF)
 
 
-def ip(source, destination, protocol, payload, options=b""):
+def ip(source: str, destination: str, protocol: int, payload: bytes, options: bytes = b"") -> bytes:
     addresses = ip_address(source).packed + ip_address(destination).packed
     if ":" in source:
         return struct.pack("!IHBB", 6 << 28, len(payload), protocol, 64) + addresses + payload
@@ -35,59 +40,61 @@ def ip(source, destination, protocol, payload, options=b""):
     return start + checksum(start + addresses + options) + addresses + options + payload
 
 
-def udp(source, destination):
+def udp(source: str, destination: str) -> bytes:
     header = struct.pack("!3H", PORT, PORT, 8)
-    pseudo_header = ip_address(source).packed + ip_address(destination).packed + struct.pack("!2H", socket.IPPROTO_UDP, 8)
+    pseudo_header = (
+        ip_address(source).packed + ip_address(destination).packed + struct.pack("!2H", socket.IPPROTO_UDP, 8)
+    )
     return ip(source, destination, socket.IPPROTO_UDP, header + checksum(pseudo_header + header))
 
 
-def good(version):
+def good(version: int) -> bytes:
     return udp(IN_B[version], IN_A[version])
 
 
-def spoofed(version):
+def spoofed(version: int) -> bytes:
     return udp(IN_C[version], IN_A[version])
 
 
 # Each encapsulation returns the outer packet's protocol and payload.
-def ipip(inner):
+def ipip(inner: bytes) -> Content:
     return socket.IPPROTO_IPIP, inner
 
 
-def sit(inner):
+def sit(inner: bytes) -> Content:
     return socket.IPPROTO_IPV6, inner
 
 
-def fou(inner):
+def fou(inner: bytes) -> Content:
     return socket.IPPROTO_UDP, struct.pack("!4H", PORT, FOU_PORT, 8 + len(inner), 0) + inner
 
 
-def gre(inner):
+def gre(inner: bytes) -> Content:
     return socket.IPPROTO_GRE, struct.pack("!2H", 0, ETHERTYPE[inner[0] >> 4]) + inner
 
 
-def keyed(inner, key=5114):
+def keyed(inner: bytes, key: int = 5114) -> Content:
     return socket.IPPROTO_GRE, struct.pack("!2HI", 0x2000, ETHERTYPE[inner[0] >> 4], key) + inner
 
 
-def nested(content):
+def nested(content: Content) -> bytes:
     return ip(IN_B[4], IN_A[4], *content)
 
 
 # Each way of sending returns the sender, the address whose route it uses, and the packet.
-def tunnelled(host, content, options=b""):
+def tunnelled(host: str, content: Content, options: bytes = b"") -> Sending:
     return host, NODE_IP["a"], ip(NODE_IP[host], NODE_IP["a"], *content, options)
 
 
-def on_underlay(packet):
+def on_underlay(packet: bytes) -> Sending:
     return "b", NODE_IP["a"], packet
 
 
-def routed(packet):
+def routed(packet: bytes) -> Sending:
     return "b", IN_A[packet[0] >> 4], packet
 
 
-def from_peer(send, version, when_nested="nested"):
+def from_peer(send: Callable[[bytes], Sending], version: int, when_nested: str = "nested") -> Iterator[Case]:
     yield f"IPv{version} from B's subnet", send(good(version)), "arrives"
     yield f"IPv{version} from another subnet", send(spoofed(version)), "spoofed"
     yield f"IPv{version} to A's LAN", send(udp(IN_B[version], BEHIND_A[version])), "not_ours"
@@ -95,14 +102,14 @@ def from_peer(send, version, when_nested="nested"):
         yield "IPIP inside", send(nested(ipip(spoofed(4)))), when_nested
 
 
-def shared(wrap, version):
+def shared(wrap: Callable[[bytes], Content], version: int) -> Iterator[Case]:
     yield from from_peer(lambda inner: tunnelled("b", wrap(inner)), version)
     yield "from D", tunnelled("d", wrap(good(version))), "stranger"
     yield "outer options", tunnelled("b", wrap(spoofed(version)), b"\1\1\1\1"), "malformed"
     yield "inside IPIP", tunnelled("b", ipip(nested(wrap(spoofed(version))))), "nested"
 
 
-def per_peer(wrap, *versions):
+def per_peer(wrap: Callable[[bytes], Content], *versions: int) -> Iterator[Case]:
     for version in versions:
         yield from from_peer(lambda inner: tunnelled("b", wrap(inner)), version)
         yield f"IPv{version} from D", tunnelled("d", wrap(good(version))), "lost"
@@ -110,14 +117,14 @@ def per_peer(wrap, *versions):
         yield f"IPv{version} inside IPIP", tunnelled("b", ipip(nested(wrap(spoofed(version))))), "lost"
 
 
-def wireguard(when_nested: str) -> list[tuple[str, tuple[str, str, bytes], str]]:
+def wireguard(when_nested: str) -> list[Case]:
     """WireGuard itself drops other sources, so no counter shows them."""
     cases = [case for version in (4, 6) for case in from_peer(routed, version, when_nested)]
     cases.append(("GRE inside", routed(nested(gre(spoofed(6)))), "lost"))
     return [(name, packet, "lost" if why == "spoofed" else why) for name, packet, why in cases]
 
 
-MATRICES = {
+MATRICES: dict[str, Iterable[Case]] = {
     "ipip": shared(ipip, 4),
     "udp": shared(fou, 4),
     "shared-gre": [
@@ -126,7 +133,10 @@ MATRICES = {
         ("IPv4 inside", tunnelled("b", gre(good(4))), "malformed"),
         ("multicast", tunnelled("b", gre(udp("fe80::2", "ff02::1"))), "lost"),
     ],
-    "other-gre": [(f"IPv{v} in A's own tunnel to D", tunnelled("d", keyed(udp(IN_C[v], BEHIND_A[v]), 7)), "arrives") for v in (4, 6)],
+    "other-gre": [
+        (f"IPv{v} in A's own tunnel to D", tunnelled("d", keyed(udp(IN_C[v], BEHIND_A[v]), 7)), "arrives")
+        for v in (4, 6)
+    ],
     "gre": per_peer(gre, 4, 6),
     "gre-key": [*per_peer(keyed, 4, 6), ("with another key", tunnelled("b", keyed(good(6), 1)), "lost")],
     "sit": per_peer(sit, 6),
@@ -142,35 +152,40 @@ MATRICES = {
 }
 
 
-def enter(namespace):
+def enter(namespace: str) -> None:
     with open(f"/run/netns/{namespace}") as file:
         if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), CLONE_NEWNET) != 0:
             raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
 
 
-def send(prefix, host, towards, packet):
+def send(prefix: str, host: str, towards: str, packet: bytes) -> None:
     enter(prefix + host)
-    with socket.socket(socket.AF_INET6 if ":" in towards else socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW) as raw:
+    with socket.socket(
+        socket.AF_INET6 if ":" in towards else socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW
+    ) as raw:
         raw.sendto(packet, (towards, 0))
     enter(prefix + "a")
 
 
-def drops():
+def drops() -> dict[str, float]:
     agent = http.client.HTTPConnection("127.0.0.1", 5115, timeout=60)
     agent.request("GET", "/metrics")
     page = agent.getresponse().read().decode()
-    return {reason: float(n) for reason, n in re.findall(r'onlink_guard_dropped_packets_total{reason="(\w+)"\S* (\S+)', page)}
+    return {
+        reason: float(n)
+        for reason, n in re.findall(r'onlink_guard_dropped_packets_total{reason="(\w+)"\S* (\S+)', page)
+    }
 
 
-def arrives(listener, seconds):
+def arrives(listener: socket.socket, seconds: float) -> bool:
     return bool(select.select([listener], [], [], seconds)[0] and listener.recvfrom(1))
 
 
-def main():
+def main() -> None:
     prefix, guarded, failed = sys.argv[1], sys.argv[2] == "guarded", False
     listener = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
     listener.bind(("::", PORT))
-    counters = drops if guarded else dict
+    counters: Callable[[], dict[str, float]] = drops if guarded else dict
     before = counters()
     if guarded:
         print("drops so far:", {reason: n for reason, n in before.items() if n} or "none")

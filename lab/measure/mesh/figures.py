@@ -2,26 +2,33 @@
 
 A value is the median over the hosts unless stated otherwise. It is infinite if the time limit was reached.
 """
+
 import socket
 import time
+from collections.abc import Callable, Collection, Iterator
 from math import inf
 from statistics import median
 
-from hosts import Failure, run
-from systems import Onlink
+from hosts import Failure, Host, run
+from routes import Routes
+from systems import Onlink, System
+
+Rows = Iterator[tuple[str, float]]
 
 FIGURES = ["cold", "memory", "idle", "late", "status", "scrape", "join", "silent", "restore"]
 SETTLE_SECONDS, IDLE_SECONDS, RESTORE_SECONDS = 3, 30, 5
 
 
 class Mesh:
-    def __init__(self, system, hosts, routes, timeout, late_minutes):
+    def __init__(
+        self, system: System, hosts: list[Host], routes: Routes, timeout: float, late_minutes: list[int]
+    ) -> None:
         self.system, self.routes, self.timeout = system, routes, timeout
         *self.members, self.newcomer = hosts
         self.late_minutes = late_minutes
-        self.started_at = None
+        self.started_at = 0.0
 
-    def cold(self):
+    def cold(self) -> Rows:
         """From the start of the first agent until the last host has all routes."""
         commands = {host: self.system.prepare(host, self.members) for host in self.members}
         start = time.monotonic()
@@ -30,26 +37,26 @@ class Mesh:
         self.started_at = time.monotonic()
         yield "cold start until all routes exist, s", self.settle(start) - start
 
-    def memory(self):
+    def memory(self) -> Rows:
         """SETTLE_SECONDS after the cold start. PSS divides shared pages among all processes that use them."""
         yield "RSS, MiB", median(host.memory_mib("Rss") for host in self.members)
         yield "PSS, MiB", median(host.memory_mib("Pss") for host in self.members)
 
-    def idle(self):
+    def idle(self) -> Rows:
         """Bytes include the Ethernet headers."""
         time.sleep(1)
         cpu, sent = self.idle_rates()
         yield "idle CPU, first half minute, ms/min", cpu
         yield "sent when idle, B/s", sent
 
-    def late(self):
+    def late(self) -> Rows:
         """Idle CPU time falls as the JVM compiles the code that runs once a second."""
         for minute in self.late_minutes:
             time.sleep(max(0, self.started_at + 60 * minute - time.monotonic()))
             yield f"idle CPU after {minute} min, ms/min", self.idle_rates()[0]
             yield f"RSS after {minute} min, MiB", median(host.memory_mib("Rss") for host in self.members)
 
-    def status(self):
+    def status(self) -> Rows:
         """One call on each of up to five hosts."""
         if isinstance(self.system, Onlink):
             durations = []
@@ -60,7 +67,7 @@ class Mesh:
                     durations.append(time.monotonic() - start)
             yield "`onlink status`, s", median(durations)
 
-    def scrape(self):
+    def scrape(self) -> Rows:
         """The first scrape loads the metrics libraries."""
         if isinstance(self.system, Onlink):
             for host in self.members:
@@ -73,7 +80,7 @@ class Mesh:
             yield "RSS after a scrape, MiB", median(host.memory_mib("Rss") for host in self.members)
             time.sleep(SETTLE_SECONDS)
 
-    def join(self):
+    def join(self) -> Rows:
         """From the start of one more agent, which then stays. Its view is full when it has a route to every member."""
         newcomer, others = self.newcomer, list(self.members)
         command = self.system.prepare(newcomer, others)
@@ -86,7 +93,7 @@ class Mesh:
         self.settle(start)
         yield "join seen by the others, s", self.delay([(host, newcomer) for host in others], True, start, self.timeout)
 
-    def silent(self):
+    def silent(self) -> Rows:
         """The last host of the cold start is unplugged before its agent is killed, so the peers get no FIN, RST or ICMP error."""
         lost = [host for host in self.members if host is not self.newcomer][-1]
         self.members.remove(lost)
@@ -95,7 +102,7 @@ class Mesh:
         lost.kill()
         yield "silent host removed, s", self.delay([(host, lost) for host in self.members], False, start, self.timeout)
 
-    def restore(self):
+    def restore(self) -> Rows:
         """One route is deleted on each of up to three hosts. The time starts before the first `ip route delete`."""
         time.sleep(1)
         pairs = list(zip(self.members[:3], self.members[1:] + self.members[:1]))
@@ -104,29 +111,37 @@ class Mesh:
             host.ip(f"route delete {peer.subnet}")
         yield "deleted route restored, s", self.delay(pairs, True, start, RESTORE_SECONDS)
 
-    def idle_rates(self):
+    def idle_rates(self) -> tuple[float, float]:
         """Returns CPU time in ms/min and bytes sent per second."""
         start = time.monotonic()
         before = [(host, host.cpu_seconds(), host.bytes_sent()) for host in self.members]
         time.sleep(IDLE_SECONDS)
         seconds = time.monotonic() - start
-        return (median(host.cpu_seconds() - cpu for host, cpu, _ in before) * 60_000 / seconds,
-                median(host.bytes_sent() - sent for host, _, sent in before) / seconds)
+        return (
+            median(host.cpu_seconds() - cpu for host, cpu, _ in before) * 60_000 / seconds,
+            median(host.bytes_sent() - sent for host, _, sent in before) / seconds,
+        )
 
-    def missing_routes(self):
-        return sum(not self.routes.has(host, peer) for host in self.members for peer in self.members if peer is not host)
+    def missing_routes(self) -> int:
+        return sum(
+            not self.routes.has(host, peer) for host in self.members for peer in self.members if peer is not host
+        )
 
-    def settle(self, start):
+    def settle(self, start: float) -> float:
         """Waits until all routes exist and none has changed for SETTLE_SECONDS. Returns the time of the last change."""
-        def settled():
-            return (all(len(self.routes.peers[host]) == len(self.members) - 1 for host in self.members)
-                    and time.monotonic() - self.routes.last_change >= SETTLE_SECONDS)
+
+        def settled() -> bool:
+            return (
+                all(len(self.routes.peers[host]) == len(self.members) - 1 for host in self.members)
+                and time.monotonic() - self.routes.last_change >= SETTLE_SECONDS
+            )
 
         return self.routes.last_change if self.wait(settled, start + self.timeout + SETTLE_SECONDS, pause=0.1) else inf
 
-    def delay(self, pairs, present, start, limit):
+    def delay(self, pairs: list[tuple[Host, Host]], present: bool, start: float, limit: float) -> float:
         """Returns the median time from `start` until a host's route to its peer was added (`present`) or removed."""
-        def delays():
+
+        def delays() -> Iterator[float]:
             for host, peer in pairs:
                 done = self.routes.has(host, peer) == present and self.routes.changed_at[host, peer.number] >= start
                 yield self.routes.changed_at[host, peer.number] - start if done else inf
@@ -134,7 +149,7 @@ class Mesh:
         self.wait(lambda: inf not in delays(), start + limit, pause=0.1)
         return median(delays())
 
-    def wait(self, condition, deadline, pause=0.005):
+    def wait(self, condition: Callable[[], bool], deadline: float, pause: float = 0.005) -> bool:
         while not condition():
             if time.monotonic() > deadline:
                 return False
@@ -143,7 +158,7 @@ class Mesh:
             time.sleep(pause)
         return True
 
-    def measure(self, wanted):
+    def measure(self, wanted: Collection[str]) -> Rows:
         """The cold start is always measured, because the other figures need its mesh."""
         yield from self.cold()
         for figure in FIGURES[1:]:

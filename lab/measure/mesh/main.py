@@ -1,5 +1,6 @@
 """Measures Onlink, serf and BIRD with BFD in network namespaces. The table goes to stdout, progress to stderr.
 The exit status is 1 if an agent exited or a mesh was incomplete."""
+
 import argparse
 import contextlib
 import os
@@ -8,6 +9,7 @@ import shutil
 import signal
 import sys
 import tempfile
+from collections.abc import Callable, Collection
 from math import inf
 from pathlib import Path
 from statistics import median
@@ -17,40 +19,59 @@ from hosts import Failure, create_hosts
 from routes import Routes
 from systems import Bird, Onlink, Serf
 
+Results = dict[str, dict[str, list[float]]]  # by figure and system
+
 SYSTEMS = {"onlink": Onlink(os.environ["ONLINK"]), "serf": Serf(), "bird": Bird()}
 
 
-def between(low, high):
-    def parse(text):
+def between(low: int, high: int) -> Callable[[str], int]:
+    def parse(text: str) -> int:
         if not text.isdecimal() or not low <= int(text) <= high:
             raise argparse.ArgumentTypeError(f"'{text}' is not a number from {low} to {high}")
         return int(text)
+
     return parse
 
 
-def some_of(names):
-    def parse(text):
+def some_of(names: Collection[str]) -> Callable[[str], list[str]]:
+    def parse(text: str) -> list[str]:
         if text == "all":
             return list(names)
         for name in text.split(","):
             if name not in names:
                 raise argparse.ArgumentTypeError(f"'{name}' is unknown; use 'all' or some of {','.join(names)}")
         return text.split(",")
+
     return parse
 
 
-def parse_options():
+def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="lab/measure/compare", description=__doc__, allow_abbrev=False)
     add = parser.add_argument
     add("--nodes", type=between(3, 250), default=10, help="default: 10")
     add("--runs", type=between(1, 99), default=3, help="default: 3")
     add("--systems", type=some_of(SYSTEMS), default="all", help=f"default: {','.join(SYSTEMS)}")
     add("--also", action="append", default=[], metavar="NAME=LAUNCHER", help="another build of Onlink; may be repeated")
-    add("--figures", type=some_of(FIGURES), default=set(FIGURES) - {"late"},
-        help=f"'all' or some of {','.join(FIGURES)}; default: all except late")
-    add("--late", type=between(1, 1440), nargs="+", metavar="MINUTE",
-        help="adds the figure late: idle CPU and RSS at these times; its default: 2")
-    add("--timeout", type=between(1, 3600), default=120, metavar="SECONDS", help="limit for cold, join and silent; default: 120")
+    add(
+        "--figures",
+        type=some_of(FIGURES),
+        default=set(FIGURES) - {"late"},
+        help=f"'all' or some of {','.join(FIGURES)}; default: all except late",
+    )
+    add(
+        "--late",
+        type=between(1, 1440),
+        nargs="+",
+        metavar="MINUTE",
+        help="adds the figure late: idle CPU and RSS at these times; its default: 2",
+    )
+    add(
+        "--timeout",
+        type=between(1, 3600),
+        default=120,
+        metavar="SECONDS",
+        help="limit for cold, join and silent; default: 120",
+    )
     add("--logs", type=Path, metavar="DIRECTORY", help="keep the agents' logs as DIRECTORY/SYSTEM-RUN/HOST.log")
     add("--print-systems", action="store_true", help=argparse.SUPPRESS)  # tells compare what to install
     options = parser.parse_args()
@@ -60,11 +81,13 @@ def parse_options():
     options.systems = {name: SYSTEMS[name] for name in options.systems}
     for text in options.also:
         name, _, launcher = text.partition("=")
-        if not re.fullmatch(r"[\w.-]+", name) or not shutil.which(launcher):
-            parser.error(f"--also {text}: use NAME=LAUNCHER with a one-word name and the path of an executable bin/onlink")
+        if not re.fullmatch(r"[\w.-]+", name) or not (path := shutil.which(launcher)):
+            parser.error(
+                f"--also {text}: use NAME=LAUNCHER with a one-word name and the path of an executable bin/onlink"
+            )
         if name in SYSTEMS or name in options.systems:
             parser.error(f"--also {text}: the name {name} is taken; choose another")
-        options.systems[name] = Onlink(shutil.which(launcher))
+        options.systems[name] = Onlink(path)
     if options.logs:
         try:
             options.logs.mkdir(parents=True, exist_ok=True)
@@ -73,13 +96,13 @@ def parse_options():
     return options
 
 
-def copy_logs(work, target):
+def copy_logs(work: Path, target: Path) -> None:
     target.mkdir(exist_ok=True)
     for log in work.glob("*.log"):
         shutil.copy(log, target)
 
 
-def measure(name, run, options, results):
+def measure(name: str, run: int, options: argparse.Namespace, results: Results) -> None:
     with contextlib.ExitStack() as cleanup:
         work = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="onlink-compare.")))
         if options.logs:
@@ -91,42 +114,56 @@ def measure(name, run, options, results):
             results.setdefault(title, {}).setdefault(name, []).append(value)
 
 
-def number(value):
-    return "timeout" if value == inf else f"{value:.{0 if value >= 100 else 1 if value >= 10 else 2 if value >= 0.1 else 3}f}"
+def number(value: float) -> str:
+    return (
+        "timeout"
+        if value == inf
+        else f"{value:.{0 if value >= 100 else 1 if value >= 10 else 2 if value >= 0.1 else 3}f}"
+    )
 
 
-def cell(values, runs):
+def cell(values: list[float] | None, runs: int) -> str:
     if not values:
         return "-"
     spread = f" ({number(min(values))}–{number(max(values))})" if min(values) < max(values) else ""
     return number(median(values)) + spread + (f", {len(values)} of {runs} runs" if len(values) < runs else "")
 
 
-def ratio(ours, theirs):
-    comparable = ours and theirs and median(ours) < inf and 0 < median(theirs) < inf
-    return number(median(ours) / median(theirs)) if comparable else "-"
+def ratio(ours: list[float] | None, theirs: list[float] | None) -> str:
+    if ours and theirs and median(ours) < inf and 0 < median(theirs) < inf:
+        return number(median(ours) / median(theirs))
+    return "-"
 
 
-def print_table(results, options):
+def print_table(results: Results, options: argparse.Namespace) -> None:
     names = list(options.systems)
     others = [name for name in names if name != "onlink" and "onlink" in names]
-    print(f"{options.nodes} nodes, {len(os.sched_getaffinity(0))} processors, Linux {os.uname().release}, runs: {options.runs}. "
-          f"Median (minimum–maximum); ratios of medians. Timeout: {options.timeout} s, for a deleted route {RESTORE_SECONDS} s.\n")
+    print(
+        f"{options.nodes} nodes, {len(os.sched_getaffinity(0))} processors, Linux {os.uname().release}, runs: {options.runs}. "
+        f"Median (minimum–maximum); ratios of medians. Timeout: {options.timeout} s, for a deleted route {RESTORE_SECONDS} s.\n"
+    )
     head = ["figure", *names, *(f"onlink ÷ {name}" for name in others)]
-    rows = [[title, *(cell(values.get(name), options.runs) for name in names),
-             *(ratio(values.get("onlink"), values.get(name)) for name in others)] for title, values in results.items()]
+    rows = [
+        [
+            title,
+            *(cell(values.get(name), options.runs) for name in names),
+            *(ratio(values.get("onlink"), values.get(name)) for name in others),
+        ]
+        for title, values in results.items()
+    ]
     for row in [head, ["---"] * len(head), *rows]:
         print("|", " | ".join(row), "|")
 
 
-def main():
+def main() -> int:
     options = parse_options()
     if options.print_systems:
         print(*options.systems)
         return 0
     for stop in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         signal.signal(stop, lambda received, _: sys.exit(128 + received))
-    results, failures = {}, []
+    results: Results = {}
+    failures = []
     for run in range(1, options.runs + 1):
         for name in options.systems:
             try:

@@ -1,32 +1,51 @@
 """How each system is configured and started. `prepare` writes a host's files and returns the command of its agent."""
+
 import base64
 import os
 
-from hosts import run
+from hosts import Command, Host, run
 
 SEEDS = 3
 
 
 class System:
-    def admit(self, newcomer, members):
+    def prepare(self, host: Host, members: list[Host]) -> Command:
+        raise NotImplementedError
+
+    def admit(self, newcomer: Host, members: list[Host]) -> None:
         """Does what an operator must do on the members before another host can join."""
 
 
 class Onlink(System):
     """Default settings, with a mesh key."""
 
-    def __init__(self, launcher):
+    def __init__(self, launcher: str) -> None:
         self.launcher = os.path.abspath(launcher)
         self.key = base64.b64encode(os.urandom(32))
 
-    def prepare(self, host, members):
+    def prepare(self, host: Host, members: list[Host]) -> Command:
         host.add_tunnel()
         key = host.directory / "key"
         key.touch(mode=0o600)
         key.write_bytes(self.key)
-        return [self.launcher, "agent", "--node-name", host.name, "--node-ip", host.address, "--subnet", host.subnet,
-                "--seed", ",".join(seed.address for seed in members[:SEEDS]),
-                "--key-file", key, "--run-dir", host.directory, "--state-dir", host.directory]
+        return [
+            self.launcher,
+            "agent",
+            "--node-name",
+            host.name,
+            "--node-ip",
+            host.address,
+            "--subnet",
+            host.subnet,
+            "--seed",
+            ",".join(seed.address for seed in members[:SEEDS]),
+            "--key-file",
+            key,
+            "--run-dir",
+            host.directory,
+            "--state-dir",
+            host.directory,
+        ]
 
 
 class Serf(System):
@@ -39,14 +58,20 @@ while read -r name address tags; do
 done | ip -force -batch -
 """
 
-    def prepare(self, host, members):
+    def prepare(self, host: Host, members: list[Host]) -> Command:
         handler = host.directory / "handler"
         handler.touch(mode=0o700)
         handler.write_text(self.HANDLER)
-        return ["serf", "agent", f"-node={host.name}", f"-bind={host.address}", f"-tag=subnet={host.subnet}",
-                "-retry-interval=1s",  # the default is 30 s, and a seed may start a moment later
-                "-event-handler=member-join,member-update,member-leave,member-failed,member-reap=./handler",
-                *(f"-retry-join={seed.address}" for seed in members[:SEEDS] if seed is not host)]
+        return [
+            "serf",
+            "agent",
+            f"-node={host.name}",
+            f"-bind={host.address}",
+            f"-tag=subnet={host.subnet}",
+            "-retry-interval=1s",  # the default is 30 s, and a seed may start a moment later
+            "-event-handler=member-join,member-update,member-leave,member-failed,member-reap=./handler",
+            *(f"-retry-join={seed.address}" for seed in members[:SEEDS] if seed is not host),
+        ]
 
 
 class Bird(System):
@@ -68,16 +93,18 @@ template bgp mesh {
 }
 """
 
-    def prepare(self, host, members):
+    def prepare(self, host: Host, members: list[Host]) -> Command:
         config = self.CONFIG.replace("ADDRESS", host.address)
         for peer in members:
             if peer is not host:
                 passive = "on" if peer.number > host.number else "off"
-                config += f"protocol bgp {peer.name} from mesh {{ neighbor {peer.address} as 64512; passive {passive}; }}\n"
+                config += (
+                    f"protocol bgp {peer.name} from mesh {{ neighbor {peer.address} as 64512; passive {passive}; }}\n"
+                )
         (host.directory / "bird.conf").write_text(config)
         return ["bird", "-f", "-c", host.directory / "bird.conf", "-s", host.directory / "control"]
 
-    def admit(self, newcomer, members):
+    def admit(self, newcomer: Host, members: list[Host]) -> None:
         for host in members:
             self.prepare(host, members + [newcomer])
             run("birdcl", "-s", host.directory / "control", "configure")
