@@ -78,6 +78,7 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
     private final Job drops = new Job(guardReader, this::readDrops);
 
     private volatile List<String> tunnels = List.of();
+    private volatile Forwarding forwarding = Forwarding.UNCHECKED;
     private volatile PeerIndex peers = PeerIndex.NONE;
     private volatile @Nullable Started started;
 
@@ -142,9 +143,12 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
         thread.tell((paths, now) -> paths.esp(pairs));
     }
 
-    /** See {@link Paths#forwarding}. */
+    /** See {@link Paths#forwarding}. Most host checks find no change, and so wake no thread. */
     public void forwarding(Forwarding host) {
-        thread.tell((paths, now) -> paths.forwarding(host));
+        if (!host.equals(forwarding)) {
+            forwarding = host;
+            thread.tell((paths, now) -> paths.forwarding(host));
+        }
     }
 
     @Override

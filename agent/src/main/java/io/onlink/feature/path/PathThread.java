@@ -12,6 +12,7 @@ import io.onlink.linux.SocketPoll;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.linux.model.KernelException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -73,9 +74,11 @@ final class PathThread implements ProbeIo, AutoCloseable {
     }
 
     private synchronized List<TunnelSocket> openSockets() {
-        return sockets.values().stream()
-                .flatMap(socket -> socket.open().stream())
-                .toList();
+        List<TunnelSocket> open = new ArrayList<>(sockets.size());
+        for (ProbeSocket socket : sockets.values()) {
+            socket.open().ifPresent(open::add);
+        }
+        return open;
     }
 
     private void run() {

@@ -202,13 +202,14 @@ public final class Paths implements ProbeResults {
 
     /** Sends what is due, and draws the conclusions from the inputs so far. Returns the time until the next tick. */
     public long tick(long now) {
-        if (now - guardAskedAt >= GUARD_INTERVAL.toNanos()
-                && all().stream().anyMatch(probes -> probes.prober().hasSuspects())) {
-            guardAskedAt = now;
-            io.readDrops();
-        }
+
         long idle = Long.MAX_VALUE;
         for (Probes probes : all()) {
+            if (now - guardAskedAt >= GUARD_INTERVAL.toNanos()
+                    && probes.prober().hasSuspects()) {
+                guardAskedAt = now;
+                io.readDrops();
+            }
             follow(probes.tick(io.gossip().overloadDelay(), now), now);
             idle = Math.min(idle, probes.idle(now));
         }
