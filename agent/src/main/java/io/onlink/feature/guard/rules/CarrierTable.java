@@ -44,6 +44,8 @@ public record CarrierTable(Set<GuardRule> rules, GuardTable addresses) {
                 subnets.add(pair.inner());
             }
         }
+        // While a route is replaced, its subnet has two senders. The one without a tunnel must pass too.
+        subnets.removeAll(direct());
         return GuardTable.minimal(subnets, Prefix::contains);
     }
 
