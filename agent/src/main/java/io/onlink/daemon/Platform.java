@@ -79,7 +79,7 @@ public interface Platform {
                 config,
                 links,
                 carriers,
-                startup.nodeKey().wireGuard().key(),
+                startup.nodeKey().wireGuard(),
                 !esp.obstacle().isEmpty());
         Relaying relaying = new Relaying(config, pathSettings, history);
         PathSubsystem paths = new PathSubsystem(

@@ -57,8 +57,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
         this.gossip = gossip;
         this.subnet = host.subnet();
         Optional<Ipv4> address = Optional.of(subnet.tunnelAddress().v4());
-        Fallbacks.Self own =
-                new Fallbacks.Self(host.name, host.nodeKey.wireGuard().key(), address, self.features(), false);
+        Fallbacks.Self own = new Fallbacks.Self(host.name, host.nodeKey.wireGuard(), address, self.features(), false);
         this.paths = new Paths(
                 new PathSettings(own, List.of(subnet), "tunl0", host.setup.encrypt(), false),
                 this,

@@ -4,7 +4,7 @@ import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
-import io.onlink.base.key.WireGuardKey;
+import io.onlink.base.key.WireGuardKeyPair;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.route.plan.Carriers;
@@ -26,12 +26,12 @@ import java.util.Set;
 public record PathSettings(
         Fallbacks.Self self, List<Prefix> probed, String tunnel, Config.Encrypt encrypt, boolean espFails) {
     public static PathSettings of(
-            Config config, TunnelSettings links, Carriers carriers, WireGuardKey key, boolean espFails) {
+            Config config, TunnelSettings links, Carriers carriers, WireGuardKeyPair keys, boolean espFails) {
         Set<Feature> features = new HashSet<>(carriers.features());
         features.addAll(features(config, links.subnets()));
         Fallbacks.Self self = new Fallbacks.Self(
                 new NodeName(config.nodeName()),
-                key,
+                keys,
                 links.subnet(Family.IPV4).map(subnet -> subnet.tunnelAddress().v4()),
                 features,
                 config.carriers().wireGuard() == CarrierSettings.WireGuard.ALWAYS);

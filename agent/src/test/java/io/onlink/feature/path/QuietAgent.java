@@ -27,7 +27,7 @@ class QuietAgent implements PathIo, Membership {
         return new PathSettings(
                 new Fallbacks.Self(
                         new NodeName("a"),
-                        NodeKeyPair.generate(new Random(0)).wireGuard().key(),
+                        NodeKeyPair.generate(new Random(0)).wireGuard(),
                         Optional.of(subnet.tunnelAddress().v4()),
                         Set.of(Feature.AVOIDS_FRAGMENTS, Feature.WIREGUARD, Feature.UDP),
                         false),

@@ -3,6 +3,7 @@ package io.onlink.feature.path.fallback;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.WireGuardKey;
+import io.onlink.base.key.WireGuardKeyPair;
 import io.onlink.base.message.Attempt;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
@@ -68,7 +69,7 @@ public final class Fallbacks {
      * @param always whether it wants WireGuard on all paths
      */
     public record Self(
-            NodeName name, WireGuardKey key, Optional<Ipv4> address, Set<Feature> features, boolean always) {}
+            NodeName name, WireGuardKeyPair keys, Optional<Ipv4> address, Set<Feature> features, boolean always) {}
 
     /** Sends a message to a run of a peer. The message can be lost. */
     public interface Sender {
@@ -139,7 +140,8 @@ public final class Fallbacks {
         } else {
             pairing.search.end();
         }
-        pairing.offer(new Offer(need, first, self.key, self.address, pairing.search.relay()), () -> ++numbers, now);
+        pairing.offer(
+                new Offer(need, first, self.keys.key(), self.address, pairing.search.relay()), () -> ++numbers, now);
         if (peer.agent().isPresent() && sent < MAX_MESSAGES) {
             pairing.due(now).ifPresent(message -> send(peer, message, pairing.attempt(now)));
         }
@@ -223,7 +225,7 @@ public final class Fallbacks {
         Map<WireGuardKey, NodeName> holders = new HashMap<>();
         agreed.forEach((name, both) -> holders.put(both.key(), name));
         pairings.forEach((name, pairing) -> pairing.agreed()
-                .filter(both -> !both.key().equals(self.key)
+                .filter(both -> !both.key().equals(self.keys.key())
                         && holders.computeIfAbsent(both.key(), key -> name).equals(name))
                 .ifPresent(both -> now.put(name, both)));
         agreed = now;

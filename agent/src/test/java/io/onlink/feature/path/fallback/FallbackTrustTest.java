@@ -144,7 +144,7 @@ public class FallbackTrustTest implements PathFacts, RelayKernel {
         channel = new FallbackChannel(
                 a.keys, a.boot, Optional.of(a.address), relay, (to, payload, attempt) -> deliver(to, payload));
         fallbacks = new Fallbacks(
-                new Fallbacks.Self(a.name, a.key(), Optional.of(a.address), a.features, always),
+                new Fallbacks.Self(a.name, a.keys.wireGuard(), Optional.of(a.address), a.features, always),
                 this,
                 this::lacksEsp,
                 channel,
