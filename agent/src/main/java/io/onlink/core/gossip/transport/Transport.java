@@ -358,10 +358,11 @@ final class Transport implements PacketSink {
     /** Closes all sockets and ends the event loop. Takes at most 2 s. */
     synchronized void close() {
         udp = null;
-        if (!loop.isShuttingDown()) {
-            // Closes all sockets. Netty 4.2 leaves them open if the shutdown begins while the loop runs a task.
-            EventLoops.execute(loop, io.join()::prepareToDestroy);
-        }
-        var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        EventLoops.execute(loop, () -> {
+            // Closes all sockets first. Netty 4.2 may leave them open, or accept a connection that it cannot serve.
+            io.join().prepareToDestroy();
+            var unusedEnd = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        });
+        var unused = group.terminationFuture().awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
 }

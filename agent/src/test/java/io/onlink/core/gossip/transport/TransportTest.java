@@ -3,6 +3,7 @@ package io.onlink.core.gossip.transport;
 import static io.onlink.core.gossip.LoopbackMesh.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.netty.bootstrap.Bootstrap;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -195,6 +197,22 @@ class TransportTest {
         }
         assertThat(refused(two, RejectReason.CONNECTION) + refused(two, RejectReason.SIZE))
                 .isGreaterThanOrEqualTo(1);
+    }
+
+    /** Netty logs a stack trace if it accepts a connection on a loop that shuts down. */
+    @Test
+    void loopShutsDownOnlyAfterThePortIsClosed() throws Exception {
+        Transport two = transport(2, receivedBy2::add);
+        Semaphore busy = new Semaphore(0);
+        two.loop().execute(busy::acquireUninterruptibly);
+
+        two.close();
+        boolean early = two.loop().isShuttingDown();
+        busy.release();
+
+        assertThat(early).isFalse();
+        eventually().until(two.loop()::isTerminated);
+        assertThatThrownBy(this::connected).isInstanceOf(ConnectException.class);
     }
 
     @Test
