@@ -2,6 +2,7 @@ package io.onlink.core.state;
 
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.PeerView;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -9,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +38,22 @@ public final class PeerCacheFile {
         this.state = state;
     }
 
-    /** Writes this list soon, unless it is the last one. For one thread; returns at once. */
+    /**
+     * Writes this list soon, unless it is the last one. For one thread; returns at once.
+     *
+     * <p>The write has no pause if a peer is gone. After a crash, the next run would restore the routes of that peer.
+     */
     public void keep(List<Advertisement> list) {
-        if (!list.equals(kept)) {
-            List<Advertisement> copy = List.copyOf(list);
-            kept = copy;
-            state.soon(StateFile.VIEW, directory -> StateFile.VIEW.write(directory, encode(copy)));
+        List<Advertisement> before = kept;
+        if (list.equals(before)) {
+            return;
+        }
+        List<Advertisement> copy = List.copyOf(list);
+        kept = copy;
+        state.soon(StateFile.VIEW, directory -> StateFile.VIEW.write(directory, encode(copy)));
+        Set<NodeName> names = copy.stream().map(Advertisement::name).collect(Collectors.toSet());
+        if (before != null && !before.stream().map(Advertisement::name).allMatch(names::contains)) {
+            state.hurry(StateFile.VIEW);
         }
     }
 

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,22 @@ class PeerCacheFileTest {
             file.keep(PEERS);
         }
         assertThat(Files.getLastModifiedTime(file()).toInstant()).isEqualTo(Instant.EPOCH);
+    }
+
+    /** The agent may be killed at any time, and its next run would restore the routes of that peer. */
+    @Test
+    void departureIsWrittenWithoutThePause() {
+        write(directory, PEERS);
+        try (StateDirectory disk = StateDirectory.ofAgent(directory)) {
+            PeerCacheFile file = new PeerCacheFile(disk);
+            file.keep(PEERS);
+
+            file.keep(List.of());
+            CompletableFuture<List<Advertisement>> stored = new CompletableFuture<>();
+            disk.now(() -> stored.complete(PeerCacheFile.read(directory)));
+
+            assertThat(stored).succeedsWithin(Duration.ofSeconds(60)).isEqualTo(List.of());
+        }
     }
 
     @Test
