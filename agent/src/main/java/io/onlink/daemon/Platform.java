@@ -2,6 +2,7 @@ package io.onlink.daemon;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.key.WireGuardKeyPair;
 import io.onlink.core.liveness.TunnelQuestions;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.plan.Carriers;
@@ -68,19 +69,16 @@ public interface Platform {
 
         PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
         guard.onChange(shared.events()::kernelChanged);
+        WireGuardKeyPair wireGuard = startup.nodeKey().wireGuard();
         Carriers carriers = startup.host()
                 .carriers(
                         links,
                         guard.coversCarriers(),
-                        startup.nodeKey().wireGuard(),
+                        wireGuard,
                         startup.linux().neighbours());
         Encryption.Support esp = startup.encryption().with(carriers.features());
         PathSettings pathSettings = PathSettings.of(
-                config,
-                links,
-                carriers,
-                startup.nodeKey().wireGuard(),
-                !esp.obstacle().isEmpty());
+                config, links, carriers, wireGuard, !esp.obstacle().isEmpty());
         Relaying relaying = new Relaying(config, pathSettings, history);
         PathSubsystem paths = new PathSubsystem(
                 pathSettings,
