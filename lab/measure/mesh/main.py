@@ -1,5 +1,6 @@
 """Measures Onlink, serf and BIRD with BFD in network namespaces. The table goes to stdout, progress to stderr.
-The exit status is 1 if an agent exited or a mesh was incomplete."""
+The exit status is 1 if an agent exited or a mesh was incomplete. With --waits as the first option, it measures
+starts and broken paths next to nebula instead."""
 
 import argparse
 import contextlib
