@@ -22,6 +22,7 @@ import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
+import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.liveness.SignOfLife;
 import io.onlink.core.loop.Agent;
 import io.onlink.core.loop.AgentContext;
@@ -262,6 +263,14 @@ public final class Daemon implements ControlApi.Agent {
         try (GossipDriver driver =
                 searching.gossip(sockets, new RejoinFile(loaded.memory().directory()), router)) {
             SubnetSearch search = auto.search(searching.self(), loaded.rules(), driver, System::nanoTime);
+            if (loaded.memory().startsNewMesh(loaded.keys().keyring())) {
+                search.startsNewMesh();
+            }
+            new Messenger(sockets, driver).listen(FrameType.SUBNET_ACK, (from, boot, payload) -> {
+                boolean valid = search.receive(boot, payload);
+                events.pathsChanged();
+                return valid;
+            });
             start(loaded, sockets, driver);
             chosen = search.run(events, () -> afterSearchStep(loaded));
             if (chosen.isEmpty()) {
@@ -338,6 +347,7 @@ public final class Daemon implements ControlApi.Agent {
                 .askHosts(peer -> hosts.ask(peer, answer -> events.answered(peer.name(), peer.boot(), answer)))
                 .paths(host.routing.paths(), host.routing.probes())
                 .storePeers(peerCache::keep)
+                .newMesh(startup.memory().startsNewMesh(startup.keys().keyring()))
                 .keyProofs(startup.keyProofs())
                 .exclusions(startup.exclusions())
                 .reportTo(observers(startup, host, sockets, monitor, convergence));

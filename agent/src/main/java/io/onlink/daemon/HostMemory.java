@@ -3,6 +3,7 @@ package io.onlink.daemon;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Seed;
 import io.onlink.base.crypto.Keyring;
+import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKey;
@@ -72,6 +73,11 @@ final class HostMemory {
         return !invited.isEmpty();
     }
 
+    /** Whether this is the first start since {@code onlink init} has made this key. */
+    boolean startsNewMesh(Keyring keys) {
+        return keys.keys().stream().map(MeshKey::fingerprint).anyMatch(facts.get(Fact.NEW_KEY)::contains);
+    }
+
     /** The seeds of the settings, and those that {@code onlink join} has added. */
     List<Seed> seeds() {
         return Stream.concat(config.seeds().stream(), invited.stream())
@@ -82,6 +88,7 @@ final class HostMemory {
     /** All checks have passed, and the agent has claimed its subnets. */
     void started(Ipv4 nodeIp, NodeKey key) {
         facts.keep(Fact.MACHINE, machine(nodeIp));
+        facts.keep(Fact.NEW_KEY, List.of());
         NodeKeyFile.settle(disk, config.nodeName(), key);
     }
 

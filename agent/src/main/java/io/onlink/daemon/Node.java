@@ -18,6 +18,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claim;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
@@ -27,12 +28,12 @@ import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Kernel;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One node of the mesh: connects its state files, gossip, the loop and the kernel.
@@ -81,6 +82,11 @@ public final class Node {
         long seniority = state.seniority(subnets);
         state.keep(generation, seniority, subnets);
         this.keys = settings.nodeKey().map(pair -> RunKeys.of(pair, random));
+        Set<Feature> features = new HashSet<>(settings.features());
+        features.addAll(carriers.features());
+        if (subnets.isEmpty()) {
+            features.add(Feature.AWAITS_ACKNOWLEDGEMENTS);
+        }
         Advertisement first = new Advertisement(
                         settings.name(),
                         new Run(
@@ -96,10 +102,7 @@ public final class Node {
                                 settings.grant(),
                                 false,
                                 Reservations.NONE),
-                        new Capabilities(
-                                Stream.concat(settings.features().stream(), carriers.features().stream())
-                                        .collect(Collectors.toSet()),
-                                Attachment.NONE))
+                        new Capabilities(features, Attachment.NONE))
                 .attached(new Attachment(List.of(), 0, 0, 0, settings.site()));
         this.self = keys.map(run -> first.identified(new Identity(run.node().key(), 0, Ipv4.ANY)))
                 .orElse(first);

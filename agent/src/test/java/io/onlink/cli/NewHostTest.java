@@ -121,8 +121,17 @@ class NewHostTest {
 
     @Test
     void exampleFileHasTheSettingsOfInit() throws Exception {
-        assertThat(run("", "init", "a", "--node-ip=172.16.0.1", "--overlay-cidr=10.50.0.0/16"))
+        assertThat(run(
+                        "",
+                        "init",
+                        "a",
+                        "--node-ip=172.16.0.1",
+                        "--overlay-cidr=10.50.0.0/16",
+                        "--state-dir=" + file("a/state")))
                 .isZero();
+        assertThat(new FactsFile(StateDirectory.of(file("a/state"))).get(FactsFile.Fact.NEW_KEY))
+                .containsExactly(
+                        MeshKey.parse(Files.readString(file("a/key")).strip()).fingerprint());
         Predicate<String> shared = line -> line.matches("(?!seed|node-ip|key-file|run-dir)[a-z].*");
         assertThat(Files.readAllLines(Path.of("../deploy/onlink.yaml")))
                 .filteredOn(shared)

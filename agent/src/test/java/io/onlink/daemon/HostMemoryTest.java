@@ -70,6 +70,17 @@ class HostMemoryTest {
     }
 
     @Test
+    void onlyTheFirstStartWithTheNewKeyStartsANewMesh() throws Exception {
+        run("s", "1")
+                .facts()
+                .write(FactsFile.Fact.NEW_KEY, List.of(key(1).keys().get(0).fingerprint()));
+        assertThat(run("s", "1").startsNewMesh(key(1))).isTrue();
+        assertThat(run("s", "1").startsNewMesh(key(2))).isFalse();
+        run("s", "1").started(OWN, NodeKeyPair.generate(new SplittableRandom(1)).key());
+        assertThat(run("s", "1").startsNewMesh(key(1))).isFalse();
+    }
+
+    @Test
     void agentKeepsWhatJoinHasWrittenMeanwhile() throws Exception {
         FactsFile agent = run("s", "1").facts();
         run("s", "1").facts().write(FactsFile.Fact.SEED, List.of("t:6000"));

@@ -153,7 +153,7 @@ final class Invariants {
 
     /** Called when a host has chosen a subnet, before it creates its tunnel. */
     void subnetChosen(SimHost host, Prefix subnet) {
-        if (sinceFalseMessage() < RECOVERY || host.processHealth.healthyFor(now()) < CONNECTED) {
+        if (sinceFalseMessage() < RECOVERY) {
             return;
         }
         for (SimHost other : world.hosts()) {

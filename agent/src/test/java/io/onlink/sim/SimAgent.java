@@ -415,6 +415,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     @Override
     public boolean deliver(Contact from, FrameType type, byte[] payload) {
+        if (type == FrameType.SUBNET_ACK) {
+            schedulePass(0);
+            return agent.subnetAck(from.boot(), payload);
+        }
         return paths == null || paths.receive(from.boot(), type, payload);
     }
 

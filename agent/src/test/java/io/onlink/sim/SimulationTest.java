@@ -39,6 +39,12 @@ class SimulationTest {
         }
     }
 
+    /** The only seed restarts without its state, and a waiting host reaches it before the members do. */
+    @Test
+    void restartedSeedGivesAwayNoSubnet() {
+        assertInvariantsHold(Plan.brief(46).withAutoSubnets(), 0);
+    }
+
     @Test
     void pairsWithACommonNeighbourAreConnected() {
         for (long seed = 0; seed < 10; seed++) {

@@ -12,9 +12,13 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.StateDirectory;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 
 /** {@code onlink init}: makes this host the first one of a new mesh. */
@@ -101,7 +105,11 @@ public final class InitCommand {
 
     private void write(HostSettings settings, Config config) throws ExitException {
         if (HostFiles.keys(config.keyFile()).isEmpty()) {
-            HostFiles.writeSecret(config.keyFile(), MeshKey.newText(new SecureRandom()) + "\n");
+            String key = MeshKey.newText(new SecureRandom());
+            HostFiles.writeSecret(config.keyFile(), key + "\n");
+            if (config.autoSubnet().isPresent()) {
+                noteNewKey(config, MeshKey.parse(key));
+            }
             out.println("created " + config.keyFile() + ", the secret key of the mesh");
         } else {
             out.println("using the key in " + config.keyFile());
@@ -110,6 +118,16 @@ public final class InitCommand {
         out.println("created " + settings.file() + " for the mesh " + Prefix.joined(config.overlay()));
         if (!settings.has(Setting.ENCRYPT)) {
             out.println("traffic between hosts is not encrypted; to change that, run: onlink set encrypt=prefer");
+        }
+    }
+
+    /** The agent then takes its subnet without waiting for other hosts. */
+    private static void noteNewKey(Config config, MeshKey key) {
+        try {
+            new FactsFile(StateDirectory.of(config.stateDir()))
+                    .write(FactsFile.Fact.NEW_KEY, List.of(key.fingerprint()));
+        } catch (IOException e) {
+            // The first start only takes longer. The agent reports a directory that it cannot write.
         }
     }
 

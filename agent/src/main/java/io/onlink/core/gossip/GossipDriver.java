@@ -15,6 +15,7 @@ import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.gossip.wire.GossipCodec;
 import io.onlink.core.gossip.wire.MalformedGossipException;
+import io.onlink.core.gossip.wire.SubnetAckCodec;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
@@ -356,6 +357,12 @@ public final class GossipDriver implements Membership {
         io.execute(() -> confirmations.ask(claim, known));
     }
 
+    @Override
+    public void acknowledge(Advertisement chooser) {
+        byte[] subnet = SubnetAckCodec.encode(chooser.reservations().wanted().orElseThrow());
+        io.execute(() -> io.send(signedAddress(chooser), FrameType.SUBNET_ACK, subnet));
+    }
+
     /** Sets who learns of suspects. Call it before {@link #start}. */
     public void onSuspects(Suspects observer) {
         suspects = observer;
@@ -432,6 +439,11 @@ public final class GossipDriver implements Membership {
     @Override
     public List<Contact> places() {
         return search.places();
+    }
+
+    @Override
+    public boolean isOnlySeed() {
+        return seeds.onlySelf();
     }
 
     @Override

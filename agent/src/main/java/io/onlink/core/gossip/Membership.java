@@ -43,6 +43,11 @@ public interface Membership extends AutoCloseable {
         return List.of();
     }
 
+    /** Whether this node has no seed but itself. It may then take its view for complete before the members have found it. Any thread. */
+    default boolean isOnlySeed() {
+        return false;
+    }
+
     /** Whether gossip holds no other member alive. Any thread. */
     default boolean isAlone() {
         return false;
@@ -64,6 +69,9 @@ public interface Membership extends AutoCloseable {
      * @param known the claim that it would replace, or itself. That run is asked too, and must not answer with another claim
      */
     default void confirm(Advertisement claim, Advertisement known) {}
+
+    /** Tells a node that this one has no objection to the subnet that it wants. The message can be lost. Any thread. */
+    default void acknowledge(Advertisement chooser) {}
 
     /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
     default void ping(Advertisement peer) {}

@@ -11,6 +11,8 @@ import io.onlink.core.mesh.claim.LocalConstraints;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.RecentDuplicates;
 import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.mesh.claim.SubnetAcks;
+import io.onlink.core.mesh.claim.SubnetChoice;
 import io.onlink.core.mesh.claim.ViewHash;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.MemberTable;
@@ -65,6 +67,7 @@ public final class Agent {
     private final PassSchedule schedule;
     private final Drift drift;
     private final Adoption adoption = new Adoption();
+    private final SubnetAcks subnetAcks = new SubnetAcks();
     private final RepairBackoff backoff = new RepairBackoff();
     private final ChangeLog changeLog = new ChangeLog();
     private final LoopProblems problems = new LoopProblems();
@@ -338,7 +341,7 @@ public final class Agent {
         context.keyProofs.afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), end);
     }
 
-    /** Asks the hosts of lost peers and ranks this node's claim. Returns all claims that count now. */
+    /** Asks the hosts of lost peers, ranks this node's claim, and answers nodes that choose a subnet. Returns all claims that count now. */
     private List<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
         ChangeLog.members(members, departures);
         members.due(now).forEach(context.askHost);
@@ -355,7 +358,18 @@ public final class Agent {
             context.claimStore.accept(claim.local());
             context.membership.advertise(claim.now());
         }
+        if (knowsAllHosts(now)) {
+            subnetAcks.due(claim.local(), claims, members::hadAnotherSubnet).forEach(context.membership::acknowledge);
+        }
         return claims;
+    }
+
+    /** The only seed of an existing mesh has nobody to ask. The members need some time to find it. */
+    private boolean knowsAllHosts(long now) {
+        return others.complete()
+                && (context.newMesh
+                        || !context.membership.isOnlySeed()
+                        || now - startedAt >= SubnetChoice.SETTLE.toNanos());
     }
 
     /** Decides which claims get routes, given the addresses and links that this host has now. */

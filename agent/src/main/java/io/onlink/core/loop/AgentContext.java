@@ -34,6 +34,7 @@ public final class AgentContext {
     KeyProofs keyProofs = KeyProofs.none();
     Exclusions exclusions = Exclusions.none();
     String subnetAdvice = "choose another --subnet";
+    boolean newMesh;
 
     /** The clock is monotonic and counts nanoseconds. */
     public AgentContext(Reconciler reconciler, Membership membership, EventQueue events, LongSupplier clock) {
@@ -95,6 +96,12 @@ public final class AgentContext {
     /** Sets the hosts that commands take out of the mesh. */
     public AgentContext exclusions(Exclusions hosts) {
         exclusions = hosts;
+        return this;
+    }
+
+    /** Sets whether the mesh key was made for this start, so that there are no earlier members. */
+    public AgentContext newMesh(boolean isNew) {
+        newMesh = isNew;
         return this;
     }
 }

@@ -2,15 +2,19 @@ package io.onlink.core.loop;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.wire.SubnetAckCodec;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
+import io.onlink.core.mesh.claim.SubnetAcks;
 import io.onlink.core.mesh.claim.SubnetChoice;
 import io.onlink.linux.model.KernelException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +37,16 @@ public final class SubnetSearch {
         Collection<Prefix> read() throws KernelException;
     }
 
+    private record Ack(long boot, Prefix subnet) {}
+
     private final Advertisement self;
     private final SubnetChoice choice;
     private final Membership membership;
     private final LocalUse usedHere;
     private final LongSupplier clock;
+    private final boolean hadSubnet;
+    private final SubnetAcks ownAcks = new SubnetAcks();
+    private final Queue<Ack> received = new ArrayBlockingQueue<>(2 * SubnetAcks.MAX_PEERS);
     private volatile MembershipSnapshot mesh = MembershipSnapshot.NONE;
     private volatile Optional<Prefix> told = Optional.empty();
     private volatile String problem = "starting";
@@ -57,6 +66,7 @@ public final class SubnetSearch {
         this.membership = membership;
         this.usedHere = usedHere;
         this.clock = clock;
+        this.hadSubnet = former.isPresent();
         this.due = clock.getAsLong();
     }
 
@@ -77,6 +87,21 @@ public final class SubnetSearch {
             }
             stepped.run();
         }
+    }
+
+    /** See {@link SubnetChoice#startsNewMesh}. Call it before {@link #run}. */
+    public void startsNewMesh() {
+        choice.startsNewMesh();
+    }
+
+    /** Takes an acknowledgement for the next step. Returns false if it is malformed. Any thread. */
+    public boolean receive(long boot, byte[] payload) {
+        Optional<Prefix> subnet = SubnetAckCodec.decode(payload);
+        // The only seed may have lost its state. The members that know its subnet need some time to find it.
+        if (hadSubnet || !membership.isOnlySeed()) {
+            subnet.ifPresent(valid -> received.offer(new Ack(boot, valid)));
+        }
+        return subnet.isPresent();
     }
 
     /** How long the next step may wait for events, in nanoseconds. */
@@ -112,13 +137,24 @@ public final class SubnetSearch {
             reported = true;
             LOG.warn("this host has no subnet yet: {}", trouble);
         }
+        for (Ack ack = received.poll(); ack != null; ack = received.poll()) {
+            choice.acknowledged(ack.boot, ack.subnet);
+        }
+        tellOthers();
+        return choice.untilSettled(now) <= 0 ? choice.wanted() : Optional.empty();
+    }
+
+    private void tellOthers() {
         Optional<Prefix> wanted = choice.wanted();
+        Advertisement wanting = self.reserving(new Reservations(wanted, List.of()));
         if (!wanted.equals(told)) {
             wanted.ifPresent(subnet -> LOG.info("choosing the subnet {}, unless another host has it", subnet));
-            membership.advertise(self.reserving(new Reservations(wanted, List.of())));
+            membership.advertise(wanting);
             told = wanted;
         }
-        return choice.untilSettled(now) <= 0 ? wanted : Optional.empty();
+        if (mesh.complete()) {
+            ownAcks.due(wanting, choice.members(), chooser -> false).forEach(membership::acknowledge);
+        }
     }
 
     private String trouble() {

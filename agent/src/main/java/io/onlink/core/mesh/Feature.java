@@ -46,7 +46,9 @@ public enum Feature {
     /** It lowers the MTU of its routes until its probes arrive unfragmented. */
     AVOIDS_FRAGMENTS(17),
     /** It has a bridge with the first host address of the subnet that has its tunnel address. */
-    BRIDGE(18);
+    BRIDGE(18),
+    /** It chooses its subnet, and takes it sooner if all members acknowledge it. */
+    AWAITS_ACKNOWLEDGEMENTS(19);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

@@ -35,6 +35,8 @@ public final class FactsFile {
         SEED,
         /** A hash of seeds and mesh key, from {@code onlink leave} until the next start. */
         LEFT,
+        /** The fingerprint of the mesh key that {@code onlink init} has made, until the first start. */
+        NEW_KEY,
         /** Why the last run reached no member, for people. */
         ALONE
     }

@@ -80,6 +80,11 @@ public final class BareAgent {
         search = new SubnetSearch(options, former, membership, usedHere, clock);
     }
 
+    /** Returns false unless it looks for a subnet, and the acknowledgement is well-formed. */
+    public boolean subnetAck(long boot, byte[] payload) {
+        return search != null && search.receive(boot, payload);
+    }
+
     /** The subnet that the search has found. */
     public Optional<Prefix> chosen() {
         return chosen;

@@ -27,7 +27,9 @@ public enum FrameType {
     /** A frame that another member passes on, see {@code Detours}. Only for agents that advertise {@code DETOURS}. */
     DETOUR(15),
     /** A message of the package {@code fallback}. Only for agents that advertise {@code WIREGUARD}, {@code RELAYED} or {@code RELAYS}. */
-    FALLBACK(16, 512);
+    FALLBACK(16, 512),
+    /** The sender has no objection to a subnet. Only for agents that advertise {@code AWAITS_ACKNOWLEDGEMENTS}. */
+    SUBNET_ACK(17, 17);
 
     private static final FrameType[] ALL = values();
 

@@ -17,9 +17,9 @@ import java.util.Set;
 /**
  * How a node with {@code subnet: auto} gets its subnet.
  *
- * <p>The node tells all others which subnet it wants, and has it after {@link #SETTLE} without an objection. It wants only what
- * no node claims, wants or still routes. Two nodes that begin at the same time can want the same subnet: the one with the
- * lower name keeps it, and the other one chooses again.
+ * <p>The node tells all others which subnet it wants. It has the subnet when every live member has {@link SubnetAcks acknowledged}
+ * it, or else after {@link #SETTLE} without an objection. It wants only what no node claims, wants or still routes. Two nodes that
+ * begin at the same time can want the same subnet: the one with the lower name keeps it, and the other one chooses again.
  *
  * <p>Times are arguments, in nanoseconds of a monotonic clock.
  */
@@ -60,6 +60,18 @@ public final class SubnetChoice {
 
     private boolean complete;
 
+    /** Whether no other host can have the mesh key yet. */
+    private boolean newMesh;
+
+    /** The latest run of each other live host. */
+    private Collection<Advertisement> members = List.of();
+
+    /** The boot ids of the runs that have acknowledged the wanted subnet. */
+    private final Set<Long> acknowledged = new HashSet<>();
+
+    /** Subnets that this node has wanted before a pause or another choice. Their acknowledgements may be outdated. */
+    private final Set<Prefix> outdated = new HashSet<>();
+
     private long since;
 
     /** The longest time given to {@link #waitLonger}, and when gossip was last slow. */
@@ -95,12 +107,36 @@ public final class SubnetChoice {
 
     /** Nanoseconds until the node has the wanted subnet, if nothing changes. */
     public long untilSettled(long now) {
-        return wanted.isEmpty() || nameUsedBy.isPresent() || !(complete || alone)
-                ? Long.MAX_VALUE
-                : since
-                        + (alone ? SETTLE_ALONE : SETTLE).toNanos()
-                        + Math.max(0, Math.min(extra, slowAt - since))
-                        - now;
+        if (wanted.isEmpty() || nameUsedBy.isPresent() || !(complete || alone)) {
+            return Long.MAX_VALUE;
+        }
+        if (complete && (alone ? newMesh : allAgree())) {
+            return 0;
+        }
+        return since + (alone ? SETTLE_ALONE : SETTLE).toNanos() + Math.max(0, Math.min(extra, slowAt - since)) - now;
+    }
+
+    /** One member must have a subnet. Hosts that all choose have just started, and the rest of their mesh may not have found them yet. */
+    private boolean allAgree() {
+        return members.stream().anyMatch(member -> !member.subnets().isEmpty())
+                && members.stream().allMatch(member -> acknowledged.contains(member.boot()));
+    }
+
+    /** The run with this boot id has no objection to the subnet. */
+    public void acknowledged(long boot, Prefix subnet) {
+        if (wanted.equals(Optional.of(subnet)) && !outdated.contains(subnet)) {
+            acknowledged.add(boot);
+        }
+    }
+
+    /** The mesh key was made for this start, so there is no host to wait for. */
+    public void startsNewMesh() {
+        newMesh = true;
+    }
+
+    /** The latest run of each other live host. */
+    public Collection<Advertisement> members() {
+        return members;
     }
 
     /** Gossip needs this many nanoseconds longer. The time for objections starts after that, or when gossip is fast again. */
@@ -109,9 +145,11 @@ public final class SubnetChoice {
         slowAt = nanos > 0 ? now : slowAt;
     }
 
-    /** This process was paused, so objections may be unread. */
+    /** Begins the wait again. After a pause of this process, objections may be unread. */
     public void restart(long now) {
         since = now;
+        wanted.ifPresent(outdated::add);
+        acknowledged.clear();
     }
 
     /**
@@ -139,6 +177,7 @@ public final class SubnetChoice {
             complete = mesh.complete();
             since = now;
         }
+        members = DuplicateNames.resolve(others).keepers().values();
         Set<Prefix> used = used(others, usedHere);
         List<Prefix> rivals = wantedBy(others);
         List<Prefix> stronger = wantedBy(
@@ -154,8 +193,8 @@ public final class SubnetChoice {
             held.clear();
             since = now;
         }
-        if (!keep || (former.equals(best) && best.isPresent())) {
-            since = best.equals(wanted) ? since : now;
+        if (!best.equals(wanted) && (!keep || (former.equals(best) && best.isPresent()))) {
+            restart(now);
             wanted = best;
         }
     }

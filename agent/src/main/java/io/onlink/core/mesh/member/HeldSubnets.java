@@ -61,4 +61,11 @@ final class HeldSubnets {
                 .limit(Reservations.MAX_HELD)
                 .toList();
     }
+
+    /** Whether the chooser has had another subnet than the one that it wants. */
+    boolean hadAnother(Advertisement chooser) {
+        List<Prefix> before = former.get(chooser.name());
+        return before != null
+                && chooser.reservations().wanted().filter(before::contains).isEmpty();
+    }
 }

@@ -280,6 +280,11 @@ public final class MemberTable {
                 told);
     }
 
+    /** Whether a node that chooses its subnet has had another one than it wants now. */
+    public boolean hadAnotherSubnet(Advertisement chooser) {
+        return subnets.hadAnother(chooser);
+    }
+
     /** The peers whose hosts are to be asked now. Each result comes back by {@link #answered}. */
     public List<Advertisement> due(long now) {
         List<Entry> due = lost.stream()

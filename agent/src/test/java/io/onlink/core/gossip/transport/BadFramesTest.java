@@ -3,9 +3,11 @@ package io.onlink.core.gossip.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.Node;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.gossip.wire.SubnetAckCodec;
 import io.onlink.feature.encryption.EncryptionMessagesTest;
 import io.onlink.feature.path.fallback.FallbackTrustTest;
 import io.onlink.feature.rotation.protocol.ReceiptsTest;
@@ -67,6 +69,10 @@ class BadFramesTest {
             case RECEIPT -> new ReceiptsTest().topic();
             case REQUEST -> new Unsigned(Request.newBuilder().setId(1).build().toByteArray(), requests::request);
             case REPLY -> new Unsigned(Reply.newBuilder().setId(1).build().toByteArray(), requests::reply);
+            case SUBNET_ACK ->
+                new Unsigned(
+                        SubnetAckCodec.encode(Prefix.parse("10.42.1.0/24")),
+                        (boot, payload) -> SubnetAckCodec.decode(payload).isPresent());
             // This message is empty, so only the messenger checks it.
             case HEARD -> new Unsigned(new byte[0], (boot, payload) -> true);
             default -> throw new AssertionError("this test lacks a receiver for " + type);

@@ -23,6 +23,9 @@ class SubnetChoiceTest {
     private static final Prefix FIRST = Prefix.parse("10.42.1.0/24");
     private static final List<Prefix> OVERLAY = List.of(Prefix.parse("10.42.0.0/22"));
 
+    private static final Advertisement A = Claims.one("a 172.16.0.1 10.42.0.0/24");
+    private static final Advertisement Z = wants("z", "10.42.3.0/24");
+
     private SubnetChoice choice = choice(Optional.empty());
 
     private static SubnetChoice choice(Optional<Prefix> former) {
@@ -68,6 +71,49 @@ class SubnetChoiceTest {
         assertThat(settlesIn(2)).isEqualTo(5);
         hear(6, Claims.one("a 172.16.0.1 10.42.0.0/24"));
         assertThat(settlesIn(6)).isEqualTo(1);
+    }
+
+    @Test
+    void theFirstNodeOfANewMeshWaitsOnlyIfItHearsAnother() {
+        choice.startsNewMesh();
+        hear(1);
+        assertThat(settlesIn(1)).isZero();
+        hear(1, A);
+        assertThat(settlesIn(1)).isEqualTo(5);
+    }
+
+    @Test
+    void acknowledgementsOfAllMembersEndTheWait() {
+        hear(0, A, Z);
+        choice.acknowledged(A.boot(), FIRST);
+        choice.acknowledged(Z.boot(), Prefix.parse("10.42.2.0/24"));
+        assertThat(settlesIn(0)).isEqualTo(5);
+        choice.acknowledged(Z.boot(), FIRST);
+        assertThat(settlesIn(0)).isZero();
+    }
+
+    @Test
+    void choosersAloneDoNotEndTheWait() {
+        hear(0, Z);
+        choice.acknowledged(Z.boot(), FIRST);
+        assertThat(settlesIn(0)).isEqualTo(5);
+    }
+
+    @Test
+    void acknowledgementFromBeforeAPauseDoesNotCount() {
+        hear(0, A);
+        choice.restart(nanos(9));
+        choice.acknowledged(A.boot(), FIRST);
+        assertThat(settlesIn(9)).isEqualTo(5);
+    }
+
+    @Test
+    void anotherChoiceNeedsNewAcknowledgements() {
+        hear(0, A);
+        choice.acknowledged(A.boot(), FIRST);
+        Advertisement rival = wants("b", FIRST.toString());
+        choice.acknowledged(rival.boot(), Prefix.parse(hear(1, A, rival)));
+        assertThat(settlesIn(1)).isEqualTo(5);
     }
 
     @Test

@@ -1,0 +1,52 @@
+package io.onlink.core.mesh.claim;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides which of the nodes that choose a subnet get an acknowledgement from this node; see {@link SubnetChoice}.
+ *
+ * <p>This node acknowledges no subnet that a second host claims or wants. So two choosers that have not heard of each other
+ * cannot both get its acknowledgement. An acknowledgement is sent once. If it is lost, the chooser waits for its timer.
+ */
+public final class SubnetAcks {
+    /** In a larger mesh, a chooser would need a handshake with too many members at once. */
+    public static final int MAX_PEERS = 128;
+
+    private List<Advertisement> acknowledged = List.of();
+
+    /**
+     * The choosers to acknowledge now. Call it only when this node knows the whole mesh.
+     *
+     * @param peers the latest run of each other host, silent hosts included
+     * @param objects whether this node has another reason against a chooser's subnet
+     */
+    public List<Advertisement> due(
+            Advertisement self, Collection<Advertisement> peers, Predicate<Advertisement> objects) {
+        List<Advertisement> before = acknowledged;
+        acknowledged = peers.size() > MAX_PEERS
+                ? List.of()
+                : peers.stream()
+                        .filter(chooser -> chooser.reservations().wanted().isPresent()
+                                && chooser.features().contains(Feature.AWAITS_ACKNOWLEDGEMENTS))
+                        .filter(chooser ->
+                                !competes(self, chooser) && peers.stream().noneMatch(other -> competes(other, chooser)))
+                        .filter(objects.negate())
+                        .toList();
+        return acknowledged.stream()
+                .filter(chooser -> !before.contains(chooser))
+                .toList();
+    }
+
+    private static boolean competes(Advertisement other, Advertisement chooser) {
+        Prefix wanted = chooser.reservations().wanted().orElseThrow();
+        return other.boot() != chooser.boot()
+                && Stream.concat(other.subnets().stream(), other.reservations().wanted().stream())
+                        .anyMatch(wanted::overlaps);
+    }
+}

@@ -1,0 +1,71 @@
+package io.onlink.core.mesh.claim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Capabilities;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Reservations;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Which choosers the member a acknowledges. */
+class SubnetAcksTest {
+    private static final Advertisement SELF = Claims.one("a 172.16.0.1 10.42.0.0/24");
+    private static final Advertisement X = wants("x", "10.42.1.0/24", Feature.AWAITS_ACKNOWLEDGEMENTS);
+
+    private final SubnetAcks acks = new SubnetAcks();
+
+    private static Advertisement wants(String name, String subnet, Feature... features) {
+        Advertisement plain = Claims.one(name + " 172.16.0." + (int) name.charAt(0) + " @0")
+                .reserving(new Reservations(Optional.of(Prefix.parse(subnet)), List.of()));
+        return new Advertisement(
+                plain.name(), plain.run(), plain.claim(), new Capabilities(Set.of(features), Attachment.NONE));
+    }
+
+    private List<Advertisement> due(Advertisement... peers) {
+        return acks.due(SELF, List.of(peers), chooser -> false);
+    }
+
+    @Test
+    void freeSubnetIsAcknowledgedOnce() {
+        assertThat(due(X)).containsExactly(X);
+        assertThat(due(X)).isEmpty();
+    }
+
+    @Test
+    void rivalsGetNoneUntilOneHasMoved() {
+        assertThat(due(X, wants("y", "10.42.1.0/25", Feature.AWAITS_ACKNOWLEDGEMENTS)))
+                .isEmpty();
+        assertThat(due(X, wants("y", "10.42.2.0/25", Feature.AWAITS_ACKNOWLEDGEMENTS)))
+                .hasSize(2);
+    }
+
+    @Test
+    void objectionWithholdsIt() {
+        assertThat(due(X, Claims.one("b 172.16.0.2 10.42.1.0/24"))).isEmpty();
+        assertThat(due(wants("y", "10.42.0.0/24", Feature.AWAITS_ACKNOWLEDGEMENTS)))
+                .isEmpty();
+        assertThat(acks.due(SELF, List.of(X), chooser -> true)).isEmpty();
+    }
+
+    @Test
+    void releasedAgentGetsNone() {
+        assertThat(due(wants("y", "10.42.2.0/24"))).isEmpty();
+    }
+
+    @Test
+    void largeMeshSendsNone() {
+        Stream<Advertisement> others = IntStream.rangeClosed(1, SubnetAcks.MAX_PEERS)
+                .mapToObj(n -> Claims.one("h" + n + " 172.17.0." + n + " 10.43." + n + ".0/24"));
+        assertThat(due(Stream.concat(Stream.of(X), others).toArray(Advertisement[]::new)))
+                .isEmpty();
+    }
+}
