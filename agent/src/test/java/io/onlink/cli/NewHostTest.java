@@ -132,7 +132,7 @@ class NewHostTest {
         assertThat(new FactsFile(StateDirectory.of(file("a/state"))).get(FactsFile.Fact.NEW_KEY))
                 .containsExactly(
                         MeshKey.parse(Files.readString(file("a/key")).strip()).fingerprint());
-        Predicate<String> shared = line -> line.matches("(?!seed|node-ip|key-file|run-dir)[a-z].*");
+        Predicate<String> shared = line -> line.matches("(?!seed|node-ip|key-file|run-dir|state-dir)[a-z].*");
         assertThat(Files.readAllLines(Path.of("../deploy/onlink.yaml")))
                 .filteredOn(shared)
                 .containsExactlyInAnyOrderElementsOf(Files.readAllLines(file("a/onlink.yaml")).stream()
@@ -300,6 +300,7 @@ class NewHostTest {
             "--node-ip=172.16.0.1",
             "--key-file=" + file("key"),
             "--run-dir=" + work,
+            "--state-dir=" + work,
             "--config=" + file("onlink.yaml")
         };
         assertThat(new OnlinkCommand(CommandTable.root(config -> 0, HEALTHY), streams(""))
