@@ -125,6 +125,7 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
     Set<Feature> features() {
         Set<Feature> features = new HashSet<>(encryptionFeatures());
         features.addAll(Relay.features(carriers, true));
+        features.add(Feature.CHECKS_BACK);
         return features;
     }
 

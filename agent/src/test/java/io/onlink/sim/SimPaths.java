@@ -84,6 +84,8 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
     boolean receive(long boot, FrameType type, byte[] payload) {
         if (type == FrameType.HEARD) {
             paths.heardThere(boot, agent.now());
+        } else if (type == FrameType.UNANSWERED) {
+            paths.failsThere(boot, agent.now());
         } else {
             channel.receive(boot, payload, peers, paths, agent.now())
                     .ifPresent(message -> paths.received(message, agent.now()));
@@ -91,7 +93,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
             expireLeases();
         }
         wake();
-        return type == FrameType.HEARD || type == FrameType.FALLBACK;
+        return type == FrameType.HEARD || type == FrameType.UNANSWERED || type == FrameType.FALLBACK;
     }
 
     private void wake() {
@@ -196,8 +198,8 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
     }
 
     @Override
-    public void tellHeard(Advertisement peer) {
-        agent.send(new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot()), FrameType.HEARD, new byte[0]);
+    public void tell(Advertisement peer, FrameType news) {
+        agent.send(new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot()), news, new byte[0]);
     }
 
     /** The simulation has one mesh key. */

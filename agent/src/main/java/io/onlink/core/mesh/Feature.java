@@ -48,7 +48,9 @@ public enum Feature {
     /** It has a bridge with the first host address of the subnet that has its tunnel address. */
     BRIDGE(18),
     /** It chooses its subnet, and takes it sooner if all members acknowledge it. */
-    AWAITS_ACKNOWLEDGEMENTS(19);
+    AWAITS_ACKNOWLEDGEMENTS(19),
+    /** It probes a peer at once if that peer reports unanswered probes. */
+    CHECKS_BACK(20);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

@@ -2,6 +2,7 @@ package io.onlink.feature.path;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
@@ -16,8 +17,8 @@ public interface PathIo extends Fallbacks.Sender {
     /** Gossip, for direct pings and for the load of this host. */
     Membership gossip();
 
-    /** Tells a peer by gossip that its probes arrive here. */
-    void tellHeard(Advertisement peer);
+    /** Sends {@link FrameType#HEARD} or {@link FrameType#UNANSWERED} to a peer, by gossip. */
+    void tell(Advertisement peer, FrameType news);
 
     /** A probe from this node IP had a valid MAC, so its sender has a mesh key. */
     void authenticated(Ipv4 nodeIp);

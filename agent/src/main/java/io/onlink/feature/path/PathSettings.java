@@ -43,6 +43,9 @@ public record PathSettings(
     public static Set<Feature> features(Config config, List<Prefix> subnets) {
         Set<Feature> features = new HashSet<>(
                 Relay.features(config.carriers(), !Family.IPV4.among(subnets).isEmpty()));
+        if (config.probe()) {
+            features.add(Feature.CHECKS_BACK);
+        }
         if (config.probe() && config.pathMtu()) {
             features.add(Feature.AVOIDS_FRAGMENTS);
         }

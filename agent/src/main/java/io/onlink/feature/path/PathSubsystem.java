@@ -35,7 +35,6 @@ import io.onlink.feature.path.fallback.PathMessage;
 import io.onlink.feature.path.fallback.Relay;
 import io.onlink.feature.path.probe.Flows;
 import io.onlink.linux.model.KernelException;
-import io.onlink.linux.model.LinkCounters;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
@@ -113,10 +112,14 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
         started = new Started(messenger, membership, channel);
         thread.start(keys.get());
         if (!settings.probed().isEmpty()) {
-            guardReader.after(Flows.INTERVAL, this::readTraffic);
+            guardReader.after(TrafficWatch.IDLE_PAUSE, this::readTraffic);
         }
         messenger.listen(FrameType.HEARD, (from, boot, payload) -> {
             thread.tell((paths, now) -> paths.heardThere(boot, now));
+            return true;
+        });
+        messenger.listen(FrameType.UNANSWERED, (from, boot, payload) -> {
+            thread.tell((paths, now) -> paths.failsThere(boot, now));
             return true;
         });
         if (settings.hasWireGuard() || settings.has(Feature.RELAYS)) {
@@ -211,19 +214,19 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
     }
 
     private void readTraffic() {
-        guardReader.after(Flows.INTERVAL.plusNanos(10 * started().gossip.overloadDelay()), this::readTraffic);
         Flows flows = traffic.read(thread::takeSent);
-        if (!flows.answered().isEmpty() || !flows.unanswered().isEmpty()) {
+        guardReader.after(
+                traffic.pause(peers.all().size())
+                        .plusNanos(10 * started().gossip.overloadDelay()),
+                this::readTraffic);
+        if (!flows.isEmpty()) {
             thread.tell((paths, now) -> paths.traffic(flows, now));
         }
     }
 
     private long sentByTunnels() {
         try {
-            Map<String, LinkCounters> all = ProcFiles.counters();
-            return tunnels.stream()
-                    .mapToLong(link -> all.getOrDefault(link, LinkCounters.ZERO).transmitPackets())
-                    .sum();
+            return ProcFiles.sentPackets(Set.copyOf(tunnels));
         } catch (KernelException e) {
             return 0; // a scrape warns
         }
@@ -286,8 +289,8 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
         }
 
         @Override
-        public void tellHeard(Advertisement peer) {
-            started().messenger.sendDirectly(peer, FrameType.HEARD, new byte[0]);
+        public void tell(Advertisement peer, FrameType news) {
+            started().messenger.sendDirectly(peer, news, new byte[0]);
         }
 
         @Override

@@ -4,8 +4,10 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Deadline;
+import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.liveness.TunnelQuestions;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Fallback;
@@ -164,6 +166,11 @@ public final class Paths implements ProbeResults {
                 .ifPresent(peer -> all().forEach(probes -> probes.prober().heardThere(peer.name(), now)));
     }
 
+    /** The run with this boot id reports by gossip that its probes get no replies. */
+    public void failsThere(long boot, long now) {
+        peers.ofRun(boot).ifPresent(peer -> all().forEach(probes -> probes.failsThere(peer.name(), now)));
+    }
+
     /** Takes all sources whose packets this host's guard has dropped lately. */
     void dropped(Set<DroppedSource> sources, long now) {
         all().forEach(probes -> probes.prober().dropped(sources, now));
@@ -231,7 +238,15 @@ public final class Paths implements ProbeResults {
             }
         }
         news.missingReplies()
-                .forEach(name -> peers.named(name).flatMap(PeerEntry::agent).ifPresent(io::tellHeard));
+                .forEach(name ->
+                        peers.named(name).flatMap(PeerEntry::agent).ifPresent(run -> io.tell(run, FrameType.HEARD)));
+        for (NodeName name : news.failed()) {
+            offerSoon(now);
+            peers.named(name)
+                    .flatMap(PeerEntry::agent)
+                    .filter(run -> run.features().contains(Feature.CHECKS_BACK))
+                    .ifPresent(run -> io.tell(run, FrameType.UNANSWERED));
+        }
         if (news.needsPass()) {
             io.passSoon();
         }

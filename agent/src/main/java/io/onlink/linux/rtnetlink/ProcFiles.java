@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -126,9 +127,26 @@ public final class ProcFiles {
 
     /** The counters of all links since they were created, by name. */
     public static Map<String, LinkCounters> counters() throws KernelException {
+        return counters(linkLines());
+    }
+
+    /** How many packets these links have sent together. It is called often, so it skips the lines of other links. */
+    public static long sentPackets(Set<String> links) throws KernelException {
+        long sum = 0;
+        for (String line : linkLines()) {
+            int colon = line.indexOf(':');
+            if (colon > 0 && links.contains(line.substring(0, colon).strip())) {
+                sum += counters(SPACES.split(line.substring(colon + 1).strip(), -1))
+                        .transmitPackets();
+            }
+        }
+        return sum;
+    }
+
+    private static List<String> linkLines() throws KernelException {
         try {
             // A link's name need not be UTF-8.
-            return counters(Files.readAllLines(DEV, StandardCharsets.ISO_8859_1));
+            return Files.readAllLines(DEV, StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             throw new KernelException("cannot read " + DEV + ": " + e.getMessage() + "; is /proc mounted?", "EIO");
         }

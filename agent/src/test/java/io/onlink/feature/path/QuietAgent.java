@@ -6,6 +6,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.message.Attempt;
 import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
@@ -66,7 +67,7 @@ class QuietAgent implements PathIo, Membership {
     public void send(Advertisement to, PathMessage message, Attempt attempt) {}
 
     @Override
-    public void tellHeard(Advertisement peer) {}
+    public void tell(Advertisement peer, FrameType news) {}
 
     @Override
     public void authenticated(Ipv4 nodeIp) {}

@@ -29,7 +29,9 @@ public enum FrameType {
     /** A message of the package {@code fallback}. Only for agents that advertise {@code WIREGUARD}, {@code RELAYED} or {@code RELAYS}. */
     FALLBACK(16, 512),
     /** The sender has no objection to a subnet. Only for agents that advertise {@code AWAITS_ACKNOWLEDGEMENTS}. */
-    SUBNET_ACK(17, 17);
+    SUBNET_ACK(17, 17),
+    /** Empty. The sender's tunnel probes to the receiver get no replies. Only for agents that advertise {@code CHECKS_BACK}. */
+    UNANSWERED(18, 0);
 
     private static final FrameType[] ALL = values();
 

@@ -66,7 +66,8 @@ final class Pairing {
 
     /** Takes what this node needs now, and returns what it offers. */
     Need need(Need wanted, long now) {
-        if (wanted.includes(need) || now - neededAt >= FallbackTiming.LINGER) {
+        // No carrier has changed before the peer has answered. Its agent may only have been stopped.
+        if (wanted.includes(need) || theirs == null || now - neededAt >= FallbackTiming.LINGER) {
             need = wanted;
             neededAt = now;
         }
@@ -113,7 +114,8 @@ final class Pairing {
      * has not received the first one. Copies of one question that arrive together cause no repeat.
      */
     Attempt attempt(long now) {
-        return now - firstSentAt >= Attempt.PATIENCE.toNanos() ? Attempt.REPEAT : Attempt.FIRST;
+        // A path that needs a relay may not carry gossip either, so the first message takes a detour too.
+        return need == Need.RELAY || now - firstSentAt >= Attempt.PATIENCE.toNanos() ? Attempt.REPEAT : Attempt.FIRST;
     }
 
     /** The message to send now. */

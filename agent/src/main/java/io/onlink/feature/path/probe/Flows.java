@@ -2,7 +2,6 @@ package io.onlink.feature.path.probe;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.feature.guard.rules.GuardCounts;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -14,8 +13,9 @@ import java.util.Set;
  * @param unanswered those that have sent nothing. The path may be broken
  */
 public record Flows(Set<Ipv4> answered, Set<Ipv4> unanswered) {
-    /** Between two readings of the counters. A broken path is probed after two at most, and has its verdict 5.4 s later. */
-    public static final Duration INTERVAL = Duration.ofSeconds(4);
+    public boolean isEmpty() {
+        return answered.isEmpty() && unanswered.isEmpty();
+    }
 
     /**
      * Compares two readings of the packet guard's counters.

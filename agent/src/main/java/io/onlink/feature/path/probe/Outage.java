@@ -8,8 +8,16 @@ final class Outage {
     /** What the peer reports by gossip counts for this long, or for three probe intervals if that is longer. */
     private static final long REPORT_VALID = TimeUnit.SECONDS.toNanos(60);
 
+    /** A verdict needs lost probes that are at least this far apart. Gossip has that time to find that the peer's agent is silent. */
+    private static final long VERDICT_SPAN = TimeUnit.SECONDS.toNanos(3);
+
     private int losses;
     private int silentAfter = LossWindow.SILENT;
+    private boolean lasting;
+
+    /** Whether the peer has reported that its probes fail too. */
+    private boolean failsThere;
+
     private long since;
     private long probeInterval;
     private String guardReason = "";
@@ -26,10 +34,12 @@ final class Outage {
             since = sentAt;
         }
         losses++;
+        lasting = sentAt - since >= VERDICT_SPAN;
     }
 
     void end() {
         losses = 0;
+        failsThere = false;
         guardReason = "";
     }
 
@@ -42,9 +52,28 @@ final class Outage {
         return losses > 0;
     }
 
-    /** Whether enough probes were lost to call the peer silent. */
-    boolean isConfirmed() {
+    /** How many more losses are needed until the path {@link #hasFailed}. */
+    int missingLosses() {
+        return silentAfter - losses;
+    }
+
+    /** Whether enough probes were lost to try other carriers. */
+    boolean hasFailed() {
         return losses >= silentAfter;
+    }
+
+    /** Whether the path has failed for long enough to call the peer silent. */
+    boolean isConfirmed() {
+        return hasFailed() && lasting;
+    }
+
+    void failsThere() {
+        failsThere = true;
+    }
+
+    /** Whether the path fails for both ends. So both agents run, and the cause is in the network. */
+    boolean isMutual() {
+        return hasFailed() && failsThere && guardReason.isEmpty();
     }
 
     /** Why this host's packet guard drops the peer's packets; empty if it does not. */

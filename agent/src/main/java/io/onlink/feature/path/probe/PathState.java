@@ -6,6 +6,7 @@ import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PathVerdict;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * search finds the size that passes.
  */
 final class PathState {
-    /** Between small probes during an outage. */
+    /** Probes in quick succession are more often lost together, so a failure needs this many more of them. */
+    private static final int QUICK_EXTRA = 2;
+
+    /** Between small probes during an outage, unless they {@link #followsUpQuickly follow quickly}. */
     private static final long SMALL_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
     /** Between probes of one size during an MTU search. */
@@ -70,6 +74,9 @@ final class PathState {
     /** Whether it waits for a full-size probe because of its traffic. */
     private boolean requested;
 
+    /** When the latest probe with a reply was sent. */
+    private long passedAt;
+
     private long fullSizeAt;
     private Target target;
     private int addressIndex;
@@ -94,12 +101,14 @@ final class PathState {
 
     private PathVerdict lastVerdict = PathVerdict.NOT_PROBED;
     private int lastBlackHole;
+    private boolean lastFailed;
     private int lastRouteMtu = -1;
 
     PathState(Target target, int tunnelMtu, boolean eager, boolean marked, long firstAt) {
         this.marked = marked;
         this.eager = eager;
         this.fullSizeAt = firstAt - WAIT_FOR_RESULT;
+        this.passedAt = fullSizeAt;
         this.target = target;
         this.tunnelMtu = tunnelMtu;
         this.mtu = tunnelMtu;
@@ -262,7 +271,43 @@ final class PathState {
             boolean more = pending.waiting(size) < losses.maxProbes();
             return more ? SEARCH_INTERVAL : WAIT_FOR_RESULT;
         }
+        if (outage.isSuspected() && followsUpQuickly() && pending.waiting(size) + 1 < outage.missingLosses()) {
+            return roundTrip.pace();
+        }
         return size == Packet.SMALL ? SMALL_INTERVAL : WAIT_FOR_RESULT;
+    }
+
+    /** Whether the peer's agent should answer within a known time. A new peer may still lack its routes or keys. */
+    private boolean followsUpQuickly() {
+        return responder == Responder.AGENT && target.alive() && !target.lacksKeys();
+    }
+
+    /** See {@link RoundTrip#pace}. Empty if the peer's agent need not answer that fast. */
+    OptionalLong pace() {
+        return followsUpQuickly() ? OptionalLong.of(roundTrip.pace()) : OptionalLong.empty();
+    }
+
+    /** The peer reports by gossip that its probes get no replies. */
+    void failsThere(long now) {
+        outage.failsThere();
+        if (!isBusy()) {
+            request(now);
+        }
+    }
+
+    /** Whether the network drops the packets of this carrier, so that another kind of packet may pass. */
+    boolean isBlocked(long now) {
+        PathVerdict verdict = verdict(now);
+        return verdict == PathVerdict.PROTOCOL_4_DROPPED
+                || verdict == PathVerdict.ONE_WAY
+                || (!isSilent() && target.routed() && followsUpQuickly() && outage.isMutual());
+    }
+
+    /** Whether the path has failed or recovered since the last call. */
+    boolean failureChanged() {
+        boolean before = lastFailed;
+        lastFailed = outage.hasFailed();
+        return lastFailed != before;
     }
 
     /**
@@ -316,7 +361,12 @@ final class PathState {
             }
             return;
         }
-        outage.lost(probe.sentAt, losses.silentAfter());
+        if (probe.size == Packet.SMALL && probe.sentAt - passedAt < 0) {
+            // A later probe has passed, so this loss begins no outage.
+            losses.lost(probe.size);
+            return;
+        }
+        outage.lost(probe.sentAt, losses.silentAfter() + (followsUpQuickly() ? QUICK_EXTRA : 0));
         losses.lost(probe.size);
         if (probe.size != Packet.SMALL) {
             largeLosses++;
@@ -340,9 +390,10 @@ final class PathState {
             return false;
         }
         roundTrip.measured(now - probe.sentAt);
+        passedAt = probe.sentAt;
         boolean wasUnresponsive = isUnresponsive();
         // Probes before the first reply were lost because the peer had no route to this host yet.
-        if (isSilent() || responder == Responder.NOBODY) {
+        if (outage.hasFailed() || responder == Responder.NOBODY) {
             losses.clear();
         }
         if (!probe.searching) {
@@ -467,7 +518,7 @@ final class PathState {
 
     /** Whether small packets are answered. */
     Trial result() {
-        return !target.routed() || isSilent()
+        return !target.routed() || outage.hasFailed()
                 ? Trial.FAILS
                 : responder != Responder.NOBODY ? Trial.PASSES : Trial.UNKNOWN;
     }
@@ -479,7 +530,7 @@ final class PathState {
                 address(),
                 verdict,
                 text(verdict, now),
-                result().passes(),
+                target.routed() && !isSilent() && responder != Responder.NOBODY,
                 roundTrip.nanos(),
                 losses.share(),
                 isMtuKnown() ? mtu : 0,
@@ -501,7 +552,10 @@ final class PathState {
         if (mtuSource == MtuSource.MEASURED && mtu < tunnelMtu && !(marked && mtu >= Family.IPV6.minMtu())) {
             return PathVerdict.BLACK_HOLE;
         }
-        return losses.isLossy() ? PathVerdict.LOSSY : PathVerdict.OK;
+        // Losses in a row may be the start of an outage, which has another verdict.
+        return losses.isLossy() && (!outage.isSuspected() || lastVerdict == PathVerdict.LOSSY)
+                ? PathVerdict.LOSSY
+                : PathVerdict.OK;
     }
 
     private String text(PathVerdict verdict, long now) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -39,7 +40,7 @@ public final class Prober {
     static final int RATE = 5;
 
     /** Most probes at once, after a quiet period. */
-    static final int BURST = 15;
+    static final int BURST = 60;
 
     /** Most replies a second. */
     static final int REPLY_RATE = 100;
@@ -50,10 +51,8 @@ public final class Prober {
     /** Most new paths at a time that are probed at once. The others wait for traffic or their turn. */
     static final int MAX_EAGER = 100;
 
-    /** Most probes for one reading of {@link Flows}: of paths with answers, and of those without. */
-    private static final int MAX_ANSWERED = 4;
-
-    private static final int MAX_UNANSWERED = 12;
+    /** Least time between two probes of a path whose traffic has answers. */
+    private static final long ANSWERED_PAUSE = TimeUnit.SECONDS.toNanos(4);
 
     /** Between two turns with a full-size probe. */
     private static final long FULL_SIZE_TURN = TimeUnit.SECONDS.toNanos(10);
@@ -75,6 +74,11 @@ public final class Prober {
     private final TokenBucket probeTokens;
     private final TokenBucket replyTokens;
 
+    /** Limit the probes that traffic causes: on paths with answers, and on those without. */
+    private final TokenBucket answeredTokens;
+
+    private final TokenBucket unansweredTokens;
+
     private final Map<NodeName, PathState> byName = new HashMap<>();
     private final Map<Ip, PathState> byAddress = new HashMap<>();
     private final Map<Ipv4, PathState> byEndpoint = new HashMap<>();
@@ -83,6 +87,7 @@ public final class Prober {
     private final Map<NodeName, Integer> routeMtus = new HashMap<>();
     private final List<PathStatus> changes = new ArrayList<>();
     private final Set<NodeName> missingReplies = new LinkedHashSet<>();
+    private final Set<NodeName> failureChanges = new LinkedHashSet<>();
 
     /** Index in {@link #all} of the peer that had the last turn. */
     private int lastTurn;
@@ -114,6 +119,8 @@ public final class Prober {
         this.probeNumber = random.nextLong();
         this.probeTokens = new TokenBucket(RATE, BURST, now);
         this.replyTokens = new TokenBucket(REPLY_RATE, REPLY_RATE, now);
+        this.answeredTokens = new TokenBucket(1, 4, now);
+        this.unansweredTokens = new TokenBucket(3, 12, now);
         this.nextTurnAt = now;
         this.nextFullSizeAt = now;
         this.lastRetryAt = now;
@@ -244,20 +251,21 @@ public final class Prober {
         }
     }
 
-    /** Asks for probes of paths with traffic. To be called every {@link Flows#INTERVAL}. */
+    /** Asks for probes of paths with traffic.  */
     public void traffic(Flows flows, long now) {
-        request(flows.unanswered(), MAX_UNANSWERED, now);
-        request(flows.answered(), MAX_ANSWERED, now);
+        request(flows.unanswered(), unansweredTokens, 0, now);
+        request(flows.answered(), answeredTokens, ANSWERED_PAUSE, now);
         schedule(now);
     }
 
     /** Chooses those whose last full-size probe is oldest. */
-    private void request(Set<Ipv4> endpoints, int most, long now) {
+    private void request(Set<Ipv4> endpoints, TokenBucket tokens, long pause, long now) {
         endpoints.stream()
                 .map(byEndpoint::get)
-                .filter(path -> path != null && !path.isBusy() && path.target().routed())
+                .filter(path ->
+                        path != null && !path.isBusy() && path.target().routed() && now - path.fullSizeAt() >= pause)
                 .sorted(Comparator.comparingLong(path -> path.fullSizeAt() - now))
-                .limit(most)
+                .takeWhile(path -> tokens.take(now))
                 .forEach(path -> {
                     path.request(now);
                     update(path, now);
@@ -294,6 +302,9 @@ public final class Prober {
         }
         if (path.verdictChanged(now)) {
             changes.add(path.path(now));
+        }
+        if (path.failureChanged()) {
+            failureChanges.add(path.target().name());
         }
         if (path.routeMtuChanged()) {
             routeMtus.put(path.target().name(), path.routeMtu());
@@ -385,6 +396,35 @@ public final class Prober {
             path.heardThere(now);
             update(path, now);
         }
+    }
+
+    /** The peer reports by gossip that its probes get no replies. Its path is probed at once. */
+    void failsThere(NodeName peer, long now) {
+        PathState path = byName.get(peer);
+        if (path != null) {
+            path.failsThere(now);
+            update(path, now);
+            schedule(now);
+        }
+    }
+
+    /** The peers whose paths have failed or recovered since the last call. A failure gets its verdict later. */
+    List<NodeName> failureChanges() {
+        List<NodeName> peers = List.copyOf(failureChanges);
+        failureChanges.clear();
+        return peers;
+    }
+
+    /** See {@link PathState#isBlocked}. */
+    boolean isBlocked(NodeName peer, long now) {
+        PathState path = byName.get(peer);
+        return path != null && path.isBlocked(now);
+    }
+
+    /** See {@link PathState#pace}. */
+    OptionalLong pace(NodeName peer) {
+        PathState path = byName.get(peer);
+        return path == null ? OptionalLong.empty() : path.pace();
     }
 
     /** Whether a probe was lost, so that {@link #dropped} can help to find the reason. */
@@ -492,11 +532,6 @@ public final class Prober {
     Trial inUse(NodeName peer) {
         PathState path = byName.get(peer);
         return path == null ? Trial.UNKNOWN : path.result();
-    }
-
-    /** The path to one peer. */
-    Optional<PathStatus> path(NodeName peer, long now) {
-        return Optional.ofNullable(byName.get(peer)).map(path -> path.path(now));
     }
 
     /** Every path, in the order of the peers given. */

@@ -10,9 +10,9 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.PathStatus;
-import io.onlink.core.status.PathVerdict;
 import io.onlink.feature.hostcheck.Forwarding;
 import io.onlink.linux.model.Device;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,10 +58,12 @@ public final class Probes {
      * What has changed up to a {@link #tick}.
      *
      * @param verdicts the paths with a new verdict
+     * @param failed the peers whose paths have just failed
      * @param missingReplies the peers whose probes arrive here, and who do not get the replies
      * @param needsPass whether a carrier or an MTU may have to change
      */
-    public record News(List<PathStatus> verdicts, List<NodeName> missingReplies, boolean needsPass) {}
+    public record News(
+            List<PathStatus> verdicts, List<NodeName> failed, List<NodeName> missingReplies, boolean needsPass) {}
 
     /** For a node with these features, whose tunnel has its address from this subnet. */
     public Probes(Prefix subnet, Set<Feature> features, ProbeIo io, RandomGenerator random, long now) {
@@ -87,8 +89,8 @@ public final class Probes {
         targets = List.copyOf(peers);
         tunnelMtu = newMtu;
         prober.peers(targets, tunnelMtu, now);
-        trials.peers(targets, now);
-        windows.retain(peer -> prober.path(peer, now).filter(Probes::isBlocked).isPresent());
+        trials.peers(targets, now).forEach(peer -> speedUpTrials(peer, now));
+        windows.retain(peer -> prober.isBlocked(peer, now));
         routeMtus = prober.routeMtus();
     }
 
@@ -142,7 +144,7 @@ public final class Probes {
      */
     public News tick(long minInterval, long now) {
         if (!trouble.isEmpty()) {
-            return new News(List.of(), List.of(), false);
+            return new News(List.of(), List.of(), List.of(), false);
         }
         prober.minInterval(minInterval);
         prober.tick(now).forEach(probe -> send(probe.to(), PORT, prober.packet(probe)));
@@ -151,9 +153,17 @@ public final class Probes {
                 .forEach(question -> send(question.to(), question.port(), prober.hostQuestion(question.to(), now)));
         trials.due(now).forEach(this::send);
 
+        List<NodeName> failed = new ArrayList<>();
+        for (NodeName peer : prober.failureChanges()) {
+            updateWindow(peer, now);
+            if (prober.inUse(peer) == Trial.FAILS) {
+                failed.add(peer);
+                speedUpTrials(peer, now);
+            }
+        }
         List<PathStatus> verdicts = prober.changes();
         for (PathStatus path : verdicts) {
-            windows.blocked(path.peer(), hasUdp && isBlocked(path), now);
+            updateWindow(path.peer(), now);
             if (path.down()) {
                 trials.hurry(path.peer(), now);
             }
@@ -162,7 +172,7 @@ public final class Probes {
         boolean needsPass = takeMtus();
         needsPass |= trials.changed();
         needsPass |= windows.advance(now);
-        return new News(verdicts, prober.missingReplies(), needsPass);
+        return new News(verdicts, failed, prober.missingReplies(), needsPass);
     }
 
     /** The time until the next {@link #tick} is due. */
@@ -172,8 +182,18 @@ public final class Probes {
                 : Long.MAX_VALUE;
     }
 
-    private static boolean isBlocked(PathStatus path) {
-        return path.verdict() == PathVerdict.PROTOCOL_4_DROPPED || path.verdict() == PathVerdict.ONE_WAY;
+    /** The peer reports by gossip that its probes get no replies. */
+    public void failsThere(NodeName peer, long now) {
+        prober.failsThere(peer, now);
+        updateWindow(peer, now);
+    }
+
+    private void updateWindow(NodeName peer, long now) {
+        windows.blocked(peer, hasUdp && prober.isBlocked(peer, now), now);
+    }
+
+    private void speedUpTrials(NodeName peer, long now) {
+        prober.pace(peer).ifPresent(pace -> trials.speedUp(peer, pace, now));
     }
 
     /**

@@ -5,6 +5,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The round-trip time to a peer, and how long to wait for a reply. */
 final class RoundTrip {
+    /** So many packets at the {@link #pace} fit into one {@link #timeout}. */
+    static final int IN_FLIGHT = 4;
+
     /** Timeout before the first measurement. */
     private static final long FIRST_TIMEOUT = TimeUnit.SECONDS.toNanos(1);
 
@@ -32,5 +35,10 @@ final class RoundTrip {
     /** Nanoseconds after which a probe without a reply counts as lost. */
     long timeout() {
         return smoothed == 0 ? FIRST_TIMEOUT : Math.min(MAX_TIMEOUT, Math.max(MIN_TIMEOUT, 4 * smoothed));
+    }
+
+    /** Nanoseconds between packets that follow up a loss: one round trip, but 100 to 750 ms. */
+    long pace() {
+        return timeout() / IN_FLIGHT;
     }
 }

@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A trial is a small {@link Packet} with the id of the carrier's format in the field {@code heard}. Each carrier gets
  * one a second. Those with a clear result share {@value #RATE} a second. Not thread-safe; times are in nanoseconds.
  *
+ * <p>When a path has failed, the trials of that peer {@link #speedUp speed up} until a carrier passes.
+ *
  * <p>A host without an agent answers {@link HostQuestions} with ICMP errors, of which Linux sends one a second to each address
  * ({@code icmp_ratelimit} in icmp(7)). Trials would use them up, and their sockets receive none. So trials wait during a question, and
  * count as lost without being sent after a refusal.
@@ -44,6 +48,12 @@ final class Trials {
     private static final int DECISIVE = 3;
 
     private static final int STABLE = 10;
+
+    /** Most quick trials of one carrier in a row. */
+    private static final int MAX_QUICK = 30;
+
+    /** Most carriers that get quick trials at a time. */
+    private static final int MAX_QUICK_CARRIERS = 32;
 
     /**
      * A packet to send.
@@ -66,7 +76,14 @@ final class Trials {
         Target target;
         long dueAt;
         long number;
-        boolean waiting;
+
+        /** The trials that were sent after the last one with a reply. */
+        int unanswered;
+
+        /** How many more trials are quick, and the time between two of them. */
+        int quick;
+
+        long pace;
 
         /** Answers in a row, or, below zero, losses in a row. */
         int streak;
@@ -79,6 +96,11 @@ final class Trials {
             this.target = target;
             this.dueAt = dueAt;
             this.number = number;
+        }
+
+        /** How many of the latest trials may still get a reply. */
+        int window() {
+            return quick > 0 ? RoundTrip.IN_FLIGHT : 1;
         }
 
         Trial result() {
@@ -109,8 +131,9 @@ final class Trials {
         this.replies = new TokenBucket(Prober.REPLY_RATE, Prober.REPLY_RATE, now);
     }
 
-    /** Replaces the peers. A carrier keeps its result while the peer keeps its addresses. */
-    void peers(List<Target> targets, long now) {
+    /** Replaces the peers. A carrier keeps its result while the peer keeps its addresses. Returns the peers with a new fallback. */
+    Set<NodeName> peers(List<Target> targets, long now) {
+        Set<NodeName> withNewFallback = new LinkedHashSet<>();
         Map<Key, State> before = new HashMap<>(states);
         states.clear();
         byAddress.clear();
@@ -130,6 +153,9 @@ final class Trials {
                     // If both ends begin WireGuard's handshake at once, both fail, and try again only after 5 s.
                     long delay = way.wireGuard().isPresent() ? random.nextLong(SECOND / 2) : 0;
                     state = new State(target, dueAt + delay, random.nextLong());
+                    if (way.carrier().isFallback()) {
+                        withNewFallback.add(target.name());
+                    }
                 }
                 if (target.alive() && !state.target.alive() && state.result() == Trial.FAILS) {
                     state.dueAt = now;
@@ -138,6 +164,7 @@ final class Trials {
                 states.put(key, state);
             }
         }
+        return withNewFallback;
     }
 
     private void addSources(Hop hop) {
@@ -170,7 +197,7 @@ final class Trials {
         return forwarding.passes(hop.family(), carrier).or(() -> inUse ? Optional.of(true) : Optional.empty());
     }
 
-    /** The trials to send now. A trial is lost if it has no reply when the next one is due. */
+    /** The trials to send now. A trial is lost if it has no reply when it leaves the window of its carrier. */
     List<Send> due(long now) {
         List<Send> due = new ArrayList<>();
         refusedAt.values().removeIf(at -> now - at >= LivenessTiming.TRIALS_PAUSE.toNanos());
@@ -184,12 +211,14 @@ final class Trials {
                 state.dueAt = now + SECOND / 4;
                 return;
             }
-            if (state.waiting) {
+            if (state.unanswered >= state.window()) {
                 count(state, Math.max(-DECISIVE, Math.min(0, state.streak) - 1));
             }
-            state.waiting = true;
+            state.unanswered = Math.min(RoundTrip.IN_FLIGHT, state.unanswered + 1);
             state.number++;
-            state.dueAt = now + (state.result() == Trial.FAILS ? afterFailure(state.target, key.carrier) : SECOND);
+            state.quick = Math.max(0, state.quick - 1);
+            long pause = state.result() == Trial.FAILS ? afterFailure(state.target, key.carrier) : SECOND;
+            state.dueAt = now + (state.quick > 0 ? state.pace : pause);
             if (!offered.get() || addresses.stream().anyMatch(refusedAt::containsKey)) {
                 return;
             }
@@ -221,13 +250,10 @@ final class Trials {
         State state = states.get(new Key(target.name(), packet.heard()));
         if (state != null) {
             state.address = from;
-            if (packet.reply() && state.waiting && packet.number() == state.number) {
-                state.waiting = false;
-                if (state.result() == Trial.FAILS) {
-                    hurry(target.name(), now);
-                }
-                count(state, Math.min(STABLE, Math.max(0, state.streak) + 1));
-                state.dueAt = state.streak >= DECISIVE ? state.dueAt - SECOND + interval() : now + SECOND;
+            long age = state.number - packet.number();
+            if (packet.reply() && age >= 0 && age < Math.min(state.unanswered, state.window())) {
+                state.unanswered = (int) age;
+                answered(state, link.equals(target.link()), now);
             }
         }
         return packet.reply() || !offers(target, packet.heard()).orElse(false) || !replies.take(now)
@@ -237,6 +263,54 @@ final class Trials {
                         target.hop().peer(),
                         from,
                         new Packet(true, packet.size(), packet.heard(), 0, packet.number())));
+    }
+
+    private void answered(State state, boolean inUse, long now) {
+        if (state.result() == Trial.FAILS) {
+            hurry(state.target.name(), now);
+        }
+        count(state, Math.min(STABLE, Math.max(0, state.streak) + 1));
+        if (state.quick == 0) {
+            state.dueAt = state.streak >= DECISIVE ? state.dueAt - SECOND + interval() : now + SECOND;
+        } else if (state.streak >= DECISIVE) {
+            slowDown(state, now);
+        }
+        // A stop of the peer's agent would otherwise fail some carriers long before the others.
+        if (inUse) {
+            statesOf(state.target).forEach(each -> slowDown(each, now));
+        }
+    }
+
+    private static void slowDown(State state, long now) {
+        if (state.quick > 0) {
+            state.quick = 0;
+            state.unanswered = 0;
+            state.dueAt = now + SECOND;
+        }
+    }
+
+    private List<State> statesOf(Target target) {
+        return target.hop().ways().stream()
+                .map(way ->
+                        states.get(new Key(target.name(), way.carrier().format().id())))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Tries all carriers of a peer every {@code pace}. That ends for a carrier when it passes, and for all when the carrier in use answers. */
+    void speedUp(NodeName peer, long pace, long now) {
+        if (states.values().stream().filter(state -> state.quick > 0).count() >= MAX_QUICK_CARRIERS) {
+            return;
+        }
+        states.forEach((key, state) -> {
+            if (key.peer.equals(peer) && state.quick == 0) {
+                boolean isNew = state.streak == 0 && state.unanswered == 0;
+                state.dueAt = isNew ? state.dueAt : now;
+                state.unanswered = 0;
+                state.quick = MAX_QUICK;
+                state.pace = pace;
+            }
+        });
     }
 
     /** The kernel at this address has answered in place of its agent. While gossip hears the agent, that may be a firewall. */

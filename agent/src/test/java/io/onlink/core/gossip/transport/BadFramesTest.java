@@ -73,8 +73,8 @@ class BadFramesTest {
                 new Unsigned(
                         SubnetAckCodec.encode(Prefix.parse("10.42.1.0/24")),
                         (boot, payload) -> SubnetAckCodec.decode(payload).isPresent());
-            // This message is empty, so only the messenger checks it.
-            case HEARD -> new Unsigned(new byte[0], (boot, payload) -> true);
+            // These messages are empty, so only the messenger checks them.
+            case HEARD, UNANSWERED -> new Unsigned(new byte[0], (boot, payload) -> true);
             default -> throw new AssertionError("this test lacks a receiver for " + type);
         };
     }

@@ -95,7 +95,7 @@ final class FakeNetwork {
 
     /** From now on one node sends traffic to the other, which answers what arrives. */
     void traffic(int from, int to) {
-        events.add(new Event(now + Flows.INTERVAL.toNanos(), order++, from, () -> {
+        events.add(new Event(now + Duration.ofMillis(500).toNanos(), order++, from, () -> {
             boolean broken = cut.contains(new Direction(from, to)) || cut.contains(new Direction(to, from));
             Set<Ipv4> peer = Set.of(nodeIp(to));
             probers[from].traffic(broken ? new Flows(Set.of(), peer) : new Flows(peer, Set.of()), now);
