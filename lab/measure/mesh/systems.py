@@ -2,6 +2,7 @@
 
 import base64
 import os
+from pathlib import Path
 
 from hosts import Command, Host, run
 
@@ -17,7 +18,7 @@ class System:
 
 
 class Onlink(System):
-    """Default settings, with a mesh key."""
+    """The settings of init, but with a fixed subnet, as the other systems have."""
 
     def __init__(self, launcher: str) -> None:
         self.launcher = os.path.abspath(launcher)
@@ -25,12 +26,15 @@ class Onlink(System):
 
     def prepare(self, host: Host, members: list[Host]) -> Command:
         host.add_tunnel()
+        host.ip("link delete cni0")  # the agent creates a bridge with that address
         key = host.directory / "key"
         key.touch(mode=0o600)
         key.write_bytes(self.key)
         return [
             self.launcher,
             "agent",
+            f"--config={Path(__file__).resolve().parents[3]}/deploy/onlink.yaml",
+            "--overlay-cidr=10.42.0.0/16",
             "--node-name",
             host.name,
             "--node-ip",

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 NODE_IP, SEED = "172.31.9.1", "172.20.0.1"
+SETTINGS_OF_INIT = Path(__file__).resolve().parents[3] / "deploy/onlink.yaml"
 
 # The kernel handles the peers' TCP. All other packets go to the TUN device.
 PEERS_NETWORK = """\
@@ -97,7 +98,8 @@ class Host:
     def start(self) -> subprocess.Popen[str]:
         settings = f"--node-name me --node-ip {NODE_IP} --subnet 10.42.1.0/24 --seed {SEED} --encrypt {self.encrypt}"
         files = [f"--{flag}={self.directory}/{flag.split('-')[0]}" for flag in ("key-file", "run-dir", "state-dir")]
-        return self.process(self.name, self.launcher, "agent", *settings.split(), *files)
+        mesh = [f"--config={SETTINGS_OF_INIT}", "--overlay-cidr=10.0.0.0/8"]
+        return self.process(self.name, self.launcher, "agent", *mesh, *settings.split(), *files)
 
     def restart(self) -> None:
         self.agent.terminate()

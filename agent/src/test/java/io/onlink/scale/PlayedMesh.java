@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,9 +88,8 @@ public final class PlayedMesh {
         this.keyring = keyring;
         this.probeMac = new ProbeMac(keyring, "probe");
         this.ipip = ipip;
-        this.features = require
-                ? Set.of(Feature.REPORTS, Feature.KEY_EXCHANGE, Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED)
-                : Set.of(Feature.REPORTS);
+        this.features =
+                require ? features(Feature.KEY_EXCHANGE, Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED) : features();
     }
 
     public static void main(String[] args) throws Exception {
@@ -300,5 +300,13 @@ public final class PlayedMesh {
             fault.printStackTrace();
             Runtime.getRuntime().halt(1);
         }
+    }
+
+    /** These, and the features of a host with the settings of init. The played peers answer no offer of a fallback. */
+    private static Set<Feature> features(Feature... more) {
+        Set<Feature> features = EnumSet.of(
+                Feature.REPORTS, Feature.UDP, Feature.WIREGUARD, Feature.RELAYED, Feature.RELAYS, Feature.BRIDGE);
+        features.addAll(List.of(more));
+        return features;
     }
 }
