@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A member in the form of Atomix, with its decoded advertisement. */
 final class GossipMember extends Member {
+    private static final Properties NO_PROPERTIES = new Properties();
+
     final io.onlink.core.gossip.swim.Member held;
 
     /** Null if it cannot be decoded; {@link #malformed} has the reason. */
@@ -32,7 +34,7 @@ final class GossipMember extends Member {
             @Nullable Advertisement advertisement,
             String malformed,
             boolean neverAlive) {
-        super(id(held.boot()), address(held.contact()), "", "", "", new Properties());
+        super(id(held.boot()), address(held.contact()), "", "", "", NO_PROPERTIES);
         this.held = held;
         this.advertisement = advertisement;
         this.malformed = malformed;

@@ -58,8 +58,13 @@ public record Peer(
      * @param isProbed says which of several subnets has the tunnel address
      */
     public Optional<Ip> address(Family family, Predicate<Ip> isProbed) {
-        return family.among(subnets).stream()
-                .reduce((one, next) -> isProbed.test(next.tunnelAddress()) ? next : one)
+        Prefix chosen = null;
+        for (Prefix subnet : subnets) {
+            if (subnet.family() == family && (chosen == null || isProbed.test(subnet.tunnelAddress()))) {
+                chosen = subnet;
+            }
+        }
+        return Optional.ofNullable(chosen)
                 .map(subnet -> features.contains(Feature.BRIDGE) ? subnet.firstHost() : subnet.tunnelAddress());
     }
 

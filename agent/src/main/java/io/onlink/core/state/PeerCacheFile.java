@@ -9,8 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,9 @@ public final class PeerCacheFile {
     private final StateDirectory state;
     private @Nullable List<Advertisement> kept;
 
+    /** The peers of the last write with their bytes. Most stay the same. For the thread that writes. */
+    private IdentityHashMap<Advertisement, byte[]> written = new IdentityHashMap<>();
+
     public PeerCacheFile(StateDirectory state) {
         this.state = state;
     }
@@ -50,11 +55,18 @@ public final class PeerCacheFile {
         }
         List<Advertisement> copy = List.copyOf(list);
         kept = copy;
-        state.soon(StateFile.VIEW, directory -> StateFile.VIEW.write(directory, encode(copy)));
+        state.soon(StateFile.VIEW, directory -> StateFile.VIEW.write(directory, encodeAgain(copy)));
         Set<NodeName> names = copy.stream().map(Advertisement::name).collect(Collectors.toSet());
         if (before != null && !before.stream().map(Advertisement::name).allMatch(names::contains)) {
             state.hurry(StateFile.VIEW);
         }
+    }
+
+    private byte[] encodeAgain(List<Advertisement> peers) {
+        IdentityHashMap<Advertisement, byte[]> before = written;
+        written = new IdentityHashMap<>(peers.size());
+        peers.forEach(peer -> written.put(peer, before.computeIfAbsent(peer, AdvertisementCodec::encode)));
+        return encode(peers, written::get);
     }
 
     /** The peers of the last run. Empty if there is no file, or if it cannot be used, which is logged. */
@@ -71,8 +83,11 @@ public final class PeerCacheFile {
 
     /** The file's content for these peers; only the first {@value #MAX_PEERS} are written. */
     static byte[] encode(List<Advertisement> peers) {
-        List<byte[]> encoded =
-                peers.stream().limit(MAX_PEERS).map(AdvertisementCodec::encode).toList();
+        return encode(peers, AdvertisementCodec::encode);
+    }
+
+    private static byte[] encode(List<Advertisement> peers, Function<Advertisement, byte[]> codec) {
+        List<byte[]> encoded = peers.stream().limit(MAX_PEERS).map(codec).toList();
         int length =
                 encoded.stream().mapToInt(peer -> Short.BYTES + peer.length).sum();
         return ChecksummedFormat.encode(FORMAT, Integer.BYTES + length, buffer -> {

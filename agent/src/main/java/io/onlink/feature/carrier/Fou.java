@@ -80,15 +80,19 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, bo
         if (!peer.features().contains(Feature.UDP)) {
             return Optional.empty();
         }
-        Device device = new Device(links.name('u', peer), "ipip", nodeIp, peer.nodeIp(), 0, Outer.FOU.port(), header);
+
         boolean wanted = fallback
                 ? facts.blocked(peer.name(), Family.IPV4)
-                        || links.isRouted(device.name())
+                        || links.isRouted('u', peer)
                         || usesSlowerFallback(peer, facts, links)
                         || (facts.trial(peer.name(), Family.IPV4, FORMAT.id()).passes()
                                 && facts.trial(peer.name(), Family.IPV4, SharedIpip.FORMAT.id()) != Trial.STABLE)
                 : always || peer.features().contains(Feature.UDP_ALWAYS);
-        return wanted ? Optional.of(Way.through(this, device)) : Optional.empty();
+        return wanted ? Optional.of(Way.through(this, device(peer, links))) : Optional.empty();
+    }
+
+    private Device device(Peer peer, PeerLinks links) {
+        return new Device(links.name('u', peer), "ipip", nodeIp, peer.nodeIp(), 0, Outer.FOU.port(), header);
     }
 
     /** WireGuard or a relay may have passed its trials first. With ESP, this carrier fails wherever the tunnel does. */

@@ -32,14 +32,24 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
 
     /** Whether the traffic of a family takes such a way. */
     public boolean uses(Predicate<Way> way) {
-        return hops.stream().map(Hop::way).anyMatch(way);
+        for (Hop hop : hops) {
+            if (way.test(hop.way())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the plan has a WireGuard way to the peer, in use or not. */
     public boolean hasWireGuardWay() {
-        return hops.stream()
-                .flatMap(hop -> hop.ways().stream())
-                .anyMatch(way -> way.wireGuard().isPresent());
+        for (Hop hop : hops) {
+            for (Way way : hop.ways()) {
+                if (way.wireGuard().isPresent()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Whether probes reach the peer's IPv4 tunnel address without a relay. They fail if the peer has no such address. */

@@ -1,6 +1,7 @@
 package io.onlink.core.route.plan;
 
 import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
@@ -29,6 +30,8 @@ public final class PeerLinks {
     private final List<Peer> peers;
     private final Dump dump;
     private final Set<String> routed;
+    private final boolean routesToPeerLinks;
+
     /** The names that several peers would get. Null until a carrier asks: most passes have no such link. */
     private @Nullable Set<String> shared;
 
@@ -46,6 +49,8 @@ public final class PeerLinks {
         this.dump = dump;
         this.routed =
                 dump.table().routes().stream().map(route -> route.via().link()).collect(Collectors.toSet());
+        this.routesToPeerLinks = dump.devices().stream()
+                .anyMatch(device -> !device.remote().equals(Ipv4.ANY) && routed.contains(device.name()));
     }
 
     /** {@link #usualName}, or the node IP in hexadecimal if another peer would get the same: {@code ol-g_c0000207}. */
@@ -84,8 +89,13 @@ public final class PeerLinks {
     }
 
     /** Whether traffic uses this link now. */
-    public boolean isRouted(String link) {
+    private boolean isRouted(String link) {
         return routed.contains(link);
+    }
+
+    /** The same for the link with this {@link #name}. Most meshes route by no such link, and then no name is computed. */
+    public boolean isRouted(char carrier, Peer peer) {
+        return routesToPeerLinks && isRouted(name(carrier, peer));
     }
 
     /** The WireGuard peer of this link that the routes to a peer's first subnet lead to, whether they are in use or on standby. */

@@ -65,7 +65,7 @@ public record Way(
 
     /** For people, such as {@code ipip} or {@code relay via c}. */
     public String text() {
-        return name() + relay().map(node -> " via " + node).orElse("");
+        return relay().isEmpty() ? name() : name() + " via " + relay().get();
     }
 
     /** The name of its carrier, such as ipip. */

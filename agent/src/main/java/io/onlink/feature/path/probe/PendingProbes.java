@@ -35,7 +35,7 @@ final class PendingProbes {
         }
     }
 
-    private final Deque<Probe> probes = new ArrayDeque<>();
+    private final Deque<Probe> probes = new ArrayDeque<>(1);
 
     void add(Probe probe) {
         if (probes.size() == MAX_COUNT) {
