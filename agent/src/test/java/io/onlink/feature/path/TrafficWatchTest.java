@@ -6,6 +6,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.feature.guard.rules.GuardCounts;
 import io.onlink.feature.path.probe.Flows;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TrafficWatchTest {
@@ -33,5 +34,14 @@ class TrafficWatchTest {
         assertThat(send(1, 1).unanswered()).containsExactly(B);
         assertThat(send(2, 0).unanswered()).isEmpty();
         assertThat(readings).isEqualTo(1);
+    }
+
+    @Test
+    void readingsAreFrequentOnlyAfterTrafficInASmallMesh() {
+        send(0, 1);
+        assertThat(watch.pause(100)).hasMillis(500);
+        assertThat(watch.pause(5000)).hasSeconds(4);
+        IntStream.range(0, 10).forEach(reading -> send(1, 0));
+        assertThat(watch.pause(100)).hasSeconds(2);
     }
 }

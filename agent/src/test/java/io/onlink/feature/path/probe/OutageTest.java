@@ -3,16 +3,20 @@ package io.onlink.feature.path.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.PathVerdict;
 import io.onlink.feature.guard.rules.DroppedSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Why no packet passes, as both ends of the path report it. */
 class OutageTest {
+    private static final NodeName H2 = new NodeName("h2");
     private static final Duration WITHIN = Duration.ofSeconds(15);
     private static final String BLOCKED =
             "the agents can talk, but no tunnel packet arrives: do all firewalls allow IP protocol 4 (IPIP)?";
@@ -71,6 +75,53 @@ class OutageTest {
                     .as("seed %d", seed)
                     .containsExactly("h2: ok", "h2: " + NO_AGENT, "h2: " + ONLY_OUT);
         }
+    }
+
+    @Test
+    void pathWithTrafficFailsInTwoSecondsAndGetsItsVerdictLater() {
+        FakeNetwork network = FakeNetwork.settled(10, 1);
+        IntStream.rangeClosed(2, 8).forEach(peer -> {
+            network.traffic(1, peer);
+            network.cutBoth(1, peer);
+        });
+        network.run(Duration.ofSeconds(2));
+        assertThat(network.prober(1).failureChanges()).hasSize(7);
+        assertThat(network.prober(1).inUse(H2)).isEqualTo(Trial.FAILS);
+        assertThat(network.verdict(1, 2)).isEqualTo("ok");
+        network.run(Duration.ofSeconds(4));
+        assertThat(network.verdict(1, 2)).isEqualTo(BLOCKED);
+    }
+
+    /** A frozen agent answers no probe either. The link for UDP could then cut off its workloads. */
+    @Test
+    void pathIsBlockedEarlyOnlyIfThePeerReportsItToo() {
+        FakeNetwork network = FakeNetwork.settled(10, 1);
+        network.traffic(1, 2);
+        network.cutBoth(1, 2);
+        network.run(Duration.ofSeconds(2));
+        assertThat(network.prober(1).isBlocked(H2, network.now)).isFalse();
+
+        network.prober(2).failsThere(new NodeName("h1"), network.now);
+        network.run(Duration.ofMillis(1400));
+        assertThat(network.prober(2).isBlocked(new NodeName("h1"), network.now)).isTrue();
+    }
+
+    @Test
+    void falseReportOfThePeerChangesNothing() {
+        FakeNetwork network = FakeNetwork.settled(3, 1);
+        network.prober(1).failsThere(H2, network.now);
+        assertThat(network.prober(1).isBlocked(H2, network.now)).isFalse();
+        network.run(WITHIN);
+        assertThat(network.prober(1).failureChanges()).isEmpty();
+    }
+
+    @Test
+    void suddenDelayIsNoFailure() {
+        FakeNetwork network = FakeNetwork.settled(3, 1);
+        network.traffic(1, 2);
+        network.delay(Duration.ofMillis(500));
+        network.run(FakeNetwork.SETTLED);
+        assertThat(network.prober(1).failureChanges()).isEmpty();
     }
 
     @Test

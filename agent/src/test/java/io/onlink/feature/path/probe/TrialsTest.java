@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TrialsTest {
+    private static final long PACE = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Map<Integer, String> BOTH = Map.of(1, "tunl0", 2, "eth0");
     private static final Target A = target(1, BOTH);
     private static final Target B = target(2, BOTH);
@@ -51,8 +52,12 @@ class TrialsTest {
 
     /** Returns A's results for tunl0 and eth0. */
     private List<Trial> after(int seconds, String... workingLinks) {
-        for (int i = 0; i < seconds; i++) {
-            now += TimeUnit.SECONDS.toNanos(1);
+        return after(seconds, TimeUnit.SECONDS.toNanos(1), workingLinks);
+    }
+
+    private List<Trial> after(int steps, long step, String... workingLinks) {
+        for (int i = 0; i < steps; i++) {
+            now += step;
             for (Trials.Send trial : atA.due(now)) {
                 atB.received(A.addresses().get(0), trial.packet(), now)
                         .filter(reply -> List.of(workingLinks).containsAll(List.of(trial.link(), reply.link())))
@@ -108,6 +113,29 @@ class TrialsTest {
         now = TimeUnit.SECONDS.toNanos(1);
         atA.received(B.addresses().get(0), atB.due(now).get(0).packet(), now);
         assertThat(atA.due(now)).hasSize(2);
+    }
+
+    @Test
+    void quickTrialsDecideInLessThanASecondAndEnd() {
+        atA.speedUp(B.name(), PACE, now);
+        assertThat(after(7, PACE, "eth0")).containsExactly(Trial.FAILS, Trial.PASSES);
+        after(30, PACE, "eth0");
+        assertThat(IntStream.rangeClosed(1, 10)
+                        .map(step -> atA.due(now + step * PACE).size())
+                        .sum())
+                .isEqualTo(2);
+    }
+
+    /** With these two results, the peer would move to the other carrier. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void agentThatStopsDuringQuickTrialsChangesNoCarrier(int answeredSteps) {
+        after(5, "eth0", "tunl0");
+        atA.speedUp(B.name(), PACE, now);
+        after(answeredSteps, PACE, "eth0", "tunl0");
+        for (int step = 0; step < 60; step++) {
+            assertThat(after(1, PACE)).isNotEqualTo(List.of(Trial.FAILS, Trial.PASSES));
+        }
     }
 
     @Test
