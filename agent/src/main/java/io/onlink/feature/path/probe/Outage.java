@@ -8,11 +8,12 @@ final class Outage {
     /** What the peer reports by gossip counts for this long, or for three probe intervals if that is longer. */
     private static final long REPORT_VALID = TimeUnit.SECONDS.toNanos(60);
 
-    /** A verdict needs lost probes that are at least this far apart. Gossip has that time to find that the peer's agent is silent. */
-    private static final long VERDICT_SPAN = TimeUnit.SECONDS.toNanos(3);
-
     private int losses;
     private int silentAfter = LossWindow.SILENT;
+
+    /** A verdict needs lost probes that are this far apart: 3 s or more. Gossip has that time to find that the peer's agent is silent. */
+    private long verdictSpan;
+
     private boolean lasting;
 
     /** Whether the peer has reported that its probes fail too. */
@@ -27,14 +28,16 @@ final class Outage {
      *
      * @param sentAt when it was sent
      * @param silentAfter losses in a row that make the peer silent; read at the first loss only
+     * @param extra more losses that are needed, without more time
      */
-    void lost(long sentAt, int silentAfter) {
+    void lost(long sentAt, int silentAfter, int extra) {
         if (losses == 0) {
-            this.silentAfter = silentAfter;
+            this.silentAfter = silentAfter + extra;
+            verdictSpan = TimeUnit.SECONDS.toNanos(silentAfter - 2L);
             since = sentAt;
         }
         losses++;
-        lasting = sentAt - since >= VERDICT_SPAN;
+        lasting = sentAt - since >= verdictSpan;
     }
 
     void end() {

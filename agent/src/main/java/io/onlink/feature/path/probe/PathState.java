@@ -366,7 +366,7 @@ final class PathState {
             losses.lost(probe.size);
             return;
         }
-        outage.lost(probe.sentAt, losses.silentAfter() + (followsUpQuickly() ? QUICK_EXTRA : 0));
+        outage.lost(probe.sentAt, losses.silentAfter(), followsUpQuickly() ? QUICK_EXTRA : 0);
         losses.lost(probe.size);
         if (probe.size != Packet.SMALL) {
             largeLosses++;

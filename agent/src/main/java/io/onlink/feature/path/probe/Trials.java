@@ -84,6 +84,7 @@ final class Trials {
         int quick;
 
         long pace;
+        long answeredAt;
 
         /** Answers in a row, or, below zero, losses in a row. */
         int streak;
@@ -266,6 +267,12 @@ final class Trials {
     }
 
     private void answered(State state, boolean inUse, long now) {
+        // A frozen agent answers all waiting trials at once. One carrier must not pass before the replies of the others
+        // are read.
+        if (state.quick > 0 && now - state.answeredAt < state.pace / 2) {
+            return;
+        }
+        state.answeredAt = now;
         if (state.result() == Trial.FAILS) {
             hurry(state.target.name(), now);
         }
@@ -309,6 +316,7 @@ final class Trials {
                 state.unanswered = 0;
                 state.quick = MAX_QUICK;
                 state.pace = pace;
+                state.answeredAt = now - pace;
             }
         });
     }

@@ -139,6 +139,25 @@ class TrialsTest {
     }
 
     @Test
+    void burstOfLateRepliesCountsOnce() {
+        atA.speedUp(B.name(), PACE, now);
+        List<Trials.Send> waiting = new ArrayList<>();
+        for (int step = 0; step < 10; step++) {
+            now += PACE;
+            waiting.addAll(atA.due(now));
+        }
+        waiting.stream()
+                .filter(trial -> trial.link().equals("eth0"))
+                .forEach(trial -> atA.received(
+                        trial.to(),
+                        atB.received(A.addresses().get(0), trial.packet(), now)
+                                .orElseThrow()
+                                .packet(),
+                        now));
+        assertThat(atA.result(B.name(), 2)).isEqualTo(Trial.UNKNOWN);
+    }
+
+    @Test
     void oneLossIsNoFailure() {
         after(5, "eth0", "tunl0");
         after(1, "tunl0");
