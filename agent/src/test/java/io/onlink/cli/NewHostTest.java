@@ -109,6 +109,9 @@ class NewHostTest {
 
                 # The directory of the control socket onlink.sock and of subnet.env
                 run-dir: DIR
+
+                # The directory for files that survive a reboot
+                state-dir: DIR/state
                 """.replace("DIR", file("a").toString()));
         assertThat(permissions("a/key")).isEqualTo("rw-------");
         assertThat(permissions("a/onlink.yaml")).isEqualTo("rw-r--r--");
@@ -224,7 +227,11 @@ class NewHostTest {
         Iterator<String> answers = List.of(typed.split("/", -1)).iterator();
         Invocation call = Invocation.parse(
                 CommandTable.root(config -> 0).subcommand("init").orElseThrow(),
-                List.of("--node-ip=172.16.0.1", "--key-file=" + file("key"), "--run-dir=" + work),
+                List.of(
+                        "--node-ip=172.16.0.1",
+                        "--key-file=" + file("key"),
+                        "--run-dir=" + work,
+                        "--state-dir=" + work),
                 Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()),
                 streams(""));
         assertThat(new InitCommand(call, HEALTHY, question -> answers.next()).run())
@@ -266,11 +273,12 @@ class NewHostTest {
                 "--node-name=null",
                 "--node-name=-",
                 "--node-name=1e3",
-                "--state-dir=/a: b",
-                "--state-dir=/a,b",
-                "--state-dir=/a\"'\\#[b]:"
+                "--state-dir=DIR/a: b",
+                "--state-dir=DIR/a,b",
+                "--state-dir=DIR/a\"'\\#[b]:"
             })
-    void anyValueIsReadBack(String flag) {
+    void anyValueIsReadBack(String template) {
+        String flag = template.replace("DIR", work.toString());
         assertThat(init(flag)).as(printed(err)).isZero();
         assertThat(run("", "config", "a")).as(printed(err)).isZero();
         assertThat(printed(out)).contains("\n" + flag.substring(2).replace("=", ": ") + "  # " + file("a/onlink.yaml"));
@@ -625,6 +633,9 @@ class NewHostTest {
     private int init(String... more) {
         List<String> flags = new ArrayList<>(List.of("--node-ip=172.16.0.1", "--subnet=10.50.1.0/24"));
         flags.add("--overlay-cidr=10.50.0.0/16");
+        if (Stream.of(more).noneMatch(flag -> flag.startsWith("--state-dir"))) {
+            flags.add("--state-dir=" + file("a/state"));
+        }
         flags.addAll(List.of(more));
         return run("", "init", "a", flags.toArray(String[]::new));
     }

@@ -75,6 +75,25 @@ class JoinIT extends OnHosts {
     }
 
     @Test
+    void hostsTakeTheirSubnetsWithoutATimer() throws Exception {
+        assertThat(shell(command(1, "init") + " --overlay-cidr 10.42.0.0/16")).startsWith("0: ");
+        agent(1);
+        net.awaitLog(1, "connected to the mesh");
+        assertThat(net.log(1)).contains("all hosts agree");
+        assertThat(shell(command(1, "invite") + " | " + command(2, "join"))).startsWith("0: ");
+
+        // On a busy machine, an agent can be paused for so long that it uses the timer. Each attempt is like a reboot.
+        await().atMost(Netns.SOON.multipliedBy(2)).untilAsserted(() -> {
+            Process agent = agent(2);
+            await().atMost(Netns.SOON)
+                    .until(() -> net.ip(2, "-4 addr show dev tunl0").contains("10.42."));
+            agent.destroyForcibly().waitFor();
+            net.ip(2, "addr flush dev tunl0");
+            assertThat(net.log(2)).contains("all hosts agree");
+        });
+    }
+
+    @Test
     void overlayIsUnreachableBeforeThereIsASubnet() throws Exception {
         assertThat(shell(command(1, "init") + " --overlay-cidr 10.42.0.0/16 --seed 172.31.7.2"))
                 .startsWith("0: ");

@@ -107,9 +107,7 @@ public final class InitCommand {
         if (HostFiles.keys(config.keyFile()).isEmpty()) {
             String key = MeshKey.newText(new SecureRandom());
             HostFiles.writeSecret(config.keyFile(), key + "\n");
-            if (config.autoSubnet().isPresent()) {
-                noteNewKey(config, MeshKey.parse(key));
-            }
+            noteNewKey(config, MeshKey.parse(key));
             out.println("created " + config.keyFile() + ", the secret key of the mesh");
         } else {
             out.println("using the key in " + config.keyFile());
@@ -121,7 +119,7 @@ public final class InitCommand {
         }
     }
 
-    /** The agent then takes its subnet without waiting for other hosts. */
+    /** The agent then knows that the mesh has no earlier members to wait for. */
     private static void noteNewKey(Config config, MeshKey key) {
         try {
             new FactsFile(StateDirectory.of(config.stateDir()))

@@ -352,14 +352,14 @@ public final class Agent {
             claim.keepName();
         }
         boolean changed = claim.reconsider(members.peers(), others.complete());
-        changed |= claim.answer(
-                members.held(view.peers(), claim.now().reservations().held()));
+        if (knowsAllHosts(now)) {
+            subnetAcks.due(claim.local(), claims, members::hadAnotherSubnet).forEach(context.membership::acknowledge);
+        }
+        changed |= claim.answer(members.held(
+                view.peers(), subnetAcks.promised(), claim.now().reservations().held()));
         if (changed) {
             context.claimStore.accept(claim.local());
             context.membership.advertise(claim.now());
-        }
-        if (knowsAllHosts(now)) {
-            subnetAcks.due(claim.local(), claims, members::hadAnotherSubnet).forEach(context.membership::acknowledge);
         }
         return claims;
     }
@@ -369,7 +369,7 @@ public final class Agent {
         return others.complete()
                 && (context.newMesh
                         || !context.membership.isOnlySeed()
-                        || now - startedAt >= SubnetChoice.SETTLE.toNanos());
+                        || now - startedAt >= SubnetChoice.SETTLE_ALONE.toNanos());
     }
 
     /** Decides which claims get routes, given the addresses and links that this host has now. */

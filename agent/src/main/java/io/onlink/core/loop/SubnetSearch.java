@@ -83,6 +83,9 @@ public final class SubnetSearch {
             }
             Optional<Prefix> chosen = step(batch);
             if (chosen.isPresent()) {
+                LOG.info(
+                        choice.needsNoTimer() ? "all hosts agree to {}" : "no host has objected to {} in time",
+                        chosen.get());
                 return chosen;
             }
             stepped.run();

@@ -3,6 +3,7 @@ package io.onlink.core.mesh.claim;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Peer;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
@@ -34,12 +35,23 @@ public final class SubnetAcks {
                 : peers.stream()
                         .filter(chooser -> chooser.reservations().wanted().isPresent()
                                 && chooser.features().contains(Feature.AWAITS_ACKNOWLEDGEMENTS))
-                        .filter(chooser ->
-                                !competes(self, chooser) && peers.stream().noneMatch(other -> competes(other, chooser)))
-                        .filter(objects.negate())
+                        .filter(chooser -> before.contains(chooser)
+                                || !(competes(self, chooser)
+                                        || peers.stream().anyMatch(other -> competes(other, chooser))
+                                        || objects.test(chooser)))
                         .toList();
         return acknowledged.stream()
                 .filter(chooser -> !before.contains(chooser))
+                .toList();
+    }
+
+    /** The acknowledged choosers, with the subnets that they may have taken already. This node objects if another host wants one. */
+    public List<Peer> promised() {
+        return acknowledged.stream()
+                .map(chooser -> new Peer(
+                        chooser.name(),
+                        chooser.nodeIp(),
+                        chooser.reservations().wanted().stream().toList()))
                 .toList();
     }
 

@@ -110,10 +110,15 @@ public final class SubnetChoice {
         if (wanted.isEmpty() || nameUsedBy.isPresent() || !(complete || alone)) {
             return Long.MAX_VALUE;
         }
-        if (complete && (alone ? newMesh : allAgree())) {
+        if (needsNoTimer()) {
             return 0;
         }
         return since + (alone ? SETTLE_ALONE : SETTLE).toNanos() + Math.max(0, Math.min(extra, slowAt - since)) - now;
+    }
+
+    /** Whether no host is left that could object. */
+    public boolean needsNoTimer() {
+        return complete && (alone ? newMesh : allAgree());
     }
 
     /** One member must have a subnet. Hosts that all choose have just started, and the rest of their mesh may not have found them yet. */

@@ -35,7 +35,7 @@ final class HeldSubnets {
     /**
      * What this node has to tell the nodes that are choosing.
      *
-     * @param silent the peers that have routes here, and that gossip does not hear
+     * @param silent the owners of subnets that gossip does not show: silent peers, and acknowledged choosers
      * @param told what this node has told already
      */
     List<Held> toTell(Supplier<Stream<Advertisement>> alive, Supplier<Stream<Peer>> silent, List<Held> told) {
@@ -48,6 +48,7 @@ final class HeldSubnets {
                     .filter(subnet -> !subnet.equals(wanted))
                     .forEach(subnet -> held.add(new Held(node.name(), subnet)));
             silent.get()
+                    .filter(peer -> !peer.name().equals(node.name()))
                     .forEach(peer -> peer.subnets().stream()
                             .filter(wanted::overlaps)
                             .forEach(subnet -> held.add(new Held(peer.name(), subnet))));

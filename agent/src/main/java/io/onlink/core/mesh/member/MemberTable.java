@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -270,13 +271,13 @@ public final class MemberTable {
         return entry != null && entry.state != PeerState.ALIVE;
     }
 
-    /** See {@link HeldSubnets#toTell}. {@code routed} are the peers that have routes here. */
-    public List<Held> held(List<Peer> routed, List<Held> told) {
+    /** See {@link HeldSubnets#toTell}. {@code routed} are the peers that have routes here; {@code promised} is {@code SubnetAcks.promised}. */
+    public List<Held> held(List<Peer> routed, List<Peer> promised, List<Held> told) {
         return subnets.toTell(
                 () -> entries.values().stream()
                         .filter(entry -> entry.state == PeerState.ALIVE)
                         .map(entry -> entry.advertisement),
-                () -> routed.stream().filter(peer -> isLost(peer.name())),
+                () -> Stream.concat(routed.stream().filter(peer -> isLost(peer.name())), promised.stream()),
                 told);
     }
 

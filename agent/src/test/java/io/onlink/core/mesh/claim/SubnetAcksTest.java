@@ -8,7 +8,11 @@ import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
+import io.onlink.core.mesh.member.KeyProofs;
+import io.onlink.core.mesh.member.MemberTable;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +50,22 @@ class SubnetAcksTest {
                 .isEmpty();
         assertThat(due(X, wants("y", "10.42.2.0/25", Feature.AWAITS_ACKNOWLEDGEMENTS)))
                 .hasSize(2);
+    }
+
+    /** x may have ended its search, and so would not give way to the lower name. */
+    @Test
+    void laterRivalGetsAnObjection() {
+        Advertisement rival = wants("b", "10.42.1.0/24");
+        MemberTable members = new MemberTable(
+                new MemberTable.Policy(Duration.ofMinutes(1), false, true, any -> true), KeyProofs.none());
+        assertThat(due(X)).containsExactly(X);
+        members.gossip(new MembershipSnapshot(List.of(X), Set.of(), List.of(), true), 0);
+        assertThat(members.held(List.of(), acks.promised(), List.of())).isEmpty();
+
+        assertThat(due(X, rival)).isEmpty();
+        members.gossip(new MembershipSnapshot(List.of(X, rival), Set.of(), List.of(), true), 0);
+        assertThat(members.held(List.of(), acks.promised(), List.of()))
+                .containsExactly(new Reservations.Held(X.name(), Prefix.parse("10.42.1.0/24")));
     }
 
     @Test

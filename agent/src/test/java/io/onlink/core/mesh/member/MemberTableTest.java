@@ -85,7 +85,7 @@ class MemberTableTest {
     }
 
     private List<Reservations.Held> held(Reservations.Held... told) {
-        return peers.held(List.of(new Peer(B.name(), B.nodeIp(), B.subnets())), List.of(told));
+        return peers.held(List.of(new Peer(B.name(), B.nodeIp(), B.subnets())), List.of(), List.of(told));
     }
 
     @Test
