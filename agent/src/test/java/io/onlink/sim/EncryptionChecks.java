@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /** Checks invariant I15: with {@code encrypt: require}, nothing leaves unencrypted. */
 final class EncryptionChecks {
     /** The gateway of the routes that {@link KernelFaults} forges. */
-    private static final Ipv4 FORGED = SimHost.ip(250);
+    static final Ipv4 FORGED = SimHost.ip(250);
 
     private final World world;
 

@@ -164,7 +164,8 @@ final class Invariants {
                 violated("I14: " + host + " chooses " + subnet + ", but " + other + " has " + other.subnets);
             }
             other.kernel.gateways().forEach((dst, gateway) -> {
-                if (subnet.overlaps(dst) && !gateway.equals(host.ip)) {
+                // A route that a fault has redirected leads to no host, so it reserves nothing.
+                if (subnet.overlaps(dst) && !gateway.equals(host.ip) && !gateway.equals(EncryptionChecks.FORGED)) {
                     violated("I14: " + host + " chooses " + subnet + ", but " + other + " routes " + dst + " to "
                             + gateway);
                 }

@@ -8,6 +8,7 @@ import io.onlink.feature.unreachable.KnownSubnets;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
@@ -21,7 +22,10 @@ final class SimUnreachable implements UnreachableRoutes {
 
     SimUnreachable(SimHost host) {
         this.host = host;
-        this.known = new KnownSubnets(host.storedSubnets);
+        // The kernel counts too: a leave forgets the stored subnets, even if it cannot remove the routes.
+        List<Prefix> earlier = new ArrayList<>(host.storedSubnets);
+        earlier.addAll(host.kernel.state().table().unreachable());
+        this.known = new KnownSubnets(earlier);
     }
 
     @Override
