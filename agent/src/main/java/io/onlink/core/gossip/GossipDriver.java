@@ -20,6 +20,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.claim.SubnetAcks;
 import java.net.InetAddress;
 import java.util.HexFormat;
 import java.util.List;
@@ -361,6 +362,12 @@ public final class GossipDriver implements Membership {
     public void acknowledge(Advertisement chooser) {
         byte[] subnet = SubnetAckCodec.encode(chooser.reservations().wanted().orElseThrow());
         io.execute(() -> io.send(signedAddress(chooser), FrameType.SUBNET_ACK, subnet));
+    }
+
+    @Override
+    public void object(SubnetAcks.Conflict conflict) {
+        io.execute(() -> Optional.ofNullable(swim.member(conflict.winner().boot()))
+                .ifPresent(winner -> io.send(signedAddress(conflict.chooser()), new Message.News(List.of(winner)))));
     }
 
     /** Sets who learns of suspects. Call it before {@link #start}. */

@@ -4,6 +4,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.claim.SubnetAcks;
 import java.util.List;
 import java.util.Set;
 
@@ -72,6 +73,9 @@ public interface Membership extends AutoCloseable {
 
     /** Tells a node that this one has no objection to the subnet that it wants. The message can be lost. Any thread. */
     default void acknowledge(Advertisement chooser) {}
+
+    /** Sends the winner's record to the chooser. Agents of all versions understand that. The message can be lost. Any thread. */
+    default void object(SubnetAcks.Conflict conflict) {}
 
     /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
     default void ping(Advertisement peer) {}

@@ -352,6 +352,7 @@ public final class Agent {
             claim.keepName();
         }
         boolean changed = claim.reconsider(members.peers(), others.complete());
+        subnetAcks.conflicts(claim.local(), claims).forEach(context.membership::object);
         if (knowsAllHosts(now)) {
             subnetAcks.due(claim.local(), claims, members::hadAnotherSubnet).forEach(context.membership::acknowledge);
         }

@@ -155,6 +155,7 @@ public final class SubnetSearch {
             membership.advertise(wanting);
             told = wanted;
         }
+        ownAcks.conflicts(wanting, choice.members()).forEach(membership::object);
         if (mesh.complete()) {
             ownAcks.due(wanting, choice.members(), chooser -> false).forEach(membership::acknowledge);
         }

@@ -5,7 +5,9 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Peer;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -20,6 +22,10 @@ public final class SubnetAcks {
     public static final int MAX_PEERS = 128;
 
     private List<Advertisement> acknowledged = List.of();
+    private Set<Conflict> told = Set.of();
+
+    /** A chooser, and the host to which it has to give way. */
+    public record Conflict(Advertisement chooser, Advertisement winner) {}
 
     /**
      * The choosers to acknowledge now. Call it only when this node knows the whole mesh.
@@ -53,6 +59,26 @@ public final class SubnetAcks {
                         chooser.nodeIp(),
                         chooser.reservations().wanted().stream().toList()))
                 .toList();
+    }
+
+    /**
+     * The new conflicts. Their choosers get the winner's record directly, because slow gossip may bring it only after their timers.
+     *
+     * @param peers as in {@link #due}
+     */
+    public List<Conflict> conflicts(Advertisement self, Collection<Advertisement> peers) {
+        Set<Conflict> before = told;
+        told = new LinkedHashSet<>();
+        for (Advertisement chooser : peers.size() > MAX_PEERS ? List.<Advertisement>of() : peers) {
+            if (chooser.reservations().wanted().isPresent()) {
+                Stream.concat(Stream.of(self), peers.stream())
+                        .filter(other -> competes(other, chooser)
+                                && (!other.subnets().isEmpty() || other.name().compareTo(chooser.name()) < 0))
+                        .findFirst()
+                        .ifPresent(winner -> told.add(new Conflict(chooser, winner)));
+            }
+        }
+        return told.stream().filter(conflict -> !before.contains(conflict)).toList();
     }
 
     private static boolean competes(Advertisement other, Advertisement chooser) {

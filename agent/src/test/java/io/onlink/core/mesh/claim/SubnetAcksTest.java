@@ -88,4 +88,15 @@ class SubnetAcksTest {
         assertThat(due(Stream.concat(Stream.of(X), others).toArray(Advertisement[]::new)))
                 .isEmpty();
     }
+
+    @Test
+    void chooserThatMustGiveWayIsToldOnce() {
+        Advertisement released = wants("y", "10.42.1.0/24");
+        assertThat(acks.conflicts(SELF, List.of(X))).isEmpty();
+        assertThat(acks.conflicts(SELF, List.of(X, released))).containsExactly(new SubnetAcks.Conflict(released, X));
+        assertThat(acks.conflicts(SELF, List.of(X, released))).isEmpty();
+
+        Advertisement owner = Claims.one("z 172.16.0.2 10.42.1.0/24");
+        assertThat(acks.conflicts(SELF, List.of(X, owner))).containsExactly(new SubnetAcks.Conflict(X, owner));
+    }
 }
