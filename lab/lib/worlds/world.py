@@ -88,6 +88,9 @@ class World:
             "onecard needs gateways in one network without NAT": self.onecard
             and (len({sites[name] for name in self.lan}) != 1 or sites[self.lan[0]] in self.nat),
             "0.1.0 cannot encrypt": self.release == "0.1.0" and self.encrypt == "require",
+            "0.1.0 needs ten minutes to lower the MTU of a flow": self.release == "0.1.0"
+            and self.icmp == "0"
+            and (self.transit or self.mtu),
             "this release is set up with fixed subnets": self.release in LEGACY and self.subnets == "auto",
             "this release lacks a feature": self.release in LEGACY
             and (self.nat or self.lan or self.grants or self.firewall in ("iptables", "nft") or self.flags),

@@ -40,7 +40,7 @@ final class DesiredTable {
             Peer peer = hop.peer();
             for (Way way : hop.ways()) {
                 boolean standby = !way.via().link().equals(hop.way().via().link());
-                if (nexthops && !standby && way.via().isTunnel()) {
+                if (nexthops && !standby && way.via().isTunnel() && !hasLowerMtu(hop)) {
                     tunnelled.add(hop);
                     continue;
                 }
@@ -57,6 +57,14 @@ final class DesiredTable {
         }
         List<Nexthop> objects = nexthops ? throughNexthops(tunnelled, dump, routes) : List.of();
         return Table.of(routes, objects);
+    }
+
+    /**
+     * Such a peer gets plain routes. The kernel caches the MTU of each destination in the nexthop object for ten minutes, and prefers
+     * it to a lower MTU of the route ({@code ip_dst_mtu_maybe_forward} in include/net/ip.h).
+     */
+    private static boolean hasLowerMtu(Hop hop) {
+        return hop.peer().mtu() != 0 && hop.peer().mtu() < hop.maxMtu();
     }
 
     /**

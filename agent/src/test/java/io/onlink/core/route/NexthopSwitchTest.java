@@ -6,6 +6,7 @@ import io.onlink.Seeded;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.linux.model.KernelException;
@@ -146,5 +147,18 @@ class NexthopSwitchTest {
                 }
             }
         });
+    }
+
+    @Test
+    void routeWithALowerPathMtuLeavesItsNexthopObject() throws KernelException {
+        Reconciler agent = agent(0);
+        pass(agent, B_AND_C);
+        List<Peer> peers = PeerView.of(Claims.atA(), Claims.of(B_AND_C)).peers();
+        agent.reconcile(
+                dump -> new PeerView(List.of(peers.get(0).withMtu(1400), peers.get(1)), List.of()), dst -> true);
+        assertThat(kernel).hasToString("""
+                10.42.2.0/24 via 172.16.165.244 dev tunl0 proto onlink onlink mtu lock 1400
+                10.42.3.0/24 nhid 114000002 via 172.16.168.113 dev tunl0 proto onlink onlink
+                """);
     }
 }
