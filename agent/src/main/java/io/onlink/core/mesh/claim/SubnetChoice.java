@@ -30,6 +30,8 @@ public final class SubnetChoice {
     /** The same while no other node is heard: it is the longest time between two attempts of others to join here. */
     public static final Duration SETTLE_ALONE = Duration.ofSeconds(12);
 
+    private static final int MAX_RIVALS = 25;
+
     /** If no subnet is free, those of silent nodes are tried again after this time: the nodes may be gone. */
     private static final Duration FORGET = Duration.ofMinutes(1);
 
@@ -113,7 +115,23 @@ public final class SubnetChoice {
         if (needsNoTimer()) {
             return 0;
         }
-        return since + (alone ? SETTLE_ALONE : SETTLE).toNanos() + Math.max(0, Math.min(extra, slowAt - since)) - now;
+        return since
+                + (alone ? SETTLE_ALONE : SETTLE.plusSeconds(possibleRivals())).toNanos()
+                + Math.max(0, Math.min(extra, slowAt - since))
+                - now;
+    }
+
+    /**
+     * The choosers that have not answered. Each adds a second to the wait: hosts that start together can be much slower than this one.
+     * A node that wants its former subnet need not wait for them, because a new rival does.
+     */
+    private long possibleRivals() {
+        return wanted.equals(former)
+                ? 0
+                : members.stream()
+                        .filter(member -> member.subnets().isEmpty() && !acknowledged.contains(member.boot()))
+                        .limit(MAX_RIVALS)
+                        .count();
     }
 
     /** Whether no host is left that could object. */

@@ -87,7 +87,7 @@ class SubnetChoiceTest {
         hear(0, A, Z);
         choice.acknowledged(A.boot(), FIRST);
         choice.acknowledged(Z.boot(), Prefix.parse("10.42.2.0/24"));
-        assertThat(settlesIn(0)).isEqualTo(5);
+        assertThat(settlesIn(0)).isEqualTo(6);
         choice.acknowledged(Z.boot(), FIRST);
         assertThat(settlesIn(0)).isZero();
     }
@@ -122,7 +122,7 @@ class SubnetChoiceTest {
         assertThat(hear(0, claims)).isEqualTo("10.42.2.0/24");
         assertThat(hear(0, claims, wants("z", "10.42.2.0/24"))).isEqualTo("10.42.2.0/24");
         assertThat(hear(1, claims, wants("b", "10.42.2.0/24"))).isEqualTo("10.42.3.0/24");
-        assertThat(settlesIn(1)).isEqualTo(5);
+        assertThat(settlesIn(1)).isEqualTo(5 + 1);
         assertThat(hear(2, claims, wants("b", "10.42.2.0/23"))).isEqualTo("10.42.0.0/24");
         assertThat(hear(3, claims, wants("b", "10.42.2.0/23"), Claims.one("c 10.42.0.9 @2")))
                 .isEmpty();
@@ -193,7 +193,7 @@ class SubnetChoiceTest {
     void aPausedNodeWaitsAgain() {
         hear(0, wants("a", "10.42.0.0/24"));
         choice.restart(Duration.ofSeconds(9).toNanos());
-        assertThat(settlesIn(9)).isEqualTo(5);
+        assertThat(settlesIn(9)).isEqualTo(5 + 1);
     }
 
     @Test
@@ -223,5 +223,18 @@ class SubnetChoiceTest {
         choice = choice(Optional.of(Prefix.parse("10.42.3.0/24")));
         assertThat(hear(0, Claims.one("old 172.16.0.13 10.42.3.0/24"))).isEqualTo("10.42.3.0/24");
         assertThat(hear(1, Claims.one("old 172.16.0.14 10.42.3.0/24"))).isEqualTo("10.42.1.0/24");
+    }
+
+    @Test
+    void eachChooserThatHasNotAnsweredAddsASecond() {
+        Advertisement y = wants("y", "10.42.3.0/24");
+        hear(0, A, y, Z);
+        assertThat(settlesIn(0)).isEqualTo(7);
+        choice.acknowledged(Z.boot(), FIRST);
+        assertThat(settlesIn(0)).isEqualTo(6);
+
+        choice = choice(Optional.of(FIRST));
+        hear(0, A, y, Z);
+        assertThat(settlesIn(0)).as("after a reboot").isEqualTo(5);
     }
 }
