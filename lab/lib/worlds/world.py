@@ -81,6 +81,7 @@ class World:
         sites = self.hosts()
         if set(self.old + self.private + self.lan + self.cuts) - {",", *sites}:
             return "a dimension names a host that `sites` lacks"
+        mtus = set(map(self.site_mtu, sites.values()))
         rules = {
             "old needs release": self.old != "b" and not self.release,
             "a private host needs nat": any(sites[name] not in self.nat for name in self.private),
@@ -90,7 +91,7 @@ class World:
             "0.1.0 cannot encrypt": self.release == "0.1.0" and self.encrypt == "require",
             "0.1.0 needs ten minutes to lower the MTU of a flow": self.release == "0.1.0"
             and self.icmp == "0"
-            and (self.transit or self.mtu),
+            and len(mtus | {min(*mtus, int(self.transit or 9999))}) > 1,
             "this release is set up with fixed subnets": self.release in LEGACY and self.subnets == "auto",
             "this release lacks a feature": self.release in LEGACY
             and (self.nat or self.lan or self.grants or self.firewall in ("iptables", "nft") or self.flags),

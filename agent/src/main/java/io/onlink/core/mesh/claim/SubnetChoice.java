@@ -123,7 +123,7 @@ public final class SubnetChoice {
 
     /**
      * The choosers that have not answered. Each adds a second to the wait: hosts that start together can be much slower than this one.
-     * A node that wants its former subnet need not wait for them, because a new rival does.
+     * A node that wants its former subnet does not wait for them, so that many hosts can reboot together.
      */
     private long possibleRivals() {
         return wanted.equals(former)
