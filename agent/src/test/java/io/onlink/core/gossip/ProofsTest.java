@@ -13,10 +13,12 @@ import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.gossip.wire.GossipCodec;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.claim.SubnetAcks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -192,5 +194,22 @@ class ProofsTest implements Membership.Listener {
         directly(known, answersOf(known));
 
         assertThat(isConfirmed(known)).isTrue();
+    }
+
+    @Test
+    void objectionCarriesTheRecordOfTheWinner() {
+        Member winner = new Member(
+                at(known),
+                0,
+                State.ALIVE,
+                Bytes.of(AdvertisementCodec.encode(known)),
+                Bytes.of(new byte[Bytes.TOKEN_LENGTH]),
+                List.of());
+        directly(known, List.of(new Message.News(List.of(winner))));
+        Advertisement chooser = Claims.one("c 192.0.2.3 @0");
+
+        a.object(new SubnetAcks.Conflict(chooser, known));
+
+        assertThat(io.sent).contains(new ManualIo.Sent(at(chooser), new Message.News(List.of(winner))));
     }
 }

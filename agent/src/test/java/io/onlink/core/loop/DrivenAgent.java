@@ -6,6 +6,7 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.claim.ClaimPolicies;
+import io.onlink.core.mesh.claim.SubnetAcks;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KeyProofs;
@@ -50,6 +51,8 @@ public final class DrivenAgent {
 
     /** The claims whose addresses the agent has asked. */
     final List<Advertisement> toConfirm = new ArrayList<>();
+
+    final List<SubnetAcks.Conflict> objections = new ArrayList<>();
 
     final Agent agent;
     private long now;
@@ -174,6 +177,11 @@ public final class DrivenAgent {
         @Override
         public void confirm(Advertisement claim, Advertisement known) {
             toConfirm.add(claim);
+        }
+
+        @Override
+        public void object(SubnetAcks.Conflict conflict) {
+            objections.add(conflict);
         }
 
         @Override
