@@ -1,6 +1,7 @@
 package io.onlink.control;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
@@ -33,9 +34,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -62,7 +65,8 @@ public final class ControlApi implements AutoCloseable {
     private final Job job = new Job("onlink-listen", this::check);
 
     private final StrictReadiness strict = new StrictReadiness(StrictReadiness::forwards);
-    private boolean listening;
+    private final Set<Ipv4> listening = new HashSet<>();
+    private volatile Optional<Ipv4> tunnelAddress = Optional.empty();
     private volatile boolean restarting;
 
     /** What the pages need from the agent itself. Any thread. */
@@ -311,6 +315,26 @@ public final class ControlApi implements AutoCloseable {
         check();
     }
 
+    /** The tunnel has this address now. Behind shared NAT, other members can fetch the metrics only there. */
+    public void tunnelIsUp(Ipv4 address) {
+        if (config.sharedNat()) {
+            tunnelAddress = Optional.of(address);
+            job.runWithin(Duration.ZERO);
+        }
+    }
+
+    private void listen(Listen http) throws IOException {
+        Ipv4 own = http.on(agent.self().nodeIp());
+        for (Ipv4 address : List.of(
+                own,
+                tunnelAddress.filter(any -> own.equals(agent.self().nodeIp())).orElse(own))) {
+            if (!listening.contains(address)) {
+                server.bindTcp(address.toString(), http.port());
+                listening.add(address);
+            }
+        }
+    }
+
     private void check() {
         watchdog.check();
         List<Problem> now = new ArrayList<>(watchdog.problems());
@@ -326,11 +350,8 @@ public final class ControlApi implements AutoCloseable {
                     "the control socket " + socket + " was deleted and cannot be created again yet: " + reason));
         }
         try {
-            if (config.http().isPresent() && !listening) {
-                server.bindTcp(
-                        config.http().get().on(agent.self().nodeIp()).toString(),
-                        config.http().get().port());
-                listening = true;
+            if (config.http().isPresent()) {
+                listen(config.http().get());
             }
         } catch (IOException e) {
             now.add(Code.HTTP_PORT.error(

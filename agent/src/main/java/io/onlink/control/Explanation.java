@@ -108,7 +108,7 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
     private void addRoute(Map<String, Object> facts, Ip address, PeerStatus peer, Prefix subnet) {
         Family family = subnet.family();
         facts.putAll(
-                Json.object("owner", peer.peer().name(), "node_ip", peer.peer().nodeIp(), "subnet", subnet));
+                Json.object("owner", peer.peer().name(), "node_ip", peer.peer().realIp(), "subnet", subnet));
         PeerStatus.Route route = peer.routes().stream()
                 .filter(one -> one.family() == family)
                 .findFirst()
@@ -160,7 +160,10 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
         }
         for (PeerStatus peer : status.peers()) {
             if (peer.peer().nodeIp().equals(address)) {
-                return "the node IP of " + peer.peer().name() + ": packets to it do not use the tunnel";
+                return peer.peer().nat().there().isPresent()
+                        ? "the placeholder of " + peer.peer().name()
+                                + ", which is behind NAT: packets to it are refused"
+                        : "the node IP of " + peer.peer().name() + ": packets to it do not use the tunnel";
             }
         }
         if (refused) {

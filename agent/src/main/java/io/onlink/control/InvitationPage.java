@@ -79,21 +79,25 @@ public final class InvitationPage {
         List<Peer> live = status.peers().stream()
                 .filter(peer -> peer.lost().isEmpty())
                 .map(PeerStatus::peer)
+                .filter(peer -> !peer.features().contains(Feature.BEHIND_SHARED_NAT))
                 .sorted(Comparator.comparing((Peer peer) -> peer.lanRoutes().isEmpty())
+                        .thenComparing(peer -> !peer.features().contains(Feature.KNOWS_SHARED_NAT))
                         .thenComparing(peer -> !configured.containsKey(peer.nodeIp())))
                 .toList();
         List<Peer> lasting = live.stream()
                 .filter(peer -> !peer.features().contains(Feature.EPHEMERAL))
                 .toList();
-        boolean noneLasts = config.ephemeral() && lasting.isEmpty();
+        boolean noneLasts = (config.ephemeral() || config.sharedNat()) && lasting.isEmpty();
         Stream<Seed> members = Stream.concat(
-                        Stream.of(status.self().nodeIp()).filter(own -> noneLasts || !config.ephemeral()),
+                        Stream.of(status.self().nodeIp())
+                                .filter(own -> !config.sharedNat() && (noneLasts || !config.ephemeral())),
                         (noneLasts ? live : lasting).stream().map(Peer::nodeIp))
                 .limit(MAX_SEEDS)
                 .flatMap(address -> Stream.of(gossipIps.getOrDefault(address, address), address))
                 .map(address -> configured.getOrDefault(address, new Seed(address.toString(), config.gossipPort())));
         Stream<Seed> named = config.seeds().stream()
-                .filter(seed -> seed.address().isEmpty() && !seed.host().equals("localhost"))
+                .filter(seed -> (seed.address().isEmpty() || (config.sharedNat() && live.isEmpty()))
+                        && !seed.host().equals("localhost"))
                 .limit(MAX_NAMED_SEEDS);
         return Stream.concat(members, named)
                 .distinct()

@@ -7,6 +7,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Survey.Host;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus.Line;
 import io.onlink.core.status.Problem;
@@ -42,7 +43,9 @@ final class MembersPage {
             MemberStatus member = host.member();
             rows.add(Stream.of(
                             host.name(),
-                            member.nodeIp().toString(),
+                            member.isBehindNat()
+                                    ? Placeholder.text(member.nodeIp())
+                                    : member.nodeIp().toString(),
                             subnets(member),
                             member.version(),
                             state(host),
@@ -193,7 +196,7 @@ final class MembersPage {
                 .map(host -> host.name()
                         + host.report()
                                 .filter(any -> host.member().kind() == MemberStatus.Kind.ALIVE)
-                                .map(report -> "\t" + host.member().nodeIp()
+                                .map(report -> "\t" + host.member().reachedAt()
                                         + report.settings().entrySet().stream()
                                                 .map(one -> "\t" + one.getKey() + "=" + one.getValue())
                                                 .collect(Collectors.joining()))
@@ -225,6 +228,9 @@ final class MembersPage {
                 member.subnets(),
                 "state",
                 host.state().label());
+        if (member.isBehindNat()) {
+            object.put("behind_nat", true);
+        }
         member.deadSince()
                 .ifPresentOrElse(
                         time -> object.put("dead_since", time),

@@ -27,13 +27,13 @@ import java.util.stream.Stream;
 public final class StatusPage {
     /** The labels in the order of their lines. */
     private static final List<String> ORDER = List.of(
-            ("loop http gossip seeds subnet filter tunnel view cached routes isolated name trouble peer carrier refused"
+            ("loop http gossip seeds address subnet filter tunnel view cached routes isolated name trouble peer carrier refused"
                             + " encrypt overlay lan bridge nat cni workload host path")
                     .split(" "));
 
     /** The lines that the HTTP port does not show. */
     private static final Set<String> PRIVATE =
-            Set.of("gossip seeds subnet filter carrier encrypt overlay lan host path".split(" "));
+            Set.of("gossip seeds address subnet filter carrier encrypt overlay lan host path".split(" "));
 
     /** More causes of one kind are shown as the first and a number. */
     private static final int MAX_ALIKE = 3;
@@ -151,7 +151,7 @@ public final class StatusPage {
                 .filter(problem -> !problem.code().line().isEmpty())
                 .forEach(problem -> lines.add(new Line(problem.code().line(), problem.toString())));
         int names = 2 + width(status, peer -> peer.peer().name().text());
-        int addresses = 2 + width(status, peer -> peer.peer().nodeIp().toString());
+        int addresses = 2 + width(status, peer -> peer.peer().realIp().toString());
         int carriers = 2 + width(status, PeerStatus::carrier);
         for (PeerStatus one : status.peers()) {
             String name = pad(one.peer().name().text(), names);
@@ -161,8 +161,9 @@ public final class StatusPage {
             lines.add(new Line(
                     "peer",
                     name
-                            + pad(one.peer().nodeIp().toString(), addresses)
+                            + pad(one.peer().realIp().toString(), addresses)
                             + Prefix.joined(one.peer().subnets())
+                            + (one.peer().nat().there().isPresent() ? "  (behind NAT)" : "")
                             + lost));
             lines.add(new Line("carrier", name + pad(one.carrier(), carriers) + "rtt " + roundTrip(one)));
         }

@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Response;
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.log.Logging;
@@ -43,6 +44,7 @@ import io.onlink.core.status.NodeStatus;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.Subsystems;
 import io.onlink.feature.address.AutoSubnet;
+import io.onlink.feature.address.NatHosts;
 import io.onlink.feature.kubernetes.Cluster;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
@@ -208,6 +210,9 @@ public final class Daemon implements ControlApi.Agent {
                 return startAgain ? 0 : leaveWithoutSubnet(loaded);
             }
             Prepared host = prepareHost(startup, shared);
+            startup.links()
+                    .subnet(Family.IPV4)
+                    .ifPresent(subnet -> api.tunnelIsUp(subnet.tunnelAddress().v4()));
             Joined mesh = join(startup, host, api);
             boolean leave = mesh.agent.run();
             return !leave ? stop(mesh) : renumbering ? giveUpSubnet(startup) : leave(startup, host, mesh);
@@ -373,6 +378,7 @@ public final class Daemon implements ControlApi.Agent {
         StateDirectory disk = startup.memory().directory();
         subsystems.add(new StaleSeeds(given.seeds(), self, driver::namedSeeds));
 
+        subsystems.add(new NatHosts(self, given.tunnel(), driver, history));
         subsystems.add(new SizeReport(driver::isFull, history));
         Roster roster = subsystems.add(new Roster(self, ListFile.dead(disk), InstantSource.system()));
         Rotations rotations = subsystems.add(rotations(startup, self, roster));

@@ -8,6 +8,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.thread.Resources;
 import io.onlink.core.gossip.MembershipException;
@@ -15,6 +16,7 @@ import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.loop.NodeSettings;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.ClaimPolicy;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KeyProofs;
@@ -128,7 +130,7 @@ public record Startup(
         Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
         UnreachablePrefixes unreachable = shared.subsystems()
                 .add(new UnreachablePrefixes(config, links, disk, () -> NameServers.of(Path.of("/"))));
-        PublicAddress publicAddress = publicAddress(config, nodeIp, grants, memory, shared);
+        PublicAddress publicAddress = publicAddress(config, nodeIp, nodeKey.key(), grants, memory, shared);
         shared.subsystems()
                 .add(new SeedReport(
                         config,
@@ -175,14 +177,16 @@ public record Startup(
     }
 
     private static PublicAddress publicAddress(
-            Config config, Ipv4 nodeIp, GrantFiles grants, HostMemory memory, Daemon.Shared shared) {
+            Config config, Ipv4 nodeIp, NodeKey key, GrantFiles grants, HostMemory memory, Daemon.Shared shared) {
         PublicAddress publicAddress = shared.subsystems()
                 .add(new PublicAddress(
                         config,
                         nodeIp,
                         grants.verified(),
                         Optional.ofNullable(shared.foundAddress().get()),
-                        memory.facts().publicIp(nodeIp),
+                        config.sharedNat()
+                                ? Optional.of(Placeholder.of(key))
+                                : memory.facts().publicIp(nodeIp),
                         address -> {
                             shared.foundAddress().set(address);
                             shared.restart().run();
@@ -193,6 +197,7 @@ public record Startup(
                         FactsFile.Fact.PUBLIC_IP,
                         publicAddress
                                 .advertised()
+                                .filter(any -> !config.sharedNat())
                                 .map(address -> List.of(nodeIp, address))
                                 .orElse(List.of()));
         return publicAddress;

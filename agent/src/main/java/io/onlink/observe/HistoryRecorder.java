@@ -150,10 +150,10 @@ public final class HistoryRecorder {
             history.addAndLog(What.JOINED, name, "peer " + name + " joined: " + describe(now), details(now));
             return;
         }
-        if (!before.nodeIp().equals(now.nodeIp())) {
+        if (!before.realIp().equals(now.realIp())) {
             Map<String, String> details = details(now);
-            details.put("node_ip_before", before.nodeIp().toString());
-            String text = "peer " + name + " moved from " + before.nodeIp() + " to " + now.nodeIp();
+            details.put("node_ip_before", before.realIp().toString());
+            String text = "peer " + name + " moved from " + before.place() + " to " + now.place();
             history.addAndLog(What.READDRESSED, name, text, details);
         }
         if (!before.subnets().equals(now.subnets())) {
@@ -284,13 +284,13 @@ public final class HistoryRecorder {
 
     private static Map<String, String> details(Peer peer) {
         Map<String, String> details = new LinkedHashMap<>();
-        details.put("node_ip", peer.nodeIp().toString());
+        details.put("node_ip", peer.realIp().toString());
         details.put("subnets", join(peer.subnets()));
         return details;
     }
 
     private static String describe(Peer peer) {
-        return peer.nodeIp() + " with " + join(peer.subnets());
+        return peer.place() + " with " + join(peer.subnets());
     }
 
     private static String join(List<Prefix> subnets) {

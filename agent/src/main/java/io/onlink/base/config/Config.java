@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * @param nodeName 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}
  * @param nodeIp a unicast address; empty to detect it
- * @param publicIp empty for none, and for {@link #autoPublicIp}
+ * @param publicIp empty for none, for {@link #autoPublicIp} and for {@link #sharedNat}
  * @param subnets 1 to {@value #MAX_PREFIXES}, inside the overlay, without overlaps, IPv4 first and otherwise in the
  *     order given; empty if the agent chooses them
  * @param autoSubnet prefix lengths of the subnets that the agent chooses; empty if the subnets are set
@@ -150,6 +150,11 @@ public record Config(
     /** Whether the agent finds its public address itself. */
     public boolean autoPublicIp() {
         return text(Setting.PUBLIC_IP).equals("auto");
+    }
+
+    /** Whether other hosts cannot connect to this one, because it shares its public address. */
+    public boolean sharedNat() {
+        return text(Setting.PUBLIC_IP).equals("shared");
     }
 
     /** The values of a setting as text, separated by commas. */

@@ -183,7 +183,7 @@ public final class ConfigReader {
         Config config = new Config(
                 values.one(Setting.NODE_NAME, ValueParser::nodeName, ""),
                 noAddress ? Optional.empty() : values.oneUnless("auto", Setting.NODE_IP, ValueParser::nodeIp),
-                values.isOnly(Setting.PUBLIC_IP, "auto")
+                values.isOnly(Setting.PUBLIC_IP, "auto") || values.isOnly(Setting.PUBLIC_IP, "shared")
                         ? Optional.empty()
                         : values.oneUnless("none", Setting.PUBLIC_IP, ValueParser::nodeIp),
                 values.oneUnless("none", Setting.PRIVATE_NETWORK, ValueParser::networkName),

@@ -5,6 +5,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,6 +47,26 @@ final class CrossChecks {
         checkWorkloads();
         checkPorts();
         checkKeys();
+        if (config.sharedNat()) {
+            checkSharedNat();
+        }
+    }
+
+    private void checkSharedNat() {
+        if (!config.probe()
+                || config.guard() == Config.PacketGuard.TC
+                || config.carriers().wireGuard() == CarrierSettings.WireGuard.NEVER
+                || config.carriers().relay() == CarrierSettings.Relay.OFF) {
+            values.problem(
+                    Setting.PUBLIC_IP,
+                    "shared NAT needs 'wireguard: auto', 'relay: auto', 'probe: true' and a guard other than tc");
+        }
+        // Relays and Prometheus use the tunnel address, and other hosts expect it in the lowest subnet.
+        List<Prefix> ipv4 = Family.IPV4.among(config.subnets());
+        if (values.valid(Setting.SUBNET)
+                && (!config.has(Family.IPV4) || (!ipv4.isEmpty() && !ipv4.get(0).equals(Collections.min(ipv4))))) {
+            values.problem(Setting.SUBNET, "shared NAT needs an IPv4 subnet; of several, give the lowest one first");
+        }
     }
 
     private void checkRange(Located<Prefix> subnet) {

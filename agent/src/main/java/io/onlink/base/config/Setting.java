@@ -30,8 +30,8 @@ public enum Setting {
                     + " if that is not the address at which peers reach this host."),
     PUBLIC_IP(
             Form.one("ADDRESS", "", "none"),
-            "The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP. With auto, the agent asks other members for it.",
-            "auto, as 'onlink join' writes it. Give the address on a first host in a cloud, if hosts outside its private network are to join."),
+            "The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP. With auto, the agent asks other members for it. shared is for a host behind a home router or a NAT gateway.",
+            "auto or shared, as 'onlink join' writes it. Give the address on a first host in a cloud, if hosts outside its private network are to join."),
     PRIVATE_NETWORK(
             Form.one("NAME", "", "none"),
             "A name for this host's private network. Hosts with the same name ignore each other's public-ip. Up to 15 characters of A-Z a-z 0-9 . _ -.",

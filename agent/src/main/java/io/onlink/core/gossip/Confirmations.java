@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -34,24 +35,43 @@ final class Confirmations {
 
     private final GossipIo io;
     private final Site site;
+    private final LongFunction<Optional<Contact>> sources;
     private final RandomGenerator random;
     private final Consumer<Advertisement> confirmed;
 
     /** The pings under way, by their number. Each has what was returned with that number. */
     private final Map<Integer, List<Advertisement>> open = new HashMap<>();
 
-    Confirmations(GossipIo io, Site site, RandomGenerator random, Consumer<Advertisement> confirmed) {
+    /** {@code sources} is {@link NatMappings#source}. */
+    Confirmations(
+            GossipIo io,
+            Site site,
+            LongFunction<Optional<Contact>> sources,
+            RandomGenerator random,
+            Consumer<Advertisement> confirmed) {
         this.io = io;
         this.site = site;
+        this.sources = sources;
         this.random = random;
         this.confirmed = confirmed;
     }
 
     /** See {@link Membership#confirm}. */
     void ask(Advertisement claim, Advertisement known) {
-        Advertisement place = claim.nodeIp().equals(known.nodeIp()) ? known : claim;
-        Contact claimant = new Contact(place.gossipIp(), claim.gossipPort(), claim.boot());
-        Contact owner = new Contact(known.gossipIp(), known.gossipPort(), known.boot());
+        if (!claim.hasPlaceholder() && !known.hasPlaceholder()) {
+            Advertisement place = claim.nodeIp().equals(known.nodeIp()) ? known : claim;
+            ask(
+                    claim,
+                    known,
+                    new Contact(place.gossipIp(), claim.gossipPort(), claim.boot()),
+                    new Contact(known.gossipIp(), known.gossipPort(), known.boot()));
+        } else if (claim.equals(known)) {
+            // Any member could answer there, so this proves only the mesh key.
+            sources.apply(claim.boot()).ifPresent(source -> ask(claim, known, source, source));
+        }
+    }
+
+    private void ask(Advertisement claim, Advertisement known, Contact claimant, Contact owner) {
         List<Integer> pings = ping(claimant);
         List<Integer> checks = owner.equals(claimant) ? pings : ping(owner);
         var unused = io.schedule(

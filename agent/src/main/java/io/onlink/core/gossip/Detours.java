@@ -6,6 +6,7 @@ import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.wire.FrameType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Sends gossip through a third member, the helper, where the direct path is broken. So a member stays alive everywhere if each other one
  * reaches it directly or through one helper. Of the driver's thread.
  *
- * <p>Every frame also goes directly. A question that is repeated because it has no answer goes through some helpers too. Both ends then use
+ * <p>Every frame also goes directly, unless shared NAT prevents that. A question that is repeated because it has no answer goes through some helpers too. Both ends then use
  * the helper that worked for {@link #LIFETIME}.
  *
  * <pre>
@@ -60,6 +61,12 @@ public final class Detours {
             FrameType.ORDER,
             FrameType.RECEIPT,
             FrameType.FALLBACK);
+
+    /** These also go through a helper if there is no direct path. Such a helper advertises {@code KNOWS_SHARED_NAT}. */
+    private static final Set<FrameType> WITHOUT_PATH = EnumSet.of(FrameType.SUBNET_ACK, FrameType.UNANSWERED);
+
+    /** A helper that has passed on a frame this lately is probably still alive. */
+    private static final long RECENT = TimeUnit.SECONDS.toNanos(2);
 
     private final LongSupplier clock;
     private final RandomGenerator random;
@@ -117,20 +124,57 @@ public final class Detours {
         if (to.boot() == 0 || !PASSABLE.contains(type)) {
             return;
         }
+        boolean needed = isUnanswered(to.boot(), attempt);
+        send(needed ? toTry(to.boot()) : inUse(to.boot()), needed ? NEEDED : 0, to, type, payload);
+    }
+
+    /**
+     * Sends a frame for which there is no direct path. A search among all members would mostly pick hosts that have no path either.
+     *
+     * @param candidates the members that have a path to both ends, the best one first
+     */
+    void sendWithoutPath(Contact to, FrameType type, Supplier<byte[]> payload, Attempt attempt, List<Long> candidates) {
+        if (to.boot() == 0 || candidates.isEmpty() || !mayPass(type)) {
+            return;
+        }
+        Detour last = known.get(to.boot());
+        Set<Long> helpers = new LinkedHashSet<>();
+        helpers.add(
+                last != null && clock.getAsLong() - last.at < RECENT && candidates.contains(last.helper)
+                        ? last.helper
+                        : candidates.get(0));
+        if (isUnanswered(to.boot(), attempt)) {
+            List<Long> others =
+                    candidates.stream().filter(one -> !helpers.contains(one)).toList();
+            if (!others.isEmpty()) {
+                Collections.addAll(helpers, others.get(0), others.get(random.nextInt(others.size())));
+            }
+        }
+        send(helpers, NEEDED, to, type, payload);
+    }
+
+    private static boolean mayPass(FrameType type) {
+        return PASSABLE.contains(type) || WITHOUT_PATH.contains(type);
+    }
+
+    /** Notes a question, and returns whether an earlier one has no answer. */
+    private boolean isUnanswered(long boot, Attempt attempt) {
         long now = clock.getAsLong();
         boolean question = attempt != Attempt.REPLY;
-        if (question && now - waitingSince.getOrDefault(to.boot(), now - FORGOTTEN) >= FORGOTTEN) {
-            waitingSince.put(to.boot(), now);
+        if (question && now - waitingSince.getOrDefault(boot, now - FORGOTTEN) >= FORGOTTEN) {
+            waitingSince.put(boot, now);
             trim(waitingSince.keySet(), MAX_KNOWN);
         }
         // Over a one-way path the member is heard all the time, so only a repeat shows that it gets no questions.
-        boolean needed = attempt == Attempt.REPEAT || (question && isOverdue(to.boot()));
-        Set<Long> helpers = needed ? toTry(to.boot()) : inUse(to.boot());
+        return attempt == Attempt.REPEAT || (question && isOverdue(boot));
+    }
+
+    private void send(Set<Long> helpers, int flags, Contact to, FrameType type, Supplier<byte[]> payload) {
         byte[] frame = null;
         for (long helper : helpers) {
             Contact place = helper == to.boot() ? null : members.helper(helper);
             if (place != null) {
-                frame = frame != null ? frame : wrap(needed ? NEEDED : 0, type, to, payload.get());
+                frame = frame != null ? frame : wrap(flags, type, to, payload.get());
                 members.send(place, frame);
             }
         }
@@ -177,7 +221,7 @@ public final class Detours {
         FrameType type = FrameType.ofCode(in.get());
         long boot = in.getLong();
         Contact other = new Contact(new Ipv4(in.getInt()), Short.toUnsignedInt(in.getShort()), boot);
-        if (type == null || !PASSABLE.contains(type) || boot == 0 || boot == from.boot() || other.port() == 0) {
+        if (type == null || !mayPass(type) || boot == 0 || boot == from.boot() || other.port() == 0) {
             return false;
         }
         byte[] payload = Arrays.copyOfRange(frame, HEADER_BYTES, frame.length);

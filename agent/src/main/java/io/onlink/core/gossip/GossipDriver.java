@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,7 @@ public final class GossipDriver implements Membership {
     private final Hearing hearing;
     private final Confirmations confirmations;
     private final PrivateAddresses near;
+    private final NatMappings mappings;
 
     /** Null unless this node advertises {@link Feature#DETOURS}. */
     private final @Nullable Detours detours;
@@ -113,9 +115,10 @@ public final class GossipDriver implements Membership {
         Bytes token = settings.keys().map(RunKeys::leaveToken).orElseGet(() -> RunKeys.newToken(random));
         this.advertised = settings.self();
         this.swim = new Swim(io.now(), self, signed(advertised), token, random);
-        this.rejoinPlaces = new RejoinPlaces(swim, rejoinStore);
-        this.confirmations = new Confirmations(io, settings.site(), random, listener::confirmed);
         this.near = new PrivateAddresses(settings.site());
+        this.mappings = new NatMappings(advertised, near, this::runOf, io::now);
+        this.rejoinPlaces = new RejoinPlaces(swim, rejoinStore, mappings);
+        this.confirmations = new Confirmations(io, settings.site(), mappings::source, random, listener::confirmed);
         this.search = new MeshSearch(io, swim, seeds, rejoinPlaces, near, this::step, this::report);
         this.random = random;
         this.hearing = new Hearing(io::now, swim::responseTimeout);
@@ -131,7 +134,31 @@ public final class GossipDriver implements Membership {
     @Override
     public void start() throws MembershipException {
         io.open(new Inbox());
-        io.execute(() -> search.start(settings.remembered(), random));
+        io.execute(() -> {
+            io.callsBack(
+                    boot -> runOf(boot).filter(Advertisement::hasPlaceholder).isPresent());
+            settings.remembered().forEach(mappings::learn);
+            search.start(settings.remembered(), random);
+            if (advertised.isBehindSharedNat()) {
+                keepMappings();
+            }
+        });
+    }
+
+    private void keepMappings() {
+        mappings.nextRound().forEach(this::keepAlive);
+        var unused = io.schedule(this::keepMappings, NatMappings.ROUND);
+    }
+
+    private void keepAlive(Advertisement member) {
+        tell(member, new Message.Ping(0, List.of()));
+    }
+
+    /** The advertisement of a present member, even before the next {@link #update}. */
+    private Optional<Advertisement> runOf(long boot) {
+        return atomix.advertisement(boot)
+                .or(() -> Optional.ofNullable(swim.member(boot))
+                        .map(member -> GossipMember.of(member, null, mappings::learn).advertisement));
     }
 
     /** What comes straight from other members. */
@@ -156,6 +183,7 @@ public final class GossipDriver implements Membership {
 
         @Override
         public void heard(Contact from) {
+            mappings.heard(from);
             if (detours != null) {
                 detours.heard(from);
             }
@@ -174,10 +202,10 @@ public final class GossipDriver implements Membership {
 
         @Override
         public @Nullable Contact helper(long boot) {
-            return atomix.advertisement(boot)
+            return runOf(boot)
                     .filter(run -> run.features().contains(Feature.DETOURS))
                     .flatMap(run -> addressOf(boot))
-                    .map(near::of)
+                    .flatMap(mappings::of)
                     .orElse(null);
         }
 
@@ -216,19 +244,34 @@ public final class GossipDriver implements Membership {
             io.overloaded(overloadDelay);
             for (Send send : swim.drain()) {
                 if (!hearing.hearsNobody() || !isAboutOthers(send.message())) {
-                    swim.counts().sent(send.message().kind(), io.send(near.of(send.to()), send.message()));
-                    if (detours != null) {
-                        detours.sent(
-                                send.to(),
-                                FrameType.MEMBERSHIP,
-                                () -> GossipCodec.encode(send.message()),
-                                send.message() instanceof Message.Ping ? Attempt.FIRST : Attempt.REPLY);
-                    }
+                    sendGossip(send.to(), send.message());
                 }
             }
         } finally {
             // The protocol continues after a message that it failed to handle.
             afterStep();
+        }
+    }
+
+    private void sendGossip(Contact to, Message message) {
+        Optional<Contact> place = mappings.of(to);
+        swim.counts()
+                .sent(
+                        message.kind(),
+                        place.map(direct -> io.send(direct, message)).orElse(0));
+        detour(
+                to,
+                place.isPresent(),
+                FrameType.MEMBERSHIP,
+                () -> GossipCodec.encode(message),
+                message instanceof Message.Ping ? Attempt.FIRST : Attempt.REPLY);
+    }
+
+    private void detour(Contact to, boolean sentDirectly, FrameType type, Supplier<byte[]> payload, Attempt attempt) {
+        if (detours != null && sentDirectly) {
+            detours.sent(to, type, payload, attempt);
+        } else if (detours != null) {
+            detours.sendWithoutPath(to, type, payload, attempt, mappings.helpers());
         }
     }
 
@@ -286,7 +329,7 @@ public final class GossipDriver implements Membership {
         reporting = false;
         reportedVersion = swim.version();
         reportedComplete = swim.complete();
-        atomix.update(swim.members(), near::learn);
+        atomix.update(swim.members(), mappings::learn);
         unansweredPings.keySet().removeIf(boot -> swim.member(boot) == null);
         full = swim.isFull();
         report();
@@ -327,6 +370,7 @@ public final class GossipDriver implements Membership {
                 last.alive());
         if (!now.equals(last)) {
             last = now;
+            mappings.update(now.alive()).forEach(this::keepAlive);
             listener.gossip(now, eventAt);
         }
     }
@@ -361,13 +405,13 @@ public final class GossipDriver implements Membership {
     @Override
     public void acknowledge(Advertisement chooser) {
         byte[] subnet = SubnetAckCodec.encode(chooser.reservations().wanted().orElseThrow());
-        io.execute(() -> io.send(signedAddress(chooser), FrameType.SUBNET_ACK, subnet));
+        sendDirectly(chooser, FrameType.SUBNET_ACK, subnet);
     }
 
     @Override
     public void object(SubnetAcks.Conflict conflict) {
         io.execute(() -> Optional.ofNullable(swim.member(conflict.winner().boot()))
-                .ifPresent(winner -> io.send(signedAddress(conflict.chooser()), new Message.News(List.of(winner)))));
+                .ifPresent(winner -> tell(conflict.chooser(), new Message.News(List.of(winner)))));
     }
 
     /** Sets who learns of suspects. Call it before {@link #start}. */
@@ -382,21 +426,45 @@ public final class GossipDriver implements Membership {
     @Override
     public void ping(Advertisement peer) {
         unansweredPings.merge(peer.boot(), 1, Integer::sum);
-        io.execute(() -> io.send(signedAddress(peer), new Message.Ping(0, List.of())));
+        io.execute(() -> mappings.signed(peer).ifPresent(place -> io.send(place, new Message.Ping(0, List.of()))));
     }
 
     /** See {@code Messenger.send}. */
     public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
         io.execute(() -> addressOf(boot).ifPresent(to -> {
-            io.send(near.of(to), type, payload);
-            if (detours != null) {
-                detours.sent(to, type, () -> payload, attempt);
-            }
+            Optional<Contact> place = mappings.of(to);
+            place.ifPresent(direct -> io.send(direct, type, payload));
+            detour(to, place.isPresent(), type, () -> payload, attempt);
         }));
     }
 
+    /** See {@code Messenger.sendDirectly}. */
+    public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
+        io.execute(() -> mappings.signed(peer)
+                .ifPresentOrElse(
+                        place -> io.send(place, type, payload),
+                        () -> detour(signedAddress(peer), false, type, () -> payload, Attempt.REPLY)));
+    }
+
+    private void tell(Advertisement peer, Message message) {
+        mappings.signed(peer)
+                .ifPresentOrElse(
+                        place -> io.send(place, message),
+                        () -> detour(
+                                signedAddress(peer),
+                                false,
+                                FrameType.MEMBERSHIP,
+                                () -> GossipCodec.encode(message),
+                                Attempt.REPLY));
+    }
+
+    @Override
+    public Optional<Ipv4> sourceOf(long boot) {
+        return mappings.source(boot).map(Contact::ip);
+    }
+
     /** The gossip address in a member's advertisement, which no other member can change. */
-    public static Contact signedAddress(Advertisement peer) {
+    private static Contact signedAddress(Advertisement peer) {
         return new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot());
     }
 

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -90,6 +91,9 @@ public interface GossipIo {
 
     /** Members should be at these addresses and no others. Packets from there with an unknown key are worth a warning. */
     default void expect(Predicate<InetAddress> addresses) {}
+
+    /** The runs with these boot ids are behind shared NAT, so they have to open the connections for long messages. */
+    default void callsBack(LongPredicate boots) {}
 
     void close();
 

@@ -6,6 +6,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.claim.SubnetAcks;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The gossip cluster as the agent sees it. */
@@ -83,6 +84,11 @@ public interface Membership extends AutoCloseable {
     /** How often {@link #ping} was called since the last message that came directly from the peer. Any thread. */
     default int unansweredPings(Advertisement peer) {
         return 0;
+    }
+
+    /** The address from which the gossip of this run has come in the last 25 s. Any thread. */
+    default Optional<Ipv4> sourceOf(long boot) {
+        return Optional.empty();
     }
 
     /** Announces to every member that this node leaves. Returns when that is sent, after 1 s at most. */

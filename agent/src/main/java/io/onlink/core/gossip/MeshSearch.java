@@ -63,7 +63,6 @@ final class MeshSearch {
     /** {@code remembered} are the peers of the previous run. */
     void start(List<Advertisement> remembered, RandomGenerator random) {
         io.expect(this::expects);
-        remembered.forEach(near::learn);
         step.accept(now -> rejoin = rejoinPlaces.restore(remembered, now, random));
         rejoining = !rejoin.isEmpty();
         contactSeeds();

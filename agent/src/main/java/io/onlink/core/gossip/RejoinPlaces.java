@@ -4,10 +4,12 @@ import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.mesh.Advertisement;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -32,13 +34,15 @@ public final class RejoinPlaces {
 
     private final Swim swim;
     private final RejoinStore store;
+    private final NatMappings mappings;
 
     /** Where short-lived members were lost. The latest is last. */
     private final Set<Contact> ephemeral = new LinkedHashSet<>();
 
     private volatile List<Contact> latest = List.of();
 
-    RejoinPlaces(Swim swim, RejoinStore store) {
+    RejoinPlaces(Swim swim, RejoinStore store, NatMappings mappings) {
+        this.mappings = mappings;
         this.swim = swim;
         this.store = store;
     }
@@ -48,7 +52,12 @@ public final class RejoinPlaces {
         List<Contact> ofPeers = peers.stream().map(RejoinPlaces::of).toList();
         List<Contact> stored = store.last();
         peers.stream().filter(Advertisement::isEphemeral).map(RejoinPlaces::of).forEach(ephemeral::add);
-        List<Contact> known = Stream.concat((stored.isEmpty() ? ofPeers : stored).stream(), ephemeral.stream())
+        List<Contact> known = Stream.of(
+                        stored.isEmpty() ? ofPeers : stored,
+                        ephemeral,
+                        ofPeers.stream().filter(mappings::isPlaceholder).toList())
+                .flatMap(Collection::stream)
+                .filter(place -> mappings.of(place).isPresent())
                 .distinct()
                 .collect(Collectors.toCollection(ArrayList::new));
         known.removeIf(swim.self().contact().anyBoot()::equals);
@@ -86,7 +95,14 @@ public final class RejoinPlaces {
                     .limit(Math.max(0, ephemeral.size() - MAX_EPHEMERAL))
                     .forEach(swim::dropRejoinTarget);
         }
-        List<Contact> all = swim.rejoinTargets();
+        // Only a neighbour can contact a host behind shared NAT. The next run could not recognize a placeholder in the
+        // file.
+        Map<Boolean, List<Contact>> targets =
+                swim.rejoinTargets().stream().collect(Collectors.partitioningBy(mappings::isPlaceholder));
+        targets.getOrDefault(true, List.of()).stream()
+                .filter(place -> mappings.of(place).isEmpty())
+                .forEach(swim::dropRejoinTarget);
+        List<Contact> all = targets.getOrDefault(false, List.of());
         latest = List.copyOf(all.subList(Math.max(0, all.size() - MAX_FIRST), all.size()));
         store.keep(all.stream().filter(place -> !ephemeral.contains(place)).toList());
     }

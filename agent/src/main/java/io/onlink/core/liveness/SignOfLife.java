@@ -88,7 +88,7 @@ public final class SignOfLife implements Suspects {
         private final CompletableFuture<GossipIo.Answer> other;
         private final GossipIo.Timer heardTimer;
 
-        /** The underlay does not lead to a relayed peer, so a refusal there comes from a firewall on the way. */
+        /** The underlay does not lead to a placeholder or to a relayed peer. A refusal there comes from a firewall on the way. */
         private final boolean relayed;
 
         private boolean heardAnother;
@@ -99,11 +99,13 @@ public final class SignOfLife implements Suspects {
         Question(Advertisement peer, boolean awaited) {
             this.place = place(peer);
             this.awaited = awaited;
-            this.relayed = throughTunnel.isRelayed(peer);
+            this.relayed = throughTunnel.isRelayed(peer) || peer.hasPlaceholder();
             this.heardTimer = io.schedule(
                     () -> heardAnother = hearing.hasHeardSince(began), TimeUnit.MILLISECONDS.toNanos(HEARD_MILLIS));
             this.tunnel = peer.subnets().isEmpty() ? new CompletableFuture<>() : askThroughTunnel(peer);
-            this.underlay = io.connect(place, this::patience, this::answered);
+            this.underlay = peer.hasPlaceholder()
+                    ? new CompletableFuture<>()
+                    : io.connect(place, this::patience, this::answered);
             this.other = askAnother();
             FatalErrors.onResult(tunnel, answered -> {
                 if (answered) {
@@ -111,6 +113,9 @@ public final class SignOfLife implements Suspects {
                 }
             });
             FatalErrors.onResult(underlay, this::underlay);
+            if (peer.hasPlaceholder()) {
+                waitForTunnel();
+            }
         }
 
         /** Members of a busy mesh may not speak for seconds. So the one heard last is asked too, unless it is the peer. */

@@ -78,6 +78,28 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return attachment().site().nat().map(Site.Nat::publicIp).orElse(nodeIp());
     }
 
+    /** The address on the node's link. */
+    public Ipv4 privateIp() {
+        return attachment().site().nat().map(Site.Nat::privateIp).orElse(nodeIp());
+    }
+
+    /** The feature counts only with an address in the range, because peers make that address unreachable. */
+    public boolean isBehindSharedNat() {
+        return attachment().site().nat().isPresent()
+                && features().contains(Feature.BEHIND_SHARED_NAT)
+                && Placeholder.RANGE.contains(publicIp());
+    }
+
+    /** Whether {@link #nodeIp} is a {@link Placeholder}. The node's neighbours have its private address instead. */
+    public boolean hasPlaceholder() {
+        return isBehindSharedNat() && nodeIp().equals(publicIp());
+    }
+
+    /** The node IP for people. */
+    public String place() {
+        return hasPlaceholder() ? Placeholder.text(privateIp()) : nodeIp().toString();
+    }
+
     /** The address at which this host reaches the node's gossip. */
     public Ipv4 gossipIp() {
         return run.identity()

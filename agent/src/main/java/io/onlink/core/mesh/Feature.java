@@ -50,7 +50,11 @@ public enum Feature {
     /** It chooses its subnet, and takes it sooner if all members acknowledge it. */
     AWAITS_ACKNOWLEDGEMENTS(19),
     /** It probes a peer at once if that peer reports unanswered probes. */
-    CHECKS_BACK(20);
+    CHECKS_BACK(20),
+    /** It is behind shared NAT, and its public address is a {@link Placeholder}. */
+    BEHIND_SHARED_NAT(21),
+    /** It answers such hosts where their packets come from, and sends nothing to a placeholder. */
+    KNOWS_SHARED_NAT(22);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

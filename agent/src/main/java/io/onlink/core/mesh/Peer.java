@@ -28,7 +28,8 @@ public record Peer(
         int mtu,
         Set<Feature> features,
         int tunnelMtu,
-        List<Prefix> lanRoutes) {
+        List<Prefix> lanRoutes,
+        SharedNat nat) {
     /** A peer with the tunnel's own MTU and no features. */
     public Peer(NodeName name, Ipv4 nodeIp, List<Prefix> subnets) {
         this(name, nodeIp, subnets, 0, Set.of());
@@ -36,13 +37,23 @@ public record Peer(
 
     /** A peer without an {@link Attachment}. */
     public Peer(NodeName name, Ipv4 nodeIp, List<Prefix> subnets, int mtu, Set<Feature> features) {
-        this(name, nodeIp, subnets, mtu, features, 0, List.of());
+        this(name, nodeIp, subnets, mtu, features, 0, List.of(), SharedNat.NONE);
     }
 
     public Peer {
         subnets = List.copyOf(subnets);
         features = Set.copyOf(features);
         lanRoutes = List.copyOf(lanRoutes);
+    }
+
+    /** The node IP, or the private address in place of a {@link Placeholder}. */
+    public Ipv4 realIp() {
+        return nat.there().orElse(nodeIp);
+    }
+
+    /** The node IP for people. */
+    public String place() {
+        return nat.there().map(Placeholder::text).orElseGet(nodeIp::toString);
     }
 
     /** The destinations of all routes to it. They are also the sources that it may send from. */
@@ -70,7 +81,7 @@ public record Peer(
 
     /** The same peer with another path MTU. */
     public Peer withMtu(int bytes) {
-        return bytes == mtu ? this : new Peer(name, nodeIp, subnets, bytes, features, tunnelMtu, lanRoutes);
+        return bytes == mtu ? this : new Peer(name, nodeIp, subnets, bytes, features, tunnelMtu, lanRoutes, nat);
     }
 
     /** The same peer with other subnets, and with the LAN routes of their families only. */
@@ -86,6 +97,6 @@ public record Peer(
         List<Prefix> carried = routes.stream()
                 .filter(route -> !route.family().among(own).isEmpty())
                 .toList();
-        return new Peer(name, nodeIp, own, mtu, features, tunnelMtu, carried);
+        return new Peer(name, nodeIp, own, mtu, features, tunnelMtu, carried, nat);
     }
 }

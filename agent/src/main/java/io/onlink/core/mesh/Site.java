@@ -7,7 +7,7 @@ import java.util.Optional;
  * Where a node is, if there is NAT between it and others.
  *
  * @param network the name of its private network, up to {@value #MAX_NAME} characters; empty for none
- * @param nat its two addresses, if it is behind 1:1 NAT
+ * @param nat its two addresses, if it is behind NAT
  */
 public record Site(String network, Optional<Nat> nat) {
     public static final int MAX_NAME = 15;
@@ -38,7 +38,11 @@ public record Site(String network, Optional<Nat> nat) {
             return claim;
         }
         Nat addresses = other.nat.get();
-        boolean near = (!network.isEmpty() && network.equals(other.network)) || nat.equals(other.nat);
-        return claim.at(near ? addresses.privateIp : addresses.publicIp);
+        return claim.at(isNear(other) ? addresses.privateIp : addresses.publicIp);
+    }
+
+    /** Whether the other site is in the same private network, or is that of this host. */
+    boolean isNear(Site other) {
+        return (!network.isEmpty() && network.equals(other.network)) || (nat.isPresent() && nat.equals(other.nat));
     }
 }

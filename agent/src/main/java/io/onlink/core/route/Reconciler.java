@@ -108,7 +108,13 @@ public final class Reconciler {
             ensure(dump);
         }
         PeerView view = admit.apply(dump);
-        Plan plan = Plan.of(carriers, settings, facts, view, dump, unreachable.desired(dump, view));
+        Plan plan = Plan.of(
+                carriers,
+                settings,
+                facts,
+                view,
+                dump,
+                UnreachableRoutes.withPlaceholders(unreachable.desired(dump, view), dump, view));
         apply(UnreachableRoutes.changes(dump, plan.unreachable()), applied, failures);
         failures.removeIf(UnreachableRoutes::isHarmless);
         int tunnelMtu = dump.link(settings.tunnel()).map(Link::mtu).orElse(0);

@@ -2,10 +2,14 @@ package io.onlink.core.route;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.Route;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,6 +25,31 @@ public interface UnreachableRoutes {
 
     /** The destinations for a host with this kernel state and these peers. */
     Set<Prefix> desired(Dump dump, PeerView view);
+
+    /** Adds the placeholders of peers. Each stays until no route has it as its gateway, so that no tunnel packet follows the default route. */
+    static Set<Prefix> withPlaceholders(Set<Prefix> desired, Dump dump, PeerView view) {
+        Set<Prefix> placeholders = new HashSet<>();
+        for (Peer peer : view.peers()) {
+            if (peer.nat().there().isPresent()) {
+                placeholders.add(Prefix.of(peer.nodeIp(), 32));
+            }
+        }
+        Set<Prefix> installed = dump.table().unreachable();
+        for (Route route : installed.isEmpty() ? List.<Route>of() : dump.table().routes()) {
+            if (Placeholder.RANGE.contains(route.gateway()) && installed.contains(Prefix.of(route.gateway(), 32))) {
+                placeholders.add(Prefix.of(route.gateway(), 32));
+            }
+        }
+        if (placeholders.isEmpty()) {
+            return desired;
+        }
+        // A host may really have an address that was a placeholder before.
+        view.peers().stream()
+                .filter(peer -> peer.nat().there().isEmpty())
+                .forEach(peer -> placeholders.remove(Prefix.of(peer.nodeIp(), 32)));
+        placeholders.addAll(desired);
+        return placeholders;
+    }
 
     /** The changes that lead to them, additions first. */
     static List<Change> changes(Dump dump, Set<Prefix> desired) {

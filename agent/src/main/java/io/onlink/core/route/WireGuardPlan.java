@@ -32,6 +32,9 @@ final class WireGuardPlan {
      */
     record Deletions(List<Change> now, List<Change> later) {}
 
+    /** Keeps the mapping in a shared NAT while no agent runs. Many routers forget an unused mapping after 30 s. */
+    private static final int KEEPALIVE_SECONDS = 20;
+
     private WireGuardPlan() {}
 
     /**
@@ -95,7 +98,7 @@ final class WireGuardPlan {
     }
 
     private static Optional<Change> update(String link, WireGuardPeer there, WireGuardPeer wanted) {
-        if (!there.allowed().equals(wanted.allowed())) {
+        if (!there.allowed().equals(wanted.allowed()) || there.keepalive() != wanted.keepalive()) {
             return Optional.of(
                     new Change.SetWireGuardPeer(link, wanted, !wanted.allowed().containsAll(there.allowed())));
         }
@@ -149,7 +152,12 @@ final class WireGuardPlan {
                 way.wireGuard()
                         .filter(any -> way.via().link().equals(link))
                         .ifPresent(remote -> peers.computeIfAbsent(
-                                        remote.key(), key -> new WireGuardPeer(key, remote.endpoint(), new HashSet<>()))
+                                        remote.key(),
+                                        key -> new WireGuardPeer(
+                                                key,
+                                                remote.endpoint(),
+                                                new HashSet<>(),
+                                                to.peer().nat().here() && !way.isRelayed() ? KEEPALIVE_SECONDS : 0))
                                 .allowed()
                                 .addAll(to.peer().destinations()));
             }

@@ -61,6 +61,7 @@ public enum Code {
     STARTING(Doctor.PASSES, "trouble", "the agent is not ready yet", NO_SUBNET, CHOOSING),
     LAN(Doctor.PASSES, "", "a LAN has no link, or gets no route on this host"),
     NO_UDP(Doctor.PASSES, "", "the UDP fallback is needed, but the module `fou` is not loaded"),
+
     NO_WIREGUARD(Doctor.PASSES, "", "WireGuard or a relay is needed, but this host lacks the module `wireguard`"),
     RELAY(Doctor.PASSES, "", "this host cannot relay for others, or has reached `relay-limit`"),
     RELAYED(Doctor.PASSES, "", "a peer is reached only through a relay"),
@@ -71,7 +72,9 @@ public enum Code {
     STALE_SEEDS(Doctor.PASSES, "", "no seed in the settings is a member"),
     RETIRED_KEY(Doctor.PASSES, "", "another address uses a retired mesh key"),
     UNCONFIRMED(Doctor.PASSES, "", "a host that joined just after a rotation has not shown the new key yet"),
-    INDIRECT_ONLY(Doctor.PASSES, "", "a peer is heard only through other hosts", FIREWALL_GOSSIP, RP_FILTER),
+    TOO_OLD_FOR_NAT(Doctor.PASSES, "", "a member is too old for the hosts behind shared NAT"),
+    INDIRECT_ONLY(
+            Doctor.PASSES, "", "a peer is heard only through other hosts", FIREWALL_GOSSIP, RP_FILTER, TOO_OLD_FOR_NAT),
     NOT_ENCRYPTED(
             Doctor.PASSES,
             "",

@@ -1,5 +1,6 @@
 package io.onlink.core.status;
 
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
@@ -14,6 +15,7 @@ import java.util.Set;
 /**
  * A host of the mesh as this one knows it, without asking.
  *
+ * @param nodeIp never a placeholder: for a host behind shared NAT its private address, or {@link #reachedAt} once it is dead
  * @param boot of its agent's last known run; 0 for a dead host
  * @param version empty for a dead host
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not, -1 if its agent does not tell
@@ -49,7 +51,7 @@ public record MemberStatus(
                 node.features().contains(Feature.REPORTS) ? node.attachment().httpPort() : -1;
         return new MemberStatus(
                 node.name(),
-                node.nodeIp(),
+                node.hasPlaceholder() ? node.privateIp() : node.nodeIp(),
                 kind,
                 node.boot(),
                 node.subnets(),
@@ -70,6 +72,19 @@ public record MemberStatus(
                 Set.of(),
                 host.httpPort(),
                 Optional.of(host.since()));
+    }
+
+    public boolean isBehindNat() {
+        return features.contains(Feature.BEHIND_SHARED_NAT);
+    }
+
+    /** Where other members can connect to it: its node IP, or its tunnel address if it is behind shared NAT. */
+    public Ipv4 reachedAt() {
+        return Family.IPV4.among(subnets).stream()
+                .filter(any -> isBehindNat())
+                .map(subnet -> subnet.tunnelAddress().v4())
+                .findFirst()
+                .orElse(nodeIp);
     }
 
     /** Whether it is another host whose agent is heard and answers requests. */

@@ -43,7 +43,7 @@ public final class PublicAddress implements Subsystem {
      * Asks nothing yet.
      *
      * @param found the public address that the run before has moved to
-     * @param stored the public address that this node IP had last
+     * @param stored the public address that this node IP had last; behind shared NAT, the placeholder
      * @param move starts the agent again with a new public address
      */
     public PublicAddress(
@@ -60,7 +60,9 @@ public final class PublicAddress implements Subsystem {
         this.move = move;
         this.moved = found.isPresent();
         this.problems = new ProblemLog(history);
-        this.advertised = (config.autoPublicIp() ? found.or(() -> stored).filter(this::isGranted) : config.publicIp())
+        this.advertised = (config.autoPublicIp()
+                        ? found.or(() -> stored).filter(this::isGranted)
+                        : config.sharedNat() ? stored : config.publicIp())
                 .filter(address -> !address.equals(nodeIp));
     }
 
@@ -80,7 +82,7 @@ public final class PublicAddress implements Subsystem {
 
     @Override
     public void useSockets(GossipSockets sockets, Membership membership) {
-        if (advertised.isPresent() || (config.autoPublicIp() && nodeIp.isPrivate())) {
+        if ((advertised.isPresent() && !config.sharedNat()) || (config.autoPublicIp() && nodeIp.isPrivate())) {
             sockets.checkAddress(membership, this::found);
         }
     }
@@ -107,7 +109,7 @@ public final class PublicAddress implements Subsystem {
             return Code.PUBLIC_IP
                     .error(text + ", but cannot connect to port " + config.gossipPort() + " there")
                     .advise(
-                            "if that address is this host's alone (1:1 NAT), open the port, UDP and TCP; otherwise see docs/nat.md");
+                            "if that address is this host's alone (1:1 NAT), open the port, UDP and TCP; otherwise run 'onlink reset', and join again");
         }
         String join = " | ssh root@" + address + " onlink join'";
         return isGranted(address)

@@ -88,6 +88,7 @@ public final class CarrierReport implements Subsystem {
         return used.format().equals(wanted.format())
                 || carriers.indexOf(used) < carriers.indexOf(wanted)
                 || hop.way().isRelayed()
+                || hop.peer().nat().separates()
                 || (wanted.needsNeighbour()
                         && hop.ways().stream().noneMatch(way -> way.carrier().equals(wanted)));
     }

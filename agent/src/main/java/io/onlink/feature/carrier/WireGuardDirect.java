@@ -77,7 +77,7 @@ record WireGuardDirect(Ipv4 nodeIp, WireGuardKeyPair keys, boolean first, boolea
 
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
-        if (!peer.features().contains(Feature.WIREGUARD)) {
+        if (!peer.features().contains(Feature.WIREGUARD) || peer.nat().needsRelay()) {
             return Optional.empty();
         }
         boolean routed = links.isRouted(Device.WIREGUARD_LINK, peer);
@@ -90,7 +90,9 @@ record WireGuardDirect(Ipv4 nodeIp, WireGuardKeyPair keys, boolean first, boolea
                         .map(found -> found.peer().key())
                 : Optional.of(agreed.key())
                         .filter(any -> routed || agreed.need().includes(Fallback.Need.WIREGUARD));
-        Optional<UdpEndpoint> endpoint = Optional.of(new UdpEndpoint(peer.nodeIp(), Outer.WIREGUARD.port()));
+        Optional<UdpEndpoint> endpoint = peer.nat().there().isPresent()
+                ? Optional.empty()
+                : Optional.of(new UdpEndpoint(peer.nodeIp(), Outer.WIREGUARD.port()));
         return key.map(theirs -> Way.through(
                 this, Device.WIREGUARD_LINK, nodeIp, peer, new Way.Remote(theirs, endpoint, Optional.empty())));
     }

@@ -176,7 +176,9 @@ public final class HostWatch {
         List<Remote> remotes = new ArrayList<>();
         for (Hop hop : hops) {
             Ipv4 peer = hop.way().endpoint();
-            String link = kernel.linkTo(peer, names).orElse("");
+            String link = hop.peer().nat().there().isPresent()
+                    ? underlay
+                    : kernel.linkTo(peer, names).orElse("");
             links.add(link);
             if (strict && !underlay.isEmpty() && !link.isEmpty() && !link.equals(underlay)) {
                 detours.put(peer, link);
@@ -245,7 +247,7 @@ public final class HostWatch {
                 .toList();
         boolean heard = paths.inUse(hop.peer().name(), hop.family()).passes();
         return new Remote(
-                Prefix.of(hop.way().endpoint(), 32),
+                hop.peer().nat().there().isPresent() ? ANY : Prefix.of(hop.way().endpoint(), 32),
                 hop.peer().subnets().get(0),
                 link,
                 outers,

@@ -5,12 +5,14 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.Membership;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.PeerEntry;
 import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PathVerdict;
 import io.onlink.core.status.Problem;
+import io.onlink.linux.model.Outer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -74,7 +76,8 @@ final class PathProblems {
     }
 
     /** Empty if the path is good, or the loop reports the reason. {@code path} is judged already. */
-    static Optional<Problem> of(PathStatus path, Ipv4 endpoint, boolean routesGetMtu) {
+    static Optional<Problem> of(PathStatus path, Peer peer, boolean routesGetMtu) {
+        Ipv4 endpoint = peer.realIp();
         String text = path.peer() + (path.address().family() == Family.IPV6 ? " (IPv6): " : ": ");
         String doctor = "check the firewalls between this host and " + endpoint + "; 'onlink doctor' on " + path.peer()
                 + " checks its own";
@@ -104,6 +107,26 @@ final class PathProblems {
                         ? Code.BLACK_HOLE.note(text + path.text() + "; its routes have that MTU")
                         : Code.BLACK_HOLE.error(text + path.text()).advise("run 'onlink set path-mtu=true'");
         };
-        return Optional.ofNullable(problem).map(found -> found.about(path.peer()));
+        return Optional.ofNullable(problem)
+                .map(found -> peer.nat().separates() && found.code() != Code.BLACK_HOLE
+                        ? throughNat(found, text, peer)
+                        : found)
+                .map(found -> found.about(path.peer()));
+    }
+
+    /** The usual advice is about tunnels and addresses that such a pair does not use. */
+    private static Problem throughNat(Problem usual, String start, Peer peer) {
+        if (usual.code() == Code.LOSSY) {
+            return usual.advise("check the uplink of the host behind NAT");
+        }
+        return peer.nat().expectsRelay()
+                ? Code.INDIRECT_ONLY
+                        .error(start + "NAT is between the two hosts, and no relay passes their packets")
+                        .advise(
+                                "both need 'relay: auto', and a public host that reaches both; 'onlink status' there shows whether it can relay")
+                : Code.NO_TUNNEL
+                        .error(start + "NAT is between the two hosts, and no WireGuard packet passes")
+                        .advise("both need 'wireguard: auto' and the module wireguard; open " + Outer.WIREGUARD + " of "
+                                + (peer.nat().here() ? peer.name().text() : "this host") + " to all addresses");
     }
 }

@@ -308,7 +308,7 @@ public final class Paths implements ProbeResults {
                 .forEach(text -> problems.add(Code.NO_PROBES.error(text)));
         for (PathStatus path : PathStatus.worstOfEachPeer(paths)) {
             peers.named(path.peer())
-                    .flatMap(entry -> PathProblems.of(path, entry.peer().nodeIp(), settings.routesGetMtu()))
+                    .flatMap(entry -> PathProblems.of(path, entry.peer(), settings.routesGetMtu()))
                     .ifPresent(problems::add);
         }
         return problems;

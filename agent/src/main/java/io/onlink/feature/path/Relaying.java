@@ -9,7 +9,6 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.Trial;
-import io.onlink.core.route.plan.Way;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
@@ -39,8 +38,8 @@ public final class Relaying implements Subsystem {
     private final Relay relay;
     private final ProblemLog problems;
 
-    /** One for each peer whose traffic a relay forwards. */
-    private volatile Map<NodeName, Way> relayed = Map.of();
+    /** One for each peer whose traffic a relay forwards, unless shared NAT explains that. */
+    private volatile Map<NodeName, Hop> relayed = Map.of();
 
     private volatile boolean lacksModule;
 
@@ -81,25 +80,25 @@ public final class Relaying implements Subsystem {
     }
 
     private void warn(List<Hop> hops) {
-        Map<NodeName, Way> now = new TreeMap<>();
+        Map<NodeName, Hop> now = new TreeMap<>();
         hops.stream()
-                .filter(hop -> hop.way().isRelayed())
-                .forEach(hop -> now.putIfAbsent(hop.peer().name(), hop.way()));
-        now.forEach((peer, way) -> {
+                .filter(hop -> hop.way().isRelayed() && !hop.peer().nat().expectsRelay())
+                .forEach(hop -> now.putIfAbsent(hop.peer().name(), hop));
+        now.forEach((peer, hop) -> {
             if (!relayed.containsKey(peer)) {
-                LOG.warn("{}", problem(peer, way));
+                LOG.warn("{}", problem(peer, hop));
             }
         });
         relayed = now;
     }
 
-    private Problem problem(NodeName peer, Way way) {
+    private Problem problem(NodeName peer, Hop hop) {
         return Code.RELAYED
                 .note("no carrier passes between this host and " + peer + ", so their traffic goes via "
-                        + way.relay().map(NodeName::text).orElse("a relay"))
+                        + hop.way().relay().map(NodeName::text).orElse("a relay"))
                 .about(peer)
                 .advise("unless that is intended, check the routes and firewalls between this host and "
-                        + way.endpoint()
+                        + hop.peer().place()
                         + config.privateNetwork()
                                 .map(name ->
                                         "; if " + peer + " is in the same private network, it needs 'private-network: "
@@ -109,7 +108,7 @@ public final class Relaying implements Subsystem {
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        relayed.forEach((peer, way) -> to.problem(problem(peer, way)));
+        relayed.forEach((peer, hop) -> to.problem(problem(peer, hop)));
         problems.current().forEach(to::problem);
         Relay.State state = relay.state();
         if (state.pairs() > 0) {
@@ -143,8 +142,8 @@ public final class Relaying implements Subsystem {
         to.set(Metric.RELAY_REFUSED, (double) state.refused());
         to.set(Metric.RELAYED_PEERS, relayed.size());
         if (to.perPeer()) {
-            relayed.forEach(
-                    (peer, way) -> way.relay().ifPresent(via -> to.set(Metric.PEER_RELAY, 1, peer.text(), via.text())));
+            relayed.forEach((peer, hop) ->
+                    hop.way().relay().ifPresent(via -> to.set(Metric.PEER_RELAY, 1, peer.text(), via.text())));
         }
     }
 }

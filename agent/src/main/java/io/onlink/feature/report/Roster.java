@@ -4,7 +4,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Site;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.DeadHost;
 import io.onlink.core.mesh.member.Departure;
@@ -76,7 +76,7 @@ public final class Roster implements Subsystem {
                         .isPresent())
                 .map(node -> new DeadHost(
                         node.name(),
-                        node.nodeIp(),
+                        MemberStatus.of(node, MemberStatus.Kind.DEAD).reachedAt(),
                         MemberStatus.of(node, MemberStatus.Kind.DEAD).httpPort(),
                         now));
         List<DeadHost> dead = Stream.concat(
@@ -88,7 +88,10 @@ public final class Roster implements Subsystem {
         unused.removeAll(List.of(self.name(), self.nodeIp()));
         for (Advertisement node : news.known()) {
             unused.remove(node.name());
-            unused.remove(node.nodeIp());
+            unused.remove(
+                    node.isBehindSharedNat()
+                            ? MemberStatus.of(node, MemberStatus.Kind.ALIVE).reachedAt()
+                            : node.nodeIp());
         }
         return dead.stream()
                 .filter(host -> host.isListed(now) && unused.contains(host.name()) && unused.contains(host.nodeIp()))
@@ -135,13 +138,16 @@ public final class Roster implements Subsystem {
     public List<String> witnesses() {
         Known now = known;
         List<Advertisement> all = Stream.concat(Stream.of(claim), now.news.known().stream())
-                .filter(node -> node.key().isPresent() && !now.status.lost().containsKey(node.name()))
+                .filter(node -> node.key().isPresent()
+                        && !node.isBehindSharedNat()
+                        && !now.status.lost().containsKey(node.name()))
                 .sorted(Comparator.comparing(Advertisement::isEphemeral))
                 .toList();
         // Those without NAT go first: a NAT may not translate between two of its own hosts.
         List<String> outside = all.stream()
                 .filter(node -> !node.publicIp().isPrivate())
                 .sorted(Comparator.comparing(Advertisement::isEphemeral)
+                        .thenComparing(node -> !node.features().contains(Feature.KNOWS_SHARED_NAT))
                         .thenComparing(node -> node.attachment().site().nat().isPresent()))
                 .map(node -> node.publicIp() + ":" + node.gossipPort())
                 .limit(MAX_ASKED)
@@ -149,9 +155,7 @@ public final class Roster implements Subsystem {
         Set<String> networks = new HashSet<>(Set.of(""));
         Stream<String> inside = all.stream()
                 .filter(node -> networks.add(node.attachment().site().network()))
-                .map(node ->
-                        node.attachment().site().nat().map(Site.Nat::privateIp).orElse(node.nodeIp()) + ":"
-                                + node.gossipPort())
+                .map(node -> node.privateIp() + ":" + node.gossipPort())
                 .limit(MAX_NETWORKS);
         return outside.isEmpty()
                 ? List.of()

@@ -6,6 +6,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.TunnelSettings;
@@ -172,7 +173,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         List<Prefix> subnets = new ArrayList<>(file.last());
         cached.forEach(peer -> subnets.addAll(peer.subnets()));
         dump.table().routes().stream().filter(Route::intact).map(Route::dst).forEach(subnets::add);
-        dump.table().unreachable().stream().filter(dst -> !isOverlay(dst)).forEach(subnets::add);
+        dump.table().unreachable().stream()
+                .filter(dst -> !isOverlay(dst) && !(dst.isSingleAddress() && Placeholder.RANGE.contains(dst)))
+                .forEach(subnets::add);
         subnets.removeIf(subnet -> !isAccepted(config, subnet));
         return subnets;
     }
@@ -218,7 +221,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             return;
         }
         Dump dump = kernel.dump();
-        for (Failure failure : kernel.apply(UnreachableRoutes.changes(dump, desired(dump, PeerView.EMPTY)))) {
+        for (Failure failure : kernel.apply(UnreachableRoutes.changes(
+                dump, UnreachableRoutes.withPlaceholders(desired(dump, PeerView.EMPTY), dump, PeerView.EMPTY)))) {
             if (!UnreachableRoutes.isHarmless(failure)) {
                 throw new KernelException(failure.toString(), failure.errno());
             }

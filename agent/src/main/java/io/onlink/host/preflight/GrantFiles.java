@@ -6,6 +6,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKey;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
@@ -42,6 +43,15 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
         if (named.filter(one -> !one.equals(key.fingerprint())).isPresent()) {
             throw ExitException.config("grant: it is for the node key " + named.get() + ", but this host has "
                     + key.fingerprint() + "; sign a new one: onlink authority sign --node-key " + key.fingerprint());
+        }
+        Ipv4 placeholder = Placeholder.of(key);
+        if (config.sharedNat()
+                && files.verified()
+                        .filter(grant -> !grant.nodeIps().contains(placeholder))
+                        .isPresent()) {
+            throw ExitException.config(
+                    "grant: behind shared NAT, it must also name this host's placeholder; sign a new one with a further --node-ip "
+                            + placeholder);
         }
         files.authority()
                 .ifPresent(signer ->

@@ -43,6 +43,7 @@ final class WireGuardLinks implements AutoCloseable {
     private static final int WGPEER_A_PUBLIC_KEY = 1;
     private static final int WGPEER_A_FLAGS = 3;
     private static final int WGPEER_A_ENDPOINT = 4;
+    private static final int WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL = 5;
     private static final int WGPEER_A_ALLOWEDIPS = 9;
     private static final int WGPEER_F_REMOVE_ME = 1;
     private static final int WGPEER_F_REPLACE_ALLOWEDIPS = 2;
@@ -87,7 +88,8 @@ final class WireGuardLinks implements AutoCloseable {
         Map<WireGuardKey, WireGuardPeer> peers = new LinkedHashMap<>();
         parts.forEach(part -> part.peers()
                 .forEach(peer -> peers.computeIfAbsent(
-                                peer.key(), key -> new WireGuardPeer(key, peer.endpoint(), new HashSet<>()))
+                                peer.key(),
+                                key -> new WireGuardPeer(key, peer.endpoint(), new HashSet<>(), peer.keepalive()))
                         .allowed()
                         .addAll(peer.allowed())));
         return parts.isEmpty()
@@ -104,7 +106,11 @@ final class WireGuardLinks implements AutoCloseable {
         for (AttributeReader list = device.findNest(WGDEVICE_A_PEERS); list.next(); ) {
             AttributeReader peer = list.nest();
             if (peer.find(WGPEER_A_PUBLIC_KEY)) {
-                peers.add(new WireGuardPeer(WireGuardKey.of(peer.bytes()), endpoint(peer), allowed(peer)));
+                peers.add(new WireGuardPeer(
+                        WireGuardKey.of(peer.bytes()),
+                        endpoint(peer),
+                        allowed(peer),
+                        peer.find(WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL) ? peer.u16At(0) : 0));
             }
         }
         return new WireGuardState(key, port, peers);
@@ -159,6 +165,7 @@ final class WireGuardLinks implements AutoCloseable {
             error = setPeer(set.link(), set.peer().key(), peer -> {
                 set.peer().endpoint().ifPresent(endpoint -> writeEndpoint(peer, endpoint));
                 peer.u32(WGPEER_A_FLAGS, flags)
+                        .u16(WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL, set.peer().keepalive())
                         .nest(WGPEER_A_ALLOWEDIPS, list -> part.forEach(prefix -> writePrefix(list, prefix)));
             });
         }

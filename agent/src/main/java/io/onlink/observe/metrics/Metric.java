@@ -203,11 +203,14 @@ public enum Metric {
             "onlink_carrier_peers",
             "Number of peers by the carrier in use; a peer counts twice if IPv4 and IPv6 use different carriers",
             Label.open("carrier")),
-    RELAYED_PEERS(Type.GAUGE, "onlink_relayed_peers", "Number of peers that this node reaches only through a relay"),
+    RELAYED_PEERS(
+            Type.GAUGE,
+            "onlink_relayed_peers",
+            "Number of peers that this node reaches only through a relay, unless shared NAT explains that"),
     PEER_RELAY(
             Type.GAUGE,
             "onlink_peer_relay",
-            "1 for the node that relays the traffic to the peer; no series for a direct path",
+            "1 for the node that relays the traffic to the peer; no series for a direct path, or if shared NAT explains the relay",
             Label.peer(),
             Label.open("via")),
     RELAY_PAIRS(Type.GAUGE, "onlink_relay_pairs", "Number of pairs of other nodes for which this one relays"),

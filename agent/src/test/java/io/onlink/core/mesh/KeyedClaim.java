@@ -4,6 +4,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.mesh.grant.GrantToken;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,6 +16,7 @@ public final class KeyedClaim {
     private long generation = 1;
     private GrantToken grant = GrantToken.NONE;
     private Set<Feature> features = Set.of();
+    private Site site = Site.NONE;
 
     private KeyedClaim(Advertisement plain, NodeKeyPair keys) {
         this.plain = plain;
@@ -43,6 +45,12 @@ public final class KeyedClaim {
         return this;
     }
 
+    /** Behind shared NAT. The address of the line is the private one. */
+    public KeyedClaim atHome(String network, String placeholder) {
+        site = new Site(network, Optional.of(new Site.Nat(plain.nodeIp(), Ipv4.parse(placeholder))));
+        return features(Set.of(Feature.BEHIND_SHARED_NAT, Feature.KNOWS_SHARED_NAT, Feature.DETOURS));
+    }
+
     public Advertisement signed() {
         return signedBy(keys);
     }
@@ -58,7 +66,7 @@ public final class KeyedClaim {
                                 plain.run().version(),
                                 Optional.empty()),
                         new Claim(plain.nodeIp(), plain.subnets(), plain.seniority(), grant, true, Reservations.NONE),
-                        new Capabilities(features, Attachment.NONE))
+                        new Capabilities(features, new Attachment(List.of(), 0, 0, 0, site)))
                 .identified(new Identity(keys.key(), 0, Ipv4.ANY));
         return AdvertisementCodec.decode(AdvertisementCodec.sign(AdvertisementCodec.encode(claim), signer));
     }

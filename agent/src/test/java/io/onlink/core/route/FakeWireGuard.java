@@ -35,15 +35,17 @@ final class FakeWireGuard {
                     other.endpoint(),
                     other.allowed().stream()
                             .filter(dst -> !peer.allowed().contains(dst))
-                            .collect(Collectors.toSet())));
+                            .collect(Collectors.toSet()),
+                    other.keepalive()));
             WireGuardPeer before = peers.getOrDefault(peer.key(), peer);
             Set<Prefix> allowed = new HashSet<>(peer.allowed());
             allowed.addAll(set.replace() ? Set.of() : before.allowed());
-            peers.put(peer.key(), new WireGuardPeer(peer.key(), peer.endpoint().or(before::endpoint), allowed));
+            peers.put(
+                    peer.key(),
+                    new WireGuardPeer(peer.key(), peer.endpoint().or(before::endpoint), allowed, peer.keepalive()));
         } else if (change instanceof Change.SetWireGuardEndpoint set
                 && set.link().equals(link.name())) {
-            peers.computeIfPresent(
-                    set.key(), (key, peer) -> new WireGuardPeer(key, Optional.of(set.endpoint()), peer.allowed()));
+            peers.computeIfPresent(set.key(), (key, peer) -> peer.at(Optional.of(set.endpoint())));
         } else if (change instanceof Change.DeleteWireGuardPeer delete
                 && delete.link().equals(link.name())) {
             peers.remove(delete.key());

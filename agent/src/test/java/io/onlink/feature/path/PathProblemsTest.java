@@ -50,7 +50,8 @@ class PathProblemsTest {
     void peerThatAnswersNoPingIsHeardThroughOthers(PathVerdict verdict) {
         assertThat(after(4, verdict).verdict()).isEqualTo(verdict);
         PathStatus judged = after(1, verdict);
-        assertThat(PathProblems.of(judged, B.nodeIp(), true).orElseThrow())
+        assertThat(PathProblems.of(judged, new Peer(B.name(), B.nodeIp(), B.subnets()), true)
+                        .orElseThrow())
                 .returns(Code.INDIRECT_ONLY, Problem::code)
                 .returns(
                         "b: no packet passes between the two hosts; they hear of each other only through other hosts",

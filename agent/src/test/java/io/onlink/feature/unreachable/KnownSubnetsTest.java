@@ -7,6 +7,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.Lan;
 import io.onlink.core.mesh.claim.PeerView;
 import java.util.List;
@@ -28,7 +29,8 @@ class KnownSubnetsTest {
                 0,
                 Set.of(),
                 0,
-                Stream.of(routes).map(Prefix::parse).toList());
+                Stream.of(routes).map(Prefix::parse).toList(),
+                SharedNat.NONE);
     }
 
     private List<String> update(Peer... peers) {

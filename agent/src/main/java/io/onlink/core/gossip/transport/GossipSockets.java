@@ -2,6 +2,7 @@ package io.onlink.core.gossip.transport;
 
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.crypto.RejectReason;
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.EventLoops;
 import io.onlink.core.gossip.GossipIo;
@@ -26,9 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +51,7 @@ public final class GossipSockets implements GossipIo {
     private final Map<FrameType, Messenger.Receiver> handlers = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
     private @Nullable AddressCheck addressCheck;
+    private volatile BiConsumer<Contact, Ipv4> adviser = (asker, placeholder) -> {};
 
     public GossipSockets(GossipSettings settings) {
         this.codec = new GossipCodec(settings.endpoint().ip().isLoopback());
@@ -96,6 +100,11 @@ public final class GossipSockets implements GossipIo {
                 return true;
             });
         });
+    }
+
+    /** Sets who answers a new host that asks for {@link FrameType#ADVICE} with its placeholder. It runs on the event loop. */
+    public void adviseBy(BiConsumer<Contact, Ipv4> answerer) {
+        adviser = answerer;
     }
 
     /** Sets the receiver of a type other than {@link FrameType#MEMBERSHIP}. Without one, such messages are ignored. */
@@ -152,6 +161,9 @@ public final class GossipSockets implements GossipIo {
             }
         } else if (frame.type() == FrameType.WHERE) {
             NatProbe.answers(source, site).forEach(answer -> send(source, FrameType.SEEN, answer));
+            if (frame.payload().length == Integer.BYTES) {
+                adviser.accept(source, Ip.of(frame.payload()).v4());
+            }
         } else {
             to.heard(source);
             if (!(frame.type() == FrameType.DETOUR
@@ -203,6 +215,11 @@ public final class GossipSockets implements GossipIo {
     @Override
     public void expect(Predicate<InetAddress> addresses) {
         transport.expect(addresses);
+    }
+
+    @Override
+    public void callsBack(LongPredicate boots) {
+        transport.callBacks.expectFrom(boots);
     }
 
     @Override

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inbound TCP connection. It carries packets, each preceded by its length in four bytes. Nothing is sent back on it.
+ * An inbound TCP connection. It carries packets, each preceded by its length in four bytes. Only {@link CallBacks} sends back on it.
  *
  * <p>The connection is closed at the first invalid packet, and if no complete packet arrives in time.
  */
@@ -69,6 +69,11 @@ final class InboundStream extends ByteToMessageDecoder {
         var unused = channel.close();
     }
 
+    /** Connections through shared NAT replace each other all the time, so that is not counted as a refusal. */
+    private static void retire(Channel channel) {
+        var unused = channel.close();
+    }
+
     private void scheduleTimeout(ChannelHandlerContext context) {
         long delay = Math.max(1, deadline - System.nanoTime());
         timeout = EventLoops.schedule(context.executor(), delay, () -> checkDeadline(context));
@@ -80,7 +85,8 @@ final class InboundStream extends ByteToMessageDecoder {
         }
         if (System.nanoTime() - deadline < 0) {
             scheduleTimeout(context);
-        } else if (authenticated) {
+        } else if (authenticated || context.channel().parent() == null) {
+            // A peer need not write on a connection that this host has opened.
             close(context);
         } else {
             reject(context.channel());
@@ -131,7 +137,14 @@ final class InboundStream extends ByteToMessageDecoder {
         deadline = now + TimeUnit.SECONDS.toNanos(IDLE_SECONDS);
         if (!authenticated) {
             authenticated = true;
-            transport.limits.addMember(context.channel(), sender.boot()).forEach(this::reject);
+            transport
+                    .limits
+                    .addMember(context.channel(), sender.boot())
+                    .forEach(
+                            transport.isBehindSharedNat() || transport.callBacks.isNeeded(sender)
+                                    ? InboundStream::retire
+                                    : this::reject);
+            transport.callBacks.accept(sender, context.channel());
         }
     }
 

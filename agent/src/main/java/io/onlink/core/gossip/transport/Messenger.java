@@ -53,10 +53,10 @@ public final class Messenger {
 
     /**
      * Sends a message only to the address that the peer has signed, so that no other member can redirect it. The message takes no detour, and
-     * can be lost.
+     * can be lost. Shared NAT is the exception: see {@code NatMappings}.
      */
     public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
-        sockets.execute(() -> sockets.send(GossipDriver.signedAddress(peer), type, payload));
+        driver.sendDirectly(peer, type, payload);
     }
 
     /** Sets a receiver that runs on the thread of gossip. It must not wait. */

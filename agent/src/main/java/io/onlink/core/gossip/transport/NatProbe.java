@@ -8,6 +8,7 @@ import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.wire.FrameCodec;
 import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.gossip.wire.NatAdvice;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Capabilities;
@@ -23,11 +24,14 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Asks members from which address this host's packets come, before it has an agent. A member answers twice: with a datagram, and by a
@@ -93,13 +97,7 @@ public final class NatProbe {
      */
     public static List<Sighting> ask(Ipv4 bind, int port, Keyring keys, List<Contact> members)
             throws MembershipException, InterruptedException {
-        Advertisement nobody = new Advertisement(
-                new NodeName("join"),
-                new Run(new SecureRandom().nextLong() | 1, 1, port, "", Optional.empty()),
-                new Claim(Ipv4.ANY, List.of(), 0, GrantToken.NONE, false, Reservations.NONE),
-                new Capabilities(Set.of(), Attachment.NONE));
-        GossipSockets sockets =
-                new GossipSockets(new GossipSettings(bind, port, List.of(), nobody, keys, List.of(), Optional.empty()));
+        GossipSockets sockets = sockets(bind, port, keys);
         Set<Sighting> seen = new CopyOnWriteArraySet<>();
         Semaphore connections = new Semaphore(0);
         sockets.handle(FrameType.SEEN, (from, boot, payload) -> {
@@ -120,5 +118,47 @@ public final class NatProbe {
             sockets.close();
             sockets.awaitClosed();
         }
+    }
+
+    /**
+     * Asks for {@link NatAdvice}; the arguments are as in {@link #ask}. Each member that answers also sends test packets of its carriers
+     * to this host's public address. Takes up to 3 s.
+     *
+     * @param enough whether the test packets need not be repeated
+     * @return the answers by member. Released agents give none
+     */
+    public static Map<Ipv4, NatAdvice> advice(
+            Ipv4 bind, int port, Keyring keys, List<Contact> members, Ipv4 placeholder, BooleanSupplier enough)
+            throws MembershipException, InterruptedException {
+        GossipSockets sockets = sockets(bind, port, keys);
+        Map<Ipv4, NatAdvice> answers = new ConcurrentHashMap<>();
+        Semaphore done = new Semaphore(0);
+        sockets.handle(FrameType.ADVICE, (from, boot, payload) -> {
+            NatAdvice.decode(payload).ifPresent(advice -> answers.put(from, advice));
+            if (!answers.isEmpty() && enough.getAsBoolean()) {
+                done.release();
+            }
+            return true;
+        });
+        sockets.open((from, message) -> {});
+        try {
+            int round = 0;
+            do {
+                members.forEach(member -> sockets.send(member, FrameType.WHERE, placeholder.bytes()));
+            } while (!done.tryAcquire(ROUND.toMillis(), TimeUnit.MILLISECONDS) && ++round < ROUNDS);
+            return Map.copyOf(answers);
+        } finally {
+            sockets.close();
+            sockets.awaitClosed();
+        }
+    }
+
+    private static GossipSockets sockets(Ipv4 bind, int port, Keyring keys) {
+        Advertisement nobody = new Advertisement(
+                new NodeName("join"),
+                new Run(new SecureRandom().nextLong() | 1, 1, port, "", Optional.empty()),
+                new Claim(Ipv4.ANY, List.of(), 0, GrantToken.NONE, false, Reservations.NONE),
+                new Capabilities(Set.of(), Attachment.NONE));
+        return new GossipSockets(new GossipSettings(bind, port, List.of(), nobody, keys, List.of(), Optional.empty()));
     }
 }

@@ -56,17 +56,29 @@ final class OutboundStreams {
         });
     }
 
-    private ChannelFuture connection(Session to) {
+    /** Opens a connection if there is none. Behind shared NAT, the peer may write on it too; see {@link CallBacks}. */
+    ChannelFuture connection(Session to) {
         ChannelFuture existing = connections.get(to.boot());
         if (existing != null && (!existing.isDone() || existing.channel().isActive())) {
             return existing;
         }
-        ChannelFuture connecting = bootstrap.get().handler(new Setup()).connect(to.address());
+        boolean twoWay = transport.isBehindSharedNat();
+        ChannelFuture connecting = bootstrap
+                .get()
+                .handler(twoWay ? new ChannelInboundHandlerAdapter() : new Setup())
+                .connect(to.address());
+        if (twoWay) {
+            var unused = EventLoops.schedule(
+                    transport.loop(), CallBacks.USE, () -> connections.remove(to.boot(), connecting));
+        }
         connections.put(to.boot(), connecting);
         EventLoops.onDone(connecting.channel().closeFuture(), closed -> connections.remove(to.boot(), connecting));
         // Listeners run in the order in which they were added, so the opener is the first packet.
         EventLoops.onDone(connecting, connected -> {
             if (connected.isSuccess()) {
+                if (twoWay) {
+                    connecting.channel().pipeline().addLast(new InboundStream(transport));
+                }
                 write(connecting.channel(), () -> transport.sessions.opener(to), error -> {});
             }
         });
@@ -78,7 +90,7 @@ final class OutboundStreams {
      *
      * @param packet encrypts the packet when it is written, so that sequence numbers are in order
      */
-    private void write(Channel stream, Supplier<byte[]> packet, Callback callback) {
+    void write(Channel stream, Supplier<byte[]> packet, Callback callback) {
         if (!stream.isWritable()) {
             callback.done(new ConnectException("peer reads too slowly"));
             return;

@@ -33,6 +33,7 @@ import io.onlink.core.gossip.Sockets;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.wire.Frame;
 import io.onlink.core.gossip.wire.FrameCodec;
+import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.gossip.wire.MalformedGossipException;
 import io.onlink.linux.PathMtuDiscovery;
 import java.io.IOException;
@@ -85,6 +86,7 @@ final class Transport implements PacketSink {
 
     private final SendQueueLimits queued = new SendQueueLimits();
     private final OutboundStreams streams = new OutboundStreams(this, this::outgoing);
+    final CallBacks callBacks = new CallBacks(this, streams);
 
     /**
      * Calls {@link Sessions#tick}; null if no handshake is under way. The fields from here on belong to the event loop.
@@ -121,6 +123,10 @@ final class Transport implements PacketSink {
     private IoHandler ioHandler(ThreadAwareExecutor executor) {
         io.complete(NioIoHandler.newFactory().newHandler(executor));
         return io.join();
+    }
+
+    boolean isBehindSharedNat() {
+        return settings.self().isBehindSharedNat();
     }
 
     EventLoop loop() {
@@ -217,6 +223,8 @@ final class Transport implements PacketSink {
                 if (fits) {
                     sessions.send(session, text, System.nanoTime());
                     callback.done(null);
+                } else if (callBacks.isNeeded(session)) {
+                    callBacks.send(session, text, callback);
                 } else {
                     streams.send(session, text, callback);
                 }
@@ -304,6 +312,9 @@ final class Transport implements PacketSink {
         } catch (MalformedGossipException e) {
             stats.refused(RejectReason.CONTENT);
             return;
+        }
+        if (frame.type() == FrameType.CALL_BACK && isBehindSharedNat()) {
+            var unused = streams.connection(from);
         }
         try {
             inbox.frame(frame);

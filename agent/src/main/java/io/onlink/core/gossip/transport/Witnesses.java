@@ -47,7 +47,7 @@ record Witnesses(GossipSettings settings, GossipSockets sockets, Membership memb
 
     /** Agents without a node key do not know the question. */
     private boolean canAnswer(Advertisement node) {
-        return node.key().isPresent() && node.nodeIp().isPublic();
+        return node.key().isPresent() && node.nodeIp().isPublic() && !node.isBehindSharedNat();
     }
 
     @Override

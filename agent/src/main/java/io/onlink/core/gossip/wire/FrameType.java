@@ -20,7 +20,7 @@ public enum FrameType {
     ORDER(11),
     /** The answer to it. */
     RECEIPT(12),
-    /** Empty. Asks for the address from which it came, see {@code NatProbe}. Only for agents that advertise a node key. */
+    /** Asks for the address from which it came, see {@code NatProbe}. Only for agents that advertise a node key. */
     WHERE(13),
     /** The answer to it. */
     SEEN(14),
@@ -31,7 +31,11 @@ public enum FrameType {
     /** The sender has no objection to a subnet. Only for agents that advertise {@code AWAITS_ACKNOWLEDGEMENTS}. */
     SUBNET_ACK(17, 17),
     /** Empty. The sender's tunnel probes to the receiver get no replies. Only for agents that advertise {@code CHECKS_BACK}. */
-    UNANSWERED(18, 0);
+    UNANSWERED(18, 0),
+    /** Empty. Asks for a TCP connection, for a long frame. Only for agents that advertise {@code BEHIND_SHARED_NAT}. */
+    CALL_BACK(19, 0),
+    /** What a new host behind NAT has to know, see {@link NatAdvice}. Only in answer to a {@link #WHERE} with a placeholder. */
+    ADVICE(20);
 
     private static final FrameType[] ALL = values();
 

@@ -6,6 +6,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,23 +39,25 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
     /**
      * Decides about all claims.
      *
-     * @param mine this node's own subnets; only the reason of a rejection depends on them
+     * @param self this node; only the reason of a rejection and {@link Peer#nat} depend on it
      */
-    static Ownership of(ClaimPolicy rules, Collection<Advertisement> claims, Set<Prefix> mine) {
-        return new Contest(rules, mine).decide(claims);
+    static Ownership of(ClaimPolicy rules, Collection<Advertisement> claims, Advertisement self) {
+        return new Contest(rules, self).decide(claims);
     }
 
     private static final class Contest {
         private final ClaimPolicy rules;
+        private final Advertisement self;
         private final Set<Prefix> mine;
         private final List<Rejection> rejections = new ArrayList<>();
         private final Map<NodeName, Peer> owners = new HashMap<>();
         private final TreeMap<Prefix, NodeName> subnetOwners = new TreeMap<>();
         private final TreeMap<Ip, NodeName> nodeIps = new TreeMap<>();
 
-        Contest(ClaimPolicy rules, Set<Prefix> mine) {
+        Contest(ClaimPolicy rules, Advertisement self) {
             this.rules = rules;
-            this.mine = mine;
+            this.self = self;
+            this.mine = Set.copyOf(self.subnets());
         }
 
         Ownership decide(Collection<Advertisement> claims) {
@@ -78,7 +81,8 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
                                     0,
                                     claim.features(),
                                     claim.attachment().mtu(),
-                                    List.of()));
+                                    List.of(),
+                                    SharedNat.between(self, claim)));
                 }
             }
             Map<NodeName, Peer> byName = new LinkedHashMap<>(2 * owners.size());
@@ -107,7 +111,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
                 reject(
                         other,
                         Reason.DUPLICATE_NAME,
-                        "two hosts have this name, " + keeper.nodeIp() + " and " + other.nodeIp()
+                        "two hosts have this name, " + keeper.place() + " and " + other.place()
                                 + "; only the first is used. Give the other one another --node-name");
             }
             return List.copyOf(names.keepers().values());

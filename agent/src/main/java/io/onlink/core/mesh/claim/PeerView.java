@@ -54,8 +54,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
             LocalConstraints here, Collection<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
         List<Advertisement> all = new ArrayList<>(claims);
         all.add(here.self());
-        Ownership ownership =
-                Ownership.of(here.rules(), all, Set.copyOf(here.self().subnets()));
+        Ownership ownership = Ownership.of(here.rules(), all, here.self());
         LocalCheck local = new LocalCheck(
                 here,
                 ownership.rejections().stream()
@@ -99,7 +98,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 rejections.add(new Rejection(
                         claim.name().text(),
                         Reason.OWN_NAME,
-                        "the host at " + claim.nodeIp() + " has this host's name; give one of them another --node-name",
+                        "the host at " + claim.place() + " has this host's name; give one of them another --node-name",
                         claim.subnets()));
             }
         }

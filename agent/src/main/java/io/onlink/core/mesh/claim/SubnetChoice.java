@@ -237,7 +237,7 @@ public final class SubnetChoice {
     private Set<Prefix> used(List<Advertisement> others, Collection<Prefix> usedHere) {
         Set<Prefix> used = new HashSet<>(usedHere);
         used.add(Prefix.of(options.self().nodeIp(), 32));
-        Ownership.of(options.rules(), others, Set.of())
+        Ownership.of(options.rules(), others, options.self())
                 .owners()
                 .values()
                 .forEach(owner -> used.addAll(owner.subnets()));

@@ -4,6 +4,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKey;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.GrantToken;
 import java.util.Optional;
 
@@ -44,6 +45,11 @@ public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Grant
                 words[2].equals(NONE) ? Optional.empty() : Optional.of(NodeKey.parse(words[2])),
                 Granted.valueOf(words[3]),
                 Long.parseLong(words[4]));
+    }
+
+    /** Whether the node IP is a {@link Placeholder}, which people should not see. */
+    public boolean isBehindNat() {
+        return key.map(Placeholder::of).equals(Optional.of(nodeIp));
     }
 
     /** One line of ASCII. */

@@ -111,8 +111,8 @@ public final class MemberTable {
     /** The runs in the last snapshot. */
     private List<Advertisement> previous = List.of();
 
-    /** The boot ids of those that a leave has ended, although gossip still holds them alive. */
-    private final Set<Long> ended = new HashSet<>();
+    /** Those that a leave has ended, although gossip still holds them alive. The name counts too, because a member can copy a boot id. */
+    private final Map<Long, NodeName> ended = new HashMap<>();
 
     private long cachedUntil;
     private OptionalLong lastAnswerAt = OptionalLong.empty();
@@ -170,13 +170,13 @@ public final class MemberTable {
             if (entry.state == PeerState.ALIVE) {
                 lose(entry, now);
             }
-            if (ended.contains(entry.advertisement.boot())) {
+            if (entry.advertisement.name().equals(ended.get(entry.advertisement.boot()))) {
                 remove(entry, Departure.Cause.LEFT, now);
-            } else if (!vacant.contains(entry.advertisement.nodeIp())) {
+            } else if (!vacant.contains(entry.advertisement.nodeIp()) && !entry.advertisement.hasPlaceholder()) {
                 remove(entry, Departure.Cause.REPLACED, entry.lostAt);
             }
         }
-        ended.removeIf(boot -> !wasHeard(boot));
+        ended.keySet().removeIf(boot -> !wasHeard(boot));
     }
 
     /**
@@ -193,7 +193,7 @@ public final class MemberTable {
                     .filter(one -> one.name().equals(run.name()) && one.nodeIp().equals(run.nodeIp()))
                     .map(Advertisement::boot)
                     .filter(this::wasHeard)
-                    .forEach(ended::add);
+                    .forEach(boot -> ended.put(boot, run.name()));
             remove(entry, Departure.Cause.LEFT, now);
         }
         previous = heard;

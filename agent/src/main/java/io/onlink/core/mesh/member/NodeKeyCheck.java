@@ -290,7 +290,7 @@ public final class NodeKeyCheck {
                     || isSuccessor(claim, known)) {
                 return true;
             }
-            String reason = "the host at " + known.nodeIp() + " has this name; give the one at " + claim.nodeIp()
+            String reason = "the host at " + known.place() + " has this name; give the one at " + claim.place()
                     + " another --node-name, or run 'onlink remove " + known.name() + " --keep-key'";
             if (isHeard(known)
                     && claim.boot() != known.boot()
@@ -308,6 +308,17 @@ public final class NodeKeyCheck {
 
         /** Whether the agent at the claim's address has confirmed the claim. If not, the claim is doubted, and that agent is asked. */
         private boolean confirmOrAsk(Advertisement claim, Advertisement known, String reason) {
+            if (!claim.equals(known) && (claim.hasPlaceholder() || known.hasPlaceholder())) {
+                doubt(
+                        claim,
+                        known,
+                        claim.name().equals(known.name())
+                                ? "it does not follow the known claim of " + known.name()
+                                        + ", whose host still answers; if both are the same host, reboot it"
+                                : "its node key gives it the same placeholder as " + known.name()
+                                        + "; run 'onlink reset' on " + claim.name() + ", and join again");
+                return false;
+            }
             if (confirmed.contains(claim)) {
                 winners.add(claim);
                 kept.ifPresent(names -> names.add(claim.name()));

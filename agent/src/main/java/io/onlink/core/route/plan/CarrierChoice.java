@@ -4,6 +4,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Plan.Candidates;
+import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Route;
@@ -46,7 +47,8 @@ final class CarrierChoice {
         Peer peer = one.peer();
         Family family = peer.subnets().get(0).family();
         Optional<Route> installed = firstRoute(one, routes);
-        List<Way> ways = ready(one.ways(), links);
+        List<Way> ready = ready(one.ways(), links);
+        List<Way> ways = peer.nat().separates() ? throughNat(ready, installed) : ready;
         Way way = ways.size() == 1
                 ? ways.get(0)
                 : choose(peer, family, ways, installed.map(route -> route.via().link()));
@@ -68,6 +70,20 @@ final class CarrierChoice {
                         .orElse(0));
         int mtu = measured == 0 ? max : Math.min(max, Math.max(family.minMtu(), measured));
         return new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max);
+    }
+
+    /** Only WireGuard passes shared NAT. The tunnel has the routes until the pair has exchanged its keys, and found its relay. */
+    private static List<Way> throughNat(List<Way> ways, Optional<Route> installed) {
+        boolean moved = installed
+                .filter(route -> route.via().link().equals(Device.RELAY_LINK))
+                .isPresent();
+        List<Way> passing = ways.stream()
+                .filter(way -> way.wireGuard().isPresent()
+                        && (moved || !way.isRelayed() || way.relay().isPresent()))
+                .toList();
+        return passing.isEmpty()
+                ? ways.stream().filter(way -> way.wireGuard().isEmpty()).toList()
+                : passing;
     }
 
     private static Optional<Route> firstRoute(Candidates to, Map<Prefix, Route> routes) {
@@ -115,7 +131,7 @@ final class CarrierChoice {
                 .findFirst()
                 .or(() ->
                         ways.stream().filter(way -> !way.carrier().needsTrial()).findFirst())
-                .orElseThrow();
+                .orElse(ways.get(0));
         // WireGuard and the relay are tried at the same time, and the relay may pass a moment earlier.
         boolean undecided = false;
         for (Way way : ways) {

@@ -49,6 +49,9 @@ public record Carriers(
                 ways.add(esp ? way.withEsp() : way);
             }
         }
+        if (peer.nat().separates()) {
+            ways.removeIf(way -> way.wireGuard().isEmpty() && way.carrier().needsTrial());
+        }
         return ways;
     }
 

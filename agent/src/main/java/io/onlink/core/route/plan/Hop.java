@@ -32,6 +32,11 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
         return way.wireGuard().isPresent() || family() == Family.IPV6;
     }
 
+    /** Whether its ways get trials. Through shared NAT, they also tell the peer's kernel a new address at once. */
+    public boolean hasTrials() {
+        return ways.size() > 1 || way.wireGuard().isPresent();
+    }
+
     /** The best way that needs no trial. */
     public Way base() {
         return ways.stream()

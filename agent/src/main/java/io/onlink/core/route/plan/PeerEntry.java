@@ -55,7 +55,9 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
     /** Whether probes reach the peer's IPv4 tunnel address without a relay. They fail if the peer has no such address. */
     public Trial direct(ProbeResults facts) {
         Hop first = hops.get(0);
-        return first.family() != Family.IPV4 || first.way().isRelayed()
+        return first.family() != Family.IPV4
+                        || first.way().isRelayed()
+                        || peer().nat().needsRelay()
                 ? Trial.FAILS
                 : facts.inUse(name(), Family.IPV4);
     }

@@ -191,7 +191,10 @@ public final class EspProtection implements Protection {
         for (Plan.Candidates to : planned.peers()) {
             NodeName name = to.peer().name();
             boolean down = Stream.of(Family.values()).anyMatch(family -> now.paths.inUse(name, family) == Trial.FAILS);
-            Advertisement agent = now.index.agentOf(to.peer()).orElse(null);
+            // ESP does not pass shared NAT, so such a pair exchanges no keys.
+            Advertisement agent = to.peer().nat().separates()
+                    ? null
+                    : now.index.agentOf(to.peer()).orElse(null);
             for (Ipv4 endpoint : to.endpoints()) {
                 all.put(endpoint, new EspPeer(agent, requires(to), down, now.onVti.contains(endpoint)));
             }

@@ -9,6 +9,9 @@ final class FallbackTiming {
     /** How long a need outlasts its reason, and a pairing its needs. A path has no result just after it has changed its carrier. */
     static final long LINGER = TimeUnit.SECONDS.toNanos(8);
 
+    /** The time that a peer gets to write this node's WireGuard key to its kernel. */
+    static final long HEAD_START = TimeUnit.MILLISECONDS.toNanos(500);
+
     static final Retry OFFERS = new Retry(Duration.ofMillis(450), 20, Duration.ofSeconds(5));
 
     static final Retry REQUESTS = new Retry(Duration.ofMillis(900), 14, Duration.ofSeconds(5));

@@ -118,7 +118,7 @@ public final class Fallbacks {
             }
         }
 
-        publish();
+        publish(now);
         return !pairings.isEmpty();
     }
 
@@ -127,7 +127,8 @@ public final class Fallbacks {
     }
 
     private void step(PeerEntry peer, long now) {
-        boolean first = shares(peer, Feature.WIREGUARD) && (self.always || lacksEsp.test(peer.peer()));
+        boolean first = shares(peer, Feature.WIREGUARD)
+                && (self.always || peer.peer().nat().separates() || lacksEsp.test(peer.peer()));
         Need wanted = needOf(peer).or(first ? Need.WIREGUARD : Need.NONE);
         if (wanted == Need.NONE && !pairings.containsKey(peer.name()) && !peer.hasWireGuardWay()) {
             return;
@@ -152,13 +153,14 @@ public final class Fallbacks {
 
     private Pairing pairing(PeerEntry peer, long now) {
         Pairing pairing = pairings.computeIfAbsent(peer.name(), name -> new Pairing(now));
+        pairing.behindNat = peer.peer().nat().here() && !peer.peer().nat().needsRelay();
         peer.agent().ifPresent(run -> pairing.heard(run, now));
         return pairing;
     }
 
     /** A path that is down tries all fallbacks at once. One that is relayed goes on trying the better ones. */
     private Need needOf(PeerEntry peer) {
-        if (peer.uses(Way::isRelayed)) {
+        if (peer.uses(Way::isRelayed) || peer.peer().nat().needsRelay()) {
             return Need.RELAY;
         }
         for (Hop hop : peer.agent().isPresent() ? peer.hops() : List.<Hop>of()) {
@@ -218,13 +220,14 @@ public final class Fallbacks {
         }
     }
 
-    private void publish() {
+    private void publish(long time) {
         Map<NodeName, Fallback> now = new HashMap<>();
         // An offer does not prove that its sender has the key. A second peer with the same one would take the place of
         // the first.
         Map<WireGuardKey, NodeName> holders = new HashMap<>();
         agreed.forEach((name, both) -> holders.put(both.key(), name));
         pairings.forEach((name, pairing) -> pairing.agreed()
+                .filter(both -> !pairing.awaitsPeersKernel(time))
                 .filter(both -> !both.key().equals(self.keys.key())
                         && holders.computeIfAbsent(both.key(), key -> name).equals(name))
                 .ifPresent(both -> now.put(name, both)));

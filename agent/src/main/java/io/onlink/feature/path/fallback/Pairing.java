@@ -19,6 +19,10 @@ final class Pairing {
 
     final RelaySearch search = new RelaySearch();
 
+    /** Whether only this node can begin the handshake of WireGuard. */
+    boolean behindNat;
+
+    private long firstAnswerAt;
     private Need need = Need.NONE;
     private long neededAt;
     private long activeAt;
@@ -102,6 +106,7 @@ final class Pairing {
     void receive(PathMessage.Tell tell, long now) {
         if (tell.sequence() >= theirSequence) {
             theirSequence = tell.sequence();
+            firstAnswerAt = theirs == null ? now : firstAnswerAt;
             theirs = tell.offer();
             acknowledged |= ours != null && tell.acknowledged() == sequence;
             owesReply |= tell.wantsReply();
@@ -135,6 +140,11 @@ final class Pairing {
     /** The peer's IPv4 tunnel address, once it has told it. */
     Optional<Ipv4> address() {
         return theirs == null ? Optional.empty() : theirs.address();
+    }
+
+    /** Whether a handshake would probably arrive before the peer's kernel has this node's key. WireGuard repeats it only after 5 s. */
+    boolean awaitsPeersKernel(long now) {
+        return behindNat && now - firstAnswerAt < FallbackTiming.HEAD_START;
     }
 
     /** Empty until the peer has answered. */

@@ -144,7 +144,7 @@ final class Trials {
             target.addresses().forEach(address -> byAddress.put(address, target));
             addSources(target.hop());
             List<Way> ways = target.hop().ways();
-            for (Way way : ways.size() > 1 ? ways : List.<Way>of()) {
+            for (Way way : target.hop().hasTrials() ? ways : List.<Way>of()) {
                 Key key = new Key(target.name(), way.carrier().format().id());
                 State state = before.get(key);
                 if (state == null
@@ -324,7 +324,7 @@ final class Trials {
     /** The kernel at this address has answered in place of its agent. While gossip hears the agent, that may be a firewall. */
     void refused(Ip address, long now) {
         Target target = byAddress.get(address);
-        if (target != null && !target.alive() && target.hop().ways().size() > 1) {
+        if (target != null && !target.alive() && target.hop().hasTrials()) {
             refusedAt.put(address, now);
         }
     }
@@ -369,10 +369,10 @@ final class Trials {
         return state == null ? Trial.UNKNOWN : state.result();
     }
 
-    /** The results of all carriers of a peer, by the ids of their formats. A peer with one carrier has none. */
+    /** The results of all carriers of a peer, by the ids of their formats. Most peers have no trials. */
     Map<Integer, Trial> results(Target target) {
         List<Way> ways = target.hop().ways();
-        return ways.size() == 1
+        return !target.hop().hasTrials()
                 ? Map.of()
                 : ways.stream()
                         .map(way -> way.carrier().format().id())

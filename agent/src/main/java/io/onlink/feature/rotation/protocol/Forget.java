@@ -43,7 +43,10 @@ final class Forget {
         NavigableMap<NodeName, String> gone = new TreeMap<>();
         receipts.forEach((witness, receipt) ->
                 OrderCodec.names(receipt.getOthers()).forEach(name -> gone.put(name, witness + " remembers it")));
-        parts.hosts().gone().forEach(node -> gone.put(node.name(), "it was at " + node.nodeIp()));
+        parts.hosts()
+                .gone()
+                .forEach(node ->
+                        gone.put(node.name(), "it was " + (node.isBehindNat() ? "behind NAT" : "at " + node.nodeIp())));
         Stream.concat(members(), parts.hosts().refused().stream()).forEach(host -> gone.remove(host.name()));
         if (gone.isEmpty()) {
             out.say("No host is gone.");

@@ -49,7 +49,9 @@ final class KeyTable {
         List<String> cells() {
             return List.of(
                     host.name().text(),
-                    host.node().nodeIp().toString(),
+                    host.node().isBehindNat()
+                            ? "behind NAT"
+                            : host.node().nodeIp().toString(),
                     host.node().key().map(NodeKey::fingerprint).orElse("-"),
                     age().map(KeyTable::text).orElse("-"),
                     meshKeys().isEmpty() ? "-" : String.join(",", meshKeys()),

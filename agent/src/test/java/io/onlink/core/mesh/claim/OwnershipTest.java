@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every node decides the same about conflicting claims, in whatever order they arrive. */
 class OwnershipTest {
+    private static final Advertisement OBSERVER = Claims.one("observer 192.0.2.200 @0");
     private static final List<Prefix> OVERLAY = List.of(Prefix.parse("10.42.0.0/16"));
     private static final ClaimPolicy OPEN = ClaimPolicies.of(OVERLAY, 18, Optional.empty());
     private static final int SETS = 400;
@@ -73,10 +74,10 @@ class OwnershipTest {
         for (int seed = 0; seed < SETS; seed++) {
             Random random = new Random(seed);
             List<Advertisement> claims = conflictingClaims(random);
-            Ownership first = Ownership.of(OPEN, claims, Set.of());
+            Ownership first = Ownership.of(OPEN, claims, OBSERVER);
             for (int i = 0; i < 5; i++) {
                 Collections.shuffle(claims, random);
-                Ownership again = Ownership.of(OPEN, claims, Set.of());
+                Ownership again = Ownership.of(OPEN, claims, OBSERVER);
                 assertThat(again.owners()).as("seed %d", seed).isEqualTo(first.owners());
                 assertThat(again.rejections())
                         .as("seed %d", seed)
@@ -90,7 +91,7 @@ class OwnershipTest {
         for (int seed = 0; seed < SETS; seed++) {
             List<Advertisement> claims = conflictingClaims(new Random(seed));
             Map<NodeName, List<Prefix>> owned =
-                    owned(Ownership.of(OPEN, claims, Set.of()).owners());
+                    owned(Ownership.of(OPEN, claims, OBSERVER).owners());
             for (Advertisement self : claims) {
                 List<Advertisement> others =
                         claims.stream().filter(claim -> !claim.equals(self)).toList();
@@ -122,7 +123,7 @@ class OwnershipTest {
     @Test
     void ownedSubnetsNeverOverlap() {
         for (int seed = 0; seed < SETS; seed++) {
-            Map<NodeName, Peer> owners = Ownership.of(OPEN, conflictingClaims(new Random(seed)), Set.of())
+            Map<NodeName, Peer> owners = Ownership.of(OPEN, conflictingClaims(new Random(seed)), OBSERVER)
                     .owners();
             List<Prefix> all =
                     owners.values().stream().flatMap(p -> p.subnets().stream()).toList();
@@ -145,7 +146,7 @@ class OwnershipTest {
             for (Advertisement claim : conflictingClaims(random)) {
                 claims.add(claim.ranked(claim.generation(), 1 + random.nextInt(4)));
             }
-            Map<NodeName, Peer> before = Ownership.of(OPEN, claims, Set.of()).owners();
+            Map<NodeName, Peer> before = Ownership.of(OPEN, claims, OBSERVER).owners();
             for (Advertisement late : conflictingClaims(random)) {
                 NodeName fresh = new NodeName("late-" + late.name());
                 long seniority = random.nextBoolean() ? 0 : 9 + random.nextInt(3);
@@ -153,7 +154,7 @@ class OwnershipTest {
                         fresh, late.boot(), 1, late.nodeIp(), 5114, late.subnets(), seniority, "test"));
             }
             Collections.shuffle(claims, random);
-            assertThat(Ownership.of(OPEN, claims, Set.of()).owners())
+            assertThat(Ownership.of(OPEN, claims, OBSERVER).owners())
                     .as("seed %d", seed)
                     .containsAllEntriesOf(before);
         }
@@ -207,7 +208,7 @@ class OwnershipTest {
                         new Run(99, 99, 5114, "test", Optional.empty()),
                         new Claim(clone.nodeIp(), clone.subnets(), 1, clone.grant(), false, Reservations.NONE),
                         new Capabilities(Set.of(), Attachment.NONE))));
-        Ownership decided = Ownership.of(signed, claims, Set.of());
+        Ownership decided = Ownership.of(signed, claims, OBSERVER);
         assertThat(decided.owners().values())
                 .extracting(p -> p.name() + " via " + p.nodeIp() + " " + p.subnets())
                 .containsExactly("b via 172.16.165.244 [10.42.2.0/24]");

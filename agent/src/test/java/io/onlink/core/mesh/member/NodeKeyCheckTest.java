@@ -209,4 +209,69 @@ class NodeKeyCheckTest {
         now += NodeKeyCheck.AFTER_ROTATION.toNanos();
         assertThat(hear(b)).containsExactly(b);
     }
+
+    private KeyedClaim atHome(String name, NodeKeyPair key) {
+        return KeyedClaim.of(name + " 192.168.1.10 10.42.2.0/24", key).atHome("home", "198.19.0.2");
+    }
+
+    @Test
+    void noConfirmationReplacesAHostBehindSharedNat() {
+        Advertisement real = atHome("b", keyOfB).run(50, 5).signed();
+        hear(real);
+
+        for (Advertisement impostor : List.of(
+                atHome("b", keyOfM).run(60, 6).signed(),
+                atHome("m", keyOfM).run(61, 6).signed(),
+                atHome("b", keyOfB).run(40, 4).signed(),
+                KeyedClaim.of("b 198.19.0.2 10.42.2.0/24", keyOfM).run(62, 6).signed(),
+                KeyedClaim.of(B, keyOfB).run(30, 3).signed())) {
+            confirmed.add(impostor);
+            assertThat(hear(impostor)).isEmpty();
+            assertThat(members.peers()).containsExactly(real);
+        }
+        assertThat(hear(atHome("b", keyOfB).run(70, 6).signed()))
+                .as("its own next run")
+                .hasSize(1);
+    }
+
+    @Test
+    void replayedPlaceholderMovesNoPublicHost() {
+        Advertisement replayed = atHome("b", keyOfB).run(40, 4).signed();
+        hear(b);
+        confirmed.add(replayed);
+
+        assertThat(hear(replayed)).isEmpty();
+    }
+
+    @Test
+    void newKeyCountsOnceTheRoutesAreGone() {
+        Advertisement reinstalled = atHome("b", keyOfM).run(60, 1).signed();
+        hear(atHome("b", keyOfB).run(50, 5).signed());
+        hear(reinstalled);
+        members.due(now).forEach(lost -> members.answered(lost.name(), lost.boot(), Reachability.SILENT, now));
+
+        assertThat(hear(reinstalled)).containsExactly(reinstalled);
+    }
+
+    @Test
+    void copiedPlaceholderEndsNoSilentHost() {
+        Advertisement real = atHome("b", keyOfB).run(50, 5).signed();
+        Advertisement copy = atHome("m", keyOfM).run(60, 1).signed();
+        hear(real, copy);
+        hear(copy);
+
+        assertThat(members.peers()).contains(real);
+    }
+
+    @Test
+    void leaveWithACopiedBootIdEndsNoOtherHost() {
+        KeyedClaim m = KeyedClaim.of("m 172.16.165.3 10.42.3.0/24", keyOfM);
+        Advertisement leaver = m.run(60, 2).signed();
+        Advertisement copy = m.run(b.boot(), 1).signed();
+        hear(b, leaver);
+
+        members.gossip(new MembershipSnapshot(List.of(copy), Set.of(leaver.boot()), List.of(), true), now);
+
+        assertThat(members.peers()).contains(b);
+    }
 }

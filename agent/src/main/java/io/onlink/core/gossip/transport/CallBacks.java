@@ -1,0 +1,90 @@
+package io.onlink.core.gossip.transport;
+
+import io.netty.channel.Channel;
+import io.onlink.base.crypto.Session;
+import io.onlink.base.thread.EventLoops;
+import io.onlink.core.gossip.wire.Frame;
+import io.onlink.core.gossip.wire.FrameCodec;
+import io.onlink.core.gossip.wire.FrameType;
+import java.net.ConnectException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+/** Sends long frames to hosts behind shared NAT. A datagram asks such a host to open the TCP connection. Used by the event loop only. */
+final class CallBacks {
+    /** How long both ends use a connection through shared NAT for new frames, in nanoseconds. The NAT may change its address at any time. */
+    static final long USE = TimeUnit.SECONDS.toNanos(2);
+
+    private static final int CALLS = 4;
+    private static final byte[] CALL = FrameCodec.encode(Frame.oneWay(FrameType.CALL_BACK, new byte[0]));
+
+    private record Accepted(Channel stream, long at) {}
+
+    private record Waiting(byte[] text, OutboundStreams.Callback callback) {}
+
+    private final Transport transport;
+    private final OutboundStreams writer;
+
+    /** Both by boot id. {@link ConnectionLimits} and {@link SendQueueLimits} limit their sizes. */
+    private final Map<Long, Accepted> accepted = new HashMap<>();
+
+    private final Map<Long, List<Waiting>> waiting = new HashMap<>();
+    private LongPredicate behindNat = boot -> false;
+
+    CallBacks(Transport transport, OutboundStreams writer) {
+        this.transport = transport;
+        this.writer = writer;
+    }
+
+    void expectFrom(LongPredicate boots) {
+        behindNat = boots;
+    }
+
+    boolean isNeeded(Session to) {
+        return behindNat.test(to.boot());
+    }
+
+    void send(Session to, byte[] text, OutboundStreams.Callback callback) {
+        Accepted open = accepted.get(to.boot());
+        if (open != null && System.nanoTime() - open.at < USE) {
+            // The first packet in each direction must be short.
+            writer.write(open.stream, () -> transport.sessions.opener(to), error -> {});
+            writer.write(open.stream, () -> transport.sessions.seal(to, text), callback);
+            return;
+        }
+        List<Waiting> frames = waiting.computeIfAbsent(to.boot(), boot -> new ArrayList<>());
+        frames.add(new Waiting(text, callback));
+        if (frames.size() == 1) {
+            call(to, frames, CALLS);
+        }
+    }
+
+    private void call(Session to, List<Waiting> frames, int left) {
+        if (frames.isEmpty()) {
+            return;
+        }
+        if (left == 0) {
+            waiting.remove(to.boot());
+            frames.forEach(frame -> frame.callback.done(new ConnectException("the host behind NAT does not connect")));
+            return;
+        }
+        transport.sessions.send(to, CALL, System.nanoTime());
+        var unused = EventLoops.schedule(transport.loop(), USE / CALLS, () -> call(to, frames, left - 1));
+    }
+
+    /** A member has opened this connection. */
+    void accept(Session from, Channel stream) {
+        Accepted open = new Accepted(stream, System.nanoTime());
+        accepted.put(from.boot(), open);
+        EventLoops.onDone(stream.closeFuture(), closed -> accepted.remove(from.boot(), open));
+        List<Waiting> frames = waiting.remove(from.boot());
+        if (frames != null) {
+            frames.forEach(frame -> send(from, frame.text, frame.callback));
+            frames.clear();
+        }
+    }
+}

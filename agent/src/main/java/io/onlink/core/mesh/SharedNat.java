@@ -1,0 +1,37 @@
+package io.onlink.core.mesh;
+
+import io.onlink.base.inet.Ipv4;
+import java.util.Optional;
+
+/**
+ * The shared NAT between this host and a peer. There is none between neighbours in one private network.
+ *
+ * @param here whether this host is behind it
+ * @param there the peer's private address, if the peer is behind it. Its node IP is then a {@link Placeholder}
+ * @param needsRelay whether neither host can open a path to the other
+ * @param expectsRelay whether a relay is no fault. That is also so if the host outside has only a private address
+ */
+public record SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, boolean expectsRelay) {
+    public static final SharedNat NONE = new SharedNat(false, Optional.empty(), false, false);
+
+    /** The peer's claim must be {@link Site#localize localized}. */
+    public static SharedNat between(Advertisement self, Advertisement peer) {
+        boolean here = self.isBehindSharedNat()
+                && !self.attachment().site().isNear(peer.attachment().site());
+        boolean there = peer.hasPlaceholder();
+        if (!here && !there) {
+            return NONE;
+        }
+        boolean needsRelay = here && (there || !peer.features().contains(Feature.KNOWS_SHARED_NAT));
+        return new SharedNat(
+                here,
+                there ? Optional.of(peer.privateIp()) : Optional.empty(),
+                needsRelay,
+                needsRelay || (here ? peer : self).publicIp().isPrivate());
+    }
+
+    /** Whether there is any. Only WireGuard passes it. */
+    public boolean separates() {
+        return here || there.isPresent();
+    }
+}
