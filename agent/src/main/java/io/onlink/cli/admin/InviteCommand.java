@@ -7,6 +7,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Invocation;
@@ -14,6 +15,7 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
@@ -25,7 +27,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -77,12 +78,7 @@ public final class InviteCommand {
                     retired,
                     inviter.witnesses,
                     Optional.of(key),
-                    grant(
-                            Path.of(authority),
-                            host,
-                            settings,
-                            files,
-                            Optional.of(key.key().fingerprint())));
+                    grant(Path.of(authority), host, settings, files, Optional.of(key.key())));
             // Only a host with version 0.2.0 uses this one.
             files.put(Setting.GRANT, grant(Path.of(authority), host, settings, files, Optional.empty()));
         } else if (files.containsKey(Setting.AUTHORITY)) {
@@ -148,7 +144,7 @@ public final class InviteCommand {
             Map<Setting, String> host,
             List<String> settings,
             Map<Setting, String> files,
-            Optional<String> nodeKey)
+            Optional<NodeKey> nodeKey)
             throws ExitException {
         String overlay = Setting.OVERLAY_CIDR.key() + "=";
         List<String> subnets = host.containsKey(Setting.SUBNET)
@@ -166,17 +162,13 @@ public final class InviteCommand {
                     directory,
                     new Grant(
                             host.get(Setting.NODE_NAME),
-                            Stream.of(Setting.NODE_IP, Setting.PUBLIC_IP)
-                                    .map(host::get)
-                                    .filter(Objects::nonNull)
-                                    .map(Ipv4::parse)
-                                    .toList(),
+                            addresses(host, nodeKey),
                             Stream.concat(
                                             subnets.stream(),
                                             InputText.values(host.getOrDefault(Setting.LAN, "")).stream())
                                     .map(Prefix::parse)
                                     .toList(),
-                            nodeKey));
+                            nodeKey.map(NodeKey::fingerprint)));
             String signers = files.getOrDefault(Setting.AUTHORITY, "");
             if (!signers.isEmpty() && Authority.parse(signers).verify(grant).grant() == null) {
                 throw new IllegalArgumentException(directory + " is not the authority of this mesh");
@@ -187,5 +179,15 @@ public final class InviteCommand {
         } catch (IllegalArgumentException e) {
             throw ExitException.config(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** A host with only a private address may turn out to be behind shared NAT, so it also gets its placeholder. */
+    private static List<Ipv4> addresses(Map<Setting, String> host, Optional<NodeKey> nodeKey) {
+        Ipv4 nodeIp = Ipv4.parse(host.getOrDefault(Setting.NODE_IP, ""));
+        String publicIp = host.getOrDefault(Setting.PUBLIC_IP, nodeIp.isPrivate() ? "shared" : "");
+        Optional<Ipv4> outside = publicIp.equals("shared")
+                ? nodeKey.map(Placeholder::of)
+                : Optional.of(publicIp).filter(text -> !text.isEmpty()).map(Ipv4::parse);
+        return Stream.concat(Stream.of(nodeIp), outside.stream()).toList();
     }
 }

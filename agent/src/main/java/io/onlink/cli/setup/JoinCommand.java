@@ -14,6 +14,8 @@ import io.onlink.cli.call.Streams;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.gossip.MembershipException;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -94,7 +96,8 @@ public final class JoinCommand {
         checkOverlay(keys.config());
         checkFiles(invitation, settings);
         host.check(keys.config());
-        Optional<Ipv4> publicIp = checkNat(keys, settings);
+        NatSetup nat = new NatSetup(keys, settings, out);
+        Optional<Ipv4> publicIp = checkNat(nat, keys.config());
         host.nameNetwork();
         Config config = settings.check();
         if (publicIp.isPresent()) {
@@ -112,6 +115,9 @@ public final class JoinCommand {
         } else if (relation == JoinKeys.Relation.NEW
                 || invitation.extras().nodeKey().isPresent()) {
             keys.writeState();
+        }
+        if (config.sharedNat() && config.grant().isEmpty()) {
+            keys.writeNodeKey(nat.nodeKey());
         }
         write(invitation, settings, config);
         unacceptedLans(config)
@@ -151,14 +157,23 @@ public final class JoinCommand {
     }
 
     /** After the firewall was opened, because members connect to this host. */
-    private Optional<Ipv4> checkNat(JoinKeys keys, HostSettings settings) throws ExitException {
-        Config config = keys.config();
+    private Optional<Ipv4> checkNat(NatSetup nat, Config config) throws ExitException {
         try {
-            return NatCheck.ask(keys.invitation(), config, keys.invited(), config.gossipPort())
-                    .apply(settings, config, out);
+            return nat.run(() -> hasWireGuard(config));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
         } catch (MembershipException e) {
             out.println("note: cannot find out whether this host is behind NAT: " + e.getMessage());
             return Optional.empty();
+        }
+    }
+
+    private static boolean hasWireGuard(Config config) {
+        try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
+            return kernel.hasWireGuard();
+        } catch (KernelException e) {
+            return false;
         }
     }
 

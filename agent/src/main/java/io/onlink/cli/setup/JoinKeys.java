@@ -107,14 +107,15 @@ record JoinKeys(Invitation invitation, Config config) {
         if (grant.isPresent() && config.grant().isPresent()) {
             HostFiles.writePublic(config.grant().get(), grant.get());
         }
+        // The old one may be removed. A grant that stays may name it.
+        if (grant.isPresent() || config.grant().isEmpty()) {
+            writeNodeKey(invitation.extras().nodeKey().orElseGet(() -> NodeKeyPair.generate(new SecureRandom())));
+        }
+    }
+
+    void writeNodeKey(NodeKeyPair key) throws ExitException {
         try {
-            // The old one may be removed. A grant that stays may name it.
-            if (grant.isPresent() || config.grant().isEmpty()) {
-                NodeKeyFile.write(
-                        config.stateDir(),
-                        config.nodeName(),
-                        invitation.extras().nodeKey().orElseGet(() -> NodeKeyPair.generate(new SecureRandom())));
-            }
+            NodeKeyFile.write(config.stateDir(), config.nodeName(), key);
         } catch (IOException e) {
             throw ExitException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
         }

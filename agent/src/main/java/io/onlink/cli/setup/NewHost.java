@@ -58,7 +58,7 @@ final class NewHost {
     /** The first host of a private network names it. */
     void nameNetwork() {
         settings.values(Setting.PUBLIC_IP).stream()
-                .filter(address -> !address.matches("(?i)none|auto"))
+                .filter(address -> !address.matches("(?i)none|auto|shared"))
                 .forEach(address -> settings.add(Setting.PRIVATE_NETWORK, address));
     }
 

@@ -203,7 +203,7 @@ final class Rejoin {
                     .grant();
             List<Ipv4> addresses = Stream.concat(
                             DoctorChecks.nodeIp(config).stream(),
-                            nat.translated().stream().map(Sighting::address).limit(1))
+                            nat.translated().stream().map(Sighting::address).limit(config.sharedNat() ? 0 : 1))
                     .toList();
             if (!fits(present, addresses, NodeKeyFile.read(config.stateDir(), config.nodeName()))
                     && fits(offered, addresses, invitation.extras().nodeKey())) {

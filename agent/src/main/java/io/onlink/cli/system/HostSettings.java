@@ -83,6 +83,12 @@ public final class HostSettings {
         }
     }
 
+    /** Sets a setting, also if it is there already. */
+    public void replace(Setting setting, String value) {
+        flags.removeIf(flag -> flag.startsWith(setting.flag() + "="));
+        add(setting, value);
+    }
+
     /** Adds those of these settings that have a {@link Setting#recommended} value, unless they are there already. */
     public void recommend(Setting... settings) {
         Stream.of(settings).forEach(setting -> setting.recommended().ifPresent(value -> add(setting, value)));
