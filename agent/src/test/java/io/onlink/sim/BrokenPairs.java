@@ -89,7 +89,9 @@ final class BrokenPairs {
         boolean last = world.time().now() >= world.plan().length() - LAST;
         List<SimHost> running = world.hosts().stream().filter(SimHost::running).toList();
         for (SimHost from : running) {
-            if (world.plan().isHub() && Objects.requireNonNull(from.agent).declaredDead() > 0) {
+            if (world.plan().isCalm()
+                    && !world.plan().auto()
+                    && Objects.requireNonNull(from.agent).declaredDead() > 0) {
                 world.invariants().violated("I17: " + from + " has declared a living host dead");
             }
             for (SimHost to : running) {
@@ -107,6 +109,7 @@ final class BrokenPairs {
         boolean relayable = running.stream()
                 .anyMatch(relay -> relay != from
                         && relay != to
+                        && world.routers().home(relay) == 0
                         && relay.setup.carriers().relayLimit() > 0
                         && areNeighbours(from, relay)
                         && areNeighbours(relay, to));

@@ -22,8 +22,10 @@ final class Faults {
     }
 
     void start() {
-        if (world.plan().isHub()) {
-            new BrokenPairs(world).cutSpokes();
+        if (world.plan().isCalm()) {
+            if (!world.plan().nat()) {
+                new BrokenPairs(world).cutSpokes();
+            }
             return;
         }
         List<Runnable> all = new ArrayList<>();
@@ -35,7 +37,9 @@ final class Faults {
         }
         int odds = random.nextInt(1, 5);
         all.stream().filter(kind -> random.nextInt(odds) == 0).forEach(kinds::add);
-        if (world.plan().broken()) {
+        if (world.plan().nat()) {
+            kinds.add(() -> world.routers().readdress(randomHost()));
+        } else if (world.plan().broken()) {
             kinds.addAll(new BrokenPairs(world).start(this));
         }
         if (world.plan().hasCarriers()) {

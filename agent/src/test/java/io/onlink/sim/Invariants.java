@@ -67,6 +67,8 @@ import java.util.TreeMap;
  *   <li>I17: in a run with broken pairs, no packet loops. In its last 30 s, packets pass between all hosts that reach each other or
  *       have a common neighbour that relays, and only the latter use a relay. Around a hub without other faults, nobody is declared dead.
  *       Such a run checks I3 to I7, I9 and I15 besides.
+ *   <li>I18: with shared NAT, I17 holds too. Nothing is sent to a placeholder, and each placeholder that is a gateway has an
+ *       unreachable route. Without faults, no route is removed.
  * </ul>
  */
 final class Invariants {
@@ -219,6 +221,9 @@ final class Invariants {
                 changes.forEach(change -> checkAddedRoute(host, change));
                 if (!world.plan().broken()) {
                     retentionChecks.wrote(host, before, after);
+                }
+                if (world.plan().nat()) {
+                    world.routers().wrote(host, before, after);
                 }
                 guardChecks.wrote(host, changes, before, after);
             }

@@ -109,6 +109,11 @@ final class Network {
 
     /** Whether such packets get from one host to the other. Ignores random loss. */
     boolean carries(SimHost from, SimHost to, Outer outer) {
+        HomeRouters routers = world.routers();
+        if (routers.separate(from, to)
+                && !(outer.equals(Outer.WIREGUARD) && (routers.home(from) == 0 || routers.home(to) == 0))) {
+            return false;
+        }
         return isOpen(from, to) && (filters.isEmpty() || !filters.contains(new Filter(from, to, outer)));
     }
 
@@ -200,6 +205,7 @@ final class Network {
 
     /** The result of one SYN. ICMP errors of routers count as silence. */
     Answer syn(SimHost from, Ipv4 address) {
+        world.routers().refusePlaceholder(from, address);
         SimHost target = host(address);
         if (!from.linkUp) {
             return Answer.NOT_SENT;

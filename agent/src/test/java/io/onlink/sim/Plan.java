@@ -15,8 +15,10 @@ import java.util.TreeSet;
  * @param length of the run, in nanoseconds of virtual time
  * @param auto whether all hosts choose their subnets themselves
  * @param broken whether some pairs never reach each other again, and hosts relay; see {@link BrokenPairs}
+ * @param nat whether the cause is shared NAT; see {@link HomeRouters}
  */
-record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, boolean auto, boolean broken) {
+record Plan(
+        long seed, int hosts, int seedHosts, long faultPeriod, long length, boolean auto, boolean broken, boolean nat) {
     /** Time after the last fault: a hold, a detection, a resync, and a time without any write. */
     static final long SETTLING_TIME = 150 * VirtualTime.SECOND;
 
@@ -34,7 +36,7 @@ record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, 
         int hosts = Math.min(maxHosts, (int) (2 * Math.pow((maxHosts + 1) / 2.0, square(random.nextDouble()))));
         int seeds = Math.min(hosts, random.nextInt(1, 4));
         long period = random.nextLong(3, 40) * VirtualTime.SECOND;
-        return new Plan(seed, hosts, seeds, period, TEN_MINUTES, false, false);
+        return new Plan(seed, hosts, seeds, period, TEN_MINUTES, false, false, false);
     }
 
     private static double square(double x) {
@@ -53,12 +55,13 @@ record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, 
                 period,
                 SETTLING_TIME + 90 * VirtualTime.SECOND,
                 false,
+                false,
                 false);
     }
 
     /** The same run with {@code subnet: auto} on all hosts. */
     Plan withAutoSubnets() {
-        return new Plan(seed, hosts, seedHosts, faultPeriod, length, true, false);
+        return new Plan(seed, hosts, seedHosts, faultPeriod, length, true, false, false);
     }
 
     /** A run with broken pairs, and 3 to {@code maxHosts} hosts. All are seeds, so that each finds its neighbours. */
@@ -72,16 +75,36 @@ record Plan(long seed, int hosts, int seedHosts, long faultPeriod, long length, 
                 random.nextLong(3, 20) * VirtualTime.SECOND,
                 SETTLING_TIME + 120 * VirtualTime.SECOND,
                 false,
-                true);
+                true,
+                false);
     }
 
     /** Nine hosts that reach only the first one, which is the seed. There are no other faults. */
     static Plan hub(long seed) {
-        return new Plan(seed, 10, 1, 0, SETTLING_TIME, false, true);
+        return new Plan(seed, 10, 1, 0, SETTLING_TIME, false, true, false);
     }
 
-    boolean isHub() {
-        return broken && seedHosts == 1;
+    /** One or two public seeds, and up to {@code maxHosts} hosts in all. */
+    static Plan nat(long seed, int maxHosts) {
+        Plan any = broken(seed, maxHosts);
+        return new Plan(seed, any.hosts, 1 + (int) (seed % 2), any.faultPeriod, any.length, false, true, true);
+    }
+
+    /** Two public seeds and ten hosts behind shared NAT. There are no faults. */
+    static Plan homes(long seed) {
+        return new Plan(seed, 12, 2, 0, 75 * VirtualTime.SECOND, seed % 2 == 1, true, true);
+    }
+
+    boolean isCalm() {
+        return faultPeriod == 0;
+    }
+
+    /** The word that selects such runs in {@link Simulation}. */
+    String mode() {
+        if (nat) {
+            return isCalm() ? "homes" : "nat";
+        }
+        return auto ? "auto" : isCalm() ? "hub" : broken ? "broken" : "";
     }
 
     /** Whether the hosts have other carriers than the tunnel: in four runs of ten, unless the mesh is large. */

@@ -78,9 +78,9 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
                 Mode.IPIP,
                 0,
                 Optional.empty(),
-                own.nextInt(4) > 0 ? CarrierSettings.WireGuard.AUTO : CarrierSettings.WireGuard.NEVER,
+                plan.nat() || own.nextInt(4) > 0 ? CarrierSettings.WireGuard.AUTO : CarrierSettings.WireGuard.NEVER,
                 CarrierSettings.Relay.AUTO,
-                own.nextInt(5) > 0 ? 256 : 0);
+                plan.nat() ? (host <= plan.seedHosts() ? 256 : 0) : own.nextInt(5) > 0 ? 256 : 0);
         return new Setup(
                 carriers, !plan.encrypts() ? Encrypt.OFF : plan.seed() % 10 == 5 ? Encrypt.PREFER : Encrypt.REQUIRE, 0);
     }
@@ -122,10 +122,14 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
     }
 
     /** What the host advertises, besides the features of its carriers. */
-    Set<Feature> features() {
+    Set<Feature> features(boolean behindNat) {
         Set<Feature> features = new HashSet<>(encryptionFeatures());
         features.addAll(Relay.features(carriers, true));
         features.add(Feature.CHECKS_BACK);
+        features.add(Feature.KNOWS_SHARED_NAT);
+        if (behindNat) {
+            features.add(Feature.BEHIND_SHARED_NAT);
+        }
         return features;
     }
 

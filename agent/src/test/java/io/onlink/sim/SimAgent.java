@@ -31,6 +31,7 @@ import io.onlink.feature.guard.rules.GuardReconciler;
 import io.onlink.feature.path.fallback.Relay;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.UdpEndpoint;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -389,20 +390,34 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     @Override
     public int send(Contact to, Message message) {
-        world.network().send(host, new Contact(node.self().nodeIp(), 5114, boot()), to, message);
+        route(to, (from, at) -> world.network().send(host, from, at, message));
         return 0;
     }
 
     @Override
     public void send(Contact to, FrameType type, byte[] payload) {
-        Contact from = new Contact(node.self().nodeIp(), 5114, boot());
-        world.network()
-                .send(
-                        host,
-                        to.ip(),
-                        target -> Optional.ofNullable(target.agent)
-                                .filter(peer -> peer.boot() == to.boot())
-                                .ifPresent(peer -> peer.fromKernel(() -> peer.frame(from, type, payload))));
+        route(
+                to,
+                (from, at) -> world.network()
+                        .send(
+                                host,
+                                at.ip(),
+                                target -> Optional.ofNullable(target.agent)
+                                        .filter(peer -> peer.boot() == to.boot())
+                                        .ifPresent(peer -> peer.fromKernel(() -> peer.frame(from, type, payload)))));
+    }
+
+    /** Gives the source and the destination that a packet has after the home routers, unless they drop it. */
+    private void route(Contact to, BiConsumer<Contact, Contact> packet) {
+        if (!world.plan().nat()) {
+            packet.accept(new Contact(node.self().nodeIp(), 5114, boot()), to);
+            return;
+        }
+        world.routers()
+                .pass(host, 5114, new UdpEndpoint(to.ip(), to.port()), true)
+                .ifPresent(arrival -> packet.accept(
+                        new Contact(arrival.from().address(), arrival.from().port(), boot()),
+                        new Contact(arrival.at().ip, 5114, to.boot())));
     }
 
     private void frame(Contact from, FrameType type, byte[] payload) {

@@ -44,7 +44,12 @@ final class SimEncryption implements EspReconciler.Network {
         this.random = random;
         List<Outer> shared = List.of(Outer.IPIP, Outer.FOU);
         EspSettings settings = new EspSettings(
-                host.ip, true, host.setup.features(), TEST_PORT, shared, host.setup.requires() ? shared : List.of());
+                host.ip,
+                true,
+                host.setup.features(false),
+                TEST_PORT,
+                shared,
+                host.setup.requires() ? shared : List.of());
         this.protection =
                 new EspProtection(new EspReconciler(settings, host.ipsec, this, random), agent::now, this::passed);
     }

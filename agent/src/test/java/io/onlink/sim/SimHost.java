@@ -10,7 +10,6 @@ import io.onlink.core.gossip.swim.Message;
 import io.onlink.core.loop.BareAgent;
 import io.onlink.core.loop.NodeSettings;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.Site;
 import io.onlink.core.mesh.claim.ClaimPolicies;
 import io.onlink.core.mesh.claim.ClaimPolicy;
 import io.onlink.core.mesh.grant.GrantToken;
@@ -341,10 +340,10 @@ final class SimHost {
                 VIEW_MAX_AGE,
                 true,
                 "sim",
-                setup.features(),
+                setup.features(world.routers().home(this) != 0),
                 0,
                 0,
-                Site.NONE,
+                world.routers().site(this),
                 version == AgentVersion.OLDER ? Optional.empty() : Optional.of(nodeKey));
     }
 

@@ -8,7 +8,6 @@ import io.onlink.base.message.Attempt;
 import io.onlink.base.thread.Deadline;
 import io.onlink.core.gossip.GossipDriver;
 import io.onlink.core.gossip.Membership;
-import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.liveness.TunnelQuestions;
 import io.onlink.core.loop.PassReport;
@@ -199,7 +198,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
 
     @Override
     public void tell(Advertisement peer, FrameType news) {
-        agent.send(new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot()), news, new byte[0]);
+        gossip.sendDirectly(peer, news, new byte[0]);
     }
 
     /** The simulation has one mesh key. */

@@ -2,6 +2,7 @@ package io.onlink.sim;
 
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.feature.unreachable.KnownSubnets;
@@ -25,6 +26,7 @@ final class SimUnreachable implements UnreachableRoutes {
         // The kernel counts too: a leave forgets the stored subnets, even if it cannot remove the routes.
         List<Prefix> earlier = new ArrayList<>(host.storedSubnets);
         earlier.addAll(host.kernel.state().table().unreachable());
+        earlier.removeIf(Placeholder.RANGE::contains);
         this.known = new KnownSubnets(earlier);
     }
 
@@ -45,7 +47,8 @@ final class SimUnreachable implements UnreachableRoutes {
     void install(Kernel kernel) throws KernelException {
         if (host.setup.requires()) {
             Dump dump = kernel.dump();
-            var unused = kernel.apply(UnreachableRoutes.changes(dump, desired(dump, PeerView.EMPTY)));
+            var unused = kernel.apply(UnreachableRoutes.changes(
+                    dump, UnreachableRoutes.withPlaceholders(desired(dump, PeerView.EMPTY), dump, PeerView.EMPTY)));
         }
     }
 }

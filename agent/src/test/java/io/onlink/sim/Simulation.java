@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs simulations: {@code Simulation [SEEDS [FROM [HOSTS [auto|broken|hub]]]]}.
+ * Runs simulations: {@code Simulation [SEEDS [FROM [HOSTS [auto|broken|hub|nat|homes]]]]}.
  *
  * <p>SEEDS is the number of seeds, FROM the first one, and HOSTS the maximum number of hosts, 50 by default. HOSTS 0
  * selects the short runs of the unit tests. With {@code auto}, the hosts choose their subnets; with {@code broken}, some pairs never reach each other. A single seed prints all
@@ -38,6 +38,8 @@ public final class Simulation {
         for (long seed = from; seed < from + seeds; seed++) {
             Plan plan = switch (mode) {
                 case "auto" -> plan(seed, hosts).withAutoSubnets();
+                case "nat" -> Plan.nat(seed, hosts);
+                case "homes" -> Plan.homes(seed);
                 case "hub" -> Plan.hub(seed);
                 case "broken" -> Plan.broken(seed, hosts);
                 default -> plan(seed, hosts);
@@ -113,9 +115,7 @@ public final class Simulation {
         return "seed " + result.plan().seed() + ", " + result.plan().hosts() + " hosts:\n"
                 + String.join("\n", result.violations()) + "\nrepeat with: lab/measure/simulate 1 "
                 + result.plan().seed() + " " + hosts
-                + (result.plan().auto()
-                        ? " auto"
-                        : result.plan().isHub() ? " hub" : result.plan().broken() ? " broken" : "");
+                + " " + result.plan().mode();
     }
 
     /** Runs a plan without event output. */

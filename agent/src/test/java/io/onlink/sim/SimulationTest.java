@@ -57,6 +57,18 @@ class SimulationTest {
         assertInvariantsHold(Plan.hub(1), 10);
     }
 
+    @Test
+    void hostsBehindSharedNatAreConnected() {
+        for (long seed = 0; seed < 10; seed++) {
+            assertInvariantsHold(Plan.nat(seed, 5), 5);
+        }
+    }
+
+    @Test
+    void tenHomesJoinWithoutFalseDeaths() {
+        assertInvariantsHold(Plan.homes(0), 12);
+    }
+
     /** Ten virtual minutes with 2 to 8 hosts. */
     @Tag("slow")
     @ParameterizedTest

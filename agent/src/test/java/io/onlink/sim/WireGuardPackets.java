@@ -35,7 +35,9 @@ final class WireGuardPackets {
         String link = route.via().link();
         WireGuardPeer remote = peer(from, link, route.dst()).orElse(null);
         UdpEndpoint endpoint = remote == null ? null : remote.endpoint().orElse(null);
-        if (remote == null || endpoint == null || !passes(from, link, endpoint, to)) {
+        UdpEndpoint source =
+                endpoint == null ? null : source(from, link, endpoint, to, roam).orElse(null);
+        if (remote == null || source == null) {
             return false;
         }
         WireGuardPeer sender = peer(to, link, from.subnet())
@@ -44,17 +46,25 @@ final class WireGuardPackets {
                 .orElse(null);
         if (sender != null
                 && roam
-                && link.equals(Device.RELAY_LINK)
-                && !sender.endpoint().equals(remote.endpoint())) {
-            to.kernel.roam(new Change.SetWireGuardEndpoint(link, sender.key(), endpoint));
+                && (link.equals(Device.RELAY_LINK) || world.plan().nat())
+                && !sender.endpoint().equals(Optional.of(source))) {
+            to.kernel.roam(new Change.SetWireGuardEndpoint(link, sender.key(), source));
         }
         return sender != null;
     }
 
-    private boolean passes(SimHost from, String link, UdpEndpoint endpoint, SimHost to) {
-        if (link.equals(Device.WIREGUARD_LINK)) {
-            return endpoint.address().equals(to.ip) && world.network().carries(from, to, Outer.WIREGUARD);
+    /** Where the packet comes from when it arrives. Empty if it does not arrive. */
+    private Optional<UdpEndpoint> source(SimHost from, String link, UdpEndpoint endpoint, SimHost to, boolean real) {
+        if (link.equals(Device.RELAY_LINK)) {
+            return Optional.of(endpoint).filter(any -> passesRelay(from, endpoint, to));
         }
+        return world.routers()
+                .pass(from, Outer.WIREGUARD.port(), endpoint, real)
+                .filter(arrival -> arrival.at() == to && world.network().carries(from, to, Outer.WIREGUARD))
+                .map(HomeRouters.Arrival::from);
+    }
+
+    private boolean passesRelay(SimHost from, UdpEndpoint endpoint, SimHost to) {
         SimHost relay = world.hosts().stream()
                 .filter(host -> address(host).equals(endpoint.address()))
                 .findFirst()

@@ -26,6 +26,7 @@ final class World {
     private final VirtualTime time = new VirtualTime();
     private final Network network;
     private final Packets packets = new Packets(this);
+    private final HomeRouters routers = new HomeRouters(this);
     private final Invariants invariants;
     private final Faults faults;
     private final List<SimHost> hosts = new ArrayList<>();
@@ -88,6 +89,10 @@ final class World {
 
     Network network() {
         return network;
+    }
+
+    HomeRouters routers() {
+        return routers;
     }
 
     Packets packets() {
