@@ -193,6 +193,27 @@ class Readdress(Event):
         mesh.hosts[self.a].net.ip(*mesh.network.uplink(self.a))
 
 
+class Redial(Event):
+    """its home router gets another public address"""
+
+    weight = 3
+
+    def needs(self, model: Model) -> object:
+        return model.at_home(self.a)
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].public_changes += 1
+        self.home = {name for name, node in model.nodes.items() if node.site == model.nodes[self.a].site}
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.network.update()
+        for name in self.home:
+            mesh.network.router.attempt("conntrack", "-D", "--orig-src", mesh.network.address(name))
+
+    def disturbs(self, flow: Flow) -> bool:
+        return bool(self.home & flow.hosts)
+
+
 def expect_alarm(mesh: Mesh, name: str, cause: str) -> None:
     """While the packets of this host's container fail, its status must not stay ok."""
 

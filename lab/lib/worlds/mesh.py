@@ -103,6 +103,7 @@ class Mesh:
             settings = {} if host.config.exists() else host.own_settings() | self.world.settings()
             if settings:
                 settings["private-network"] = self.hidden_network(host)
+                settings["public-ip"] = host.name in self.world.private and "none"
             host.onlink("join", *flags(settings), text=self.invitation(inviter, host))
         host.key = self.model.rotations
         shutil.rmtree(host.backup, ignore_errors=True)

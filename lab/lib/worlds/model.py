@@ -60,31 +60,40 @@ class Model:
     def has_public_ip(self, name: str) -> bool:
         return self.nodes[name].site in self.world.nat and name not in self.world.private
 
+    def at_home(self, name: str) -> bool:
+        return self.nodes[name].site in self.world.homes
+
     def in_lan(self, name: str) -> bool:
         """Whether the node IP is in the offered LAN."""
         return bool(self.world.onecard) and self.nodes[name].site == self.nodes[self.world.lan[0]].site
 
     def needs_fresh_invitation(self, name: str) -> bool:
         """It must name the host's private network, or the gateway of the LAN that the host is in."""
-        return self.nodes[name].site in self.world.nat or self.in_lan(name)
+        return self.nodes[name].site in self.world.nat + self.world.homes or self.in_lan(name)
 
     def adjacent(self, a: str, b: str) -> bool:
         if a == b or {a + b, b + a} & self.cuts:
             return False
-        return self.nodes[a].site == self.nodes[b].site or not {a, b} & set(self.world.private)
+        if self.nodes[a].site == self.nodes[b].site:
+            return True
+        if self.at_home(a) or self.at_home(b):
+            return any(not (self.at_home(name) or self.nodes[name].release) for name in (a, b))
+        return not {a, b} & set(self.world.private)
 
     def neighbours(self, name: str) -> list[str]:
         return [other for other in self.live() if self.adjacent(name, other)]
 
     def inviters(self, name: str) -> list[str]:
-        nodes = [self.nodes[other] for other in self.neighbours(name) if other not in self.world.private]
+        public = [other for other in self.neighbours(name) if not (other in self.world.private or self.at_home(other))]
+        nodes = [self.nodes[other] for other in public]
         return [node.name for node in nodes if not (node.release or node.stopped or node.ephemeral)]
 
     def relays(self, a: str, b: str) -> list[str]:
         """The hosts that must be able to carry the traffic of this pair."""
         if self.adjacent(a, b) or self.nodes[a].legacy or self.nodes[b].legacy:
             return []
-        return [name for name in self.neighbours(a) if self.adjacent(name, b) and not self.nodes[name].legacy]
+        able = [name for name in self.neighbours(a) if not (self.nodes[name].legacy or self.at_home(name))]
+        return [name for name in able if self.adjacent(name, b)]
 
     def possible_relays(self, a: str, b: str) -> list[str]:
         """Those that may do so. WireGuard passes a NAT gateway, so a private host can have more neighbours."""

@@ -106,7 +106,7 @@ class Network:
             self.lan.ip("link set eth0 up master lan")
 
     def base(self, site: str) -> str:
-        return ("172.31." if site in self.world.nat else "198.18.") + site
+        return ("172.31." if site in self.world.nat + self.world.homes else "198.18.") + site
 
     def address(self, name: str) -> str:
         node = self.model.nodes[name]
@@ -116,6 +116,10 @@ class Network:
         """Empty unless the host is behind 1:1 NAT."""
         node = self.model.nodes[name]
         return f"203.0.113.{node.number + node.public_changes % 8 * 30}" if self.model.has_public_ip(name) else ""
+
+    def home_address(self, site: str) -> str:
+        changes = sum(node.public_changes for node in self.model.nodes.values() if node.site == site)
+        return f"198.51.100.{int(site) + changes % 20 * 10}"
 
     def mac(self, name: str, card: int = 0) -> str:
         return f"02:00:00:0{card}:00:{self.model.nodes[name].number:02}"
@@ -173,6 +177,8 @@ class Network:
     def forward_rules(self) -> Iterator[str]:
         for way in sorted(self.model.cuts):
             yield f"ip saddr {self.address(way[0])} ip daddr {self.address(way[1])} {self.world.cutby}"
+        for home in self.world.homes:
+            yield f"iifname site{home} ip protocol != {{ 1, 6, 17 }} drop"
         kind, _, site = self.model.filter.partition("@")
         if FILTERS[kind]:
             yield from (f'{side} "site{site or "*"}" {FILTERS[kind]} drop' for side in ("iifname", "oifname"))
@@ -190,6 +196,8 @@ class Network:
                 outward.append(f"ip saddr {self.address(name)} snat to {public}")
             elif name in self.world.private:
                 outward.append(f"ip saddr {self.address(name)} snat to {NAT_GATEWAY}")
+        for site in self.world.homes:
+            outward.append(f"iifname site{site} snat to {self.home_address(site)} fully-random")
         chains = {
             "filter hook prerouting priority -300": early,
             "nat hook prerouting priority -100": inward,
@@ -201,6 +209,8 @@ class Network:
         for number, (hook, rules) in enumerate(chains.items()):
             lines += [f"chain c{number} {{ type {hook};", *rules, "}"]
         self.router.nft("\n".join([*lines, "}"]))
+        if self.world.homes:
+            self.router.sysctl({f"netfilter/nf_conntrack_udp_timeout{kind}": 30 for kind in ("", "_stream")})
         self.update_switches()
 
     def forget_translations(self, name: str) -> None:

@@ -27,7 +27,7 @@ class World:
     release: str = dimension("an earlier release on the hosts in `old`", 0.3, "0.1.0 0.2.0 0.3.0")
     old: str = dimension("the hosts with that release", 0.5, "c d", "b", "[b-f]+")
     nat: str = dimension("the networks behind 1:1 NAT", 0.5, "1 2 12 23", form="[1-9]+")
-    private: str = dimension("hosts there that share the address of a NAT gateway", 0.9, "b c d", form="[b-f]+")
+    private: str = dimension("hosts there behind a NAT gateway, with public-ip: none", 0.9, "b c d", form="[b-f]+")
     mtu: str = dimension(
         "of the networks 1, 2, ...", 0.45, "9000,9000 1500,1450,9000 1460,9001,1400", form=r"\d{4}(,\d{4})*"
     )
@@ -35,6 +35,7 @@ class World:
     icmp: str = dimension("whether the router sends ICMP errors", 0.25, "0", "1")
     loss: str = dimension("the percentage of packets that the router loses", 0.15, "1 3 5", form=r"\d\d?")
     encrypt: str = dimension("the setting", 0.6, "prefer require require", "off")
+    homes: str = dimension("the networks behind a home router", 0.5, "2 3 23 34 234", form="[2-9]+")
     ipv6: str = dimension("hosts have IPv6 subnets too", 0.6)
     net: str = dimension(
         "what the router drops, or only @NETWORK", 0.55, "noipip noesp tcpudp tcpudp@2", "open", FILTER_FORM
@@ -85,9 +86,15 @@ class World:
         rules = {
             "old needs release": self.old != "b" and not self.release,
             "a private host needs nat": any(sites[name] not in self.nat for name in self.private),
+            "a home needs a network of its own, without the first host": set(self.homes) - set(self.sites)
+            or set(self.homes) & {*self.nat, self.sites[0]},
+            "homes and private hosts may lack a common helper": self.homes and self.private,
+            "homes need current hosts, or public ones with 0.3.0 and require": self.homes
+            and self.release
+            and (self.release in LEGACY or self.encrypt != "require" or any(sites[n] in self.homes for n in self.old)),
             "accept-lans excludes direct": self.lan and self.direct,
             "onecard needs gateways in one network without NAT": self.onecard
-            and (len({sites[name] for name in self.lan}) != 1 or sites[self.lan[0]] in self.nat),
+            and (len({sites[name] for name in self.lan}) != 1 or sites[self.lan[0]] in self.nat + self.homes),
             "0.1.0 cannot encrypt": self.release == "0.1.0" and self.encrypt == "require",
             "0.1.0 needs ten minutes to lower the MTU of a flow": self.release == "0.1.0"
             and self.icmp == "0"
