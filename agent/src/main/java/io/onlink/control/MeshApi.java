@@ -249,8 +249,8 @@ public final class MeshApi implements Subsystem {
     private CompletionStage<Response> statusOf(String name, Page page) {
         List<MemberStatus> all = roster.members();
         MemberStatus member = all.stream()
-                .filter(one ->
-                        one.name().isCalled(name) || one.nodeIp().toString().equals(name))
+                .filter(one -> one.name().isCalled(name)
+                        || (!one.isBehindNat() && one.nodeIp().toString().equals(name)))
                 .findFirst()
                 .orElse(null);
         if (member == null) {

@@ -18,6 +18,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Hop;
@@ -274,7 +275,17 @@ public final class DoctorChecks {
             peers.add(
                     peer == null
                             ? new Peer(new NodeName(gateway.toString()), gateway, routes, 0, Set.of(Feature.ENCRYPT))
-                            : new Peer(peer.name(), gateway, routes, 0, peer.features()));
+                            : new Peer(
+                                    peer.name(),
+                                    gateway,
+                                    routes,
+                                    0,
+                                    peer.features(),
+                                    0,
+                                    List.of(),
+                                    peer.hasPlaceholder()
+                                            ? new SharedNat(false, Optional.of(peer.privateIp()), false, false)
+                                            : SharedNat.NONE));
         });
         PathFacts facts = PathFacts.NONE;
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())

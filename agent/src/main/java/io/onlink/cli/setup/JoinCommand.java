@@ -215,7 +215,7 @@ public final class JoinCommand {
             Invitation invitation = Invitation.read(call.streams().in());
             // Refuses seeds that cannot be read.
             var unused = invitation.seeds();
-            return invitation;
+            return invitation.withoutPlaceholders();
         } catch (IOException e) {
             throw ExitException.config("cannot read the invitation: " + e.getMessage());
         } catch (IllegalArgumentException e) {

@@ -12,6 +12,9 @@ import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.query.StoppedAgent;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
+import io.onlink.core.mesh.Placeholder;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.NodeKeyFile;
 import io.onlink.core.state.StateDirectory;
@@ -60,6 +63,21 @@ record JoinKeys(Invitation invitation, Config config) {
                 && HostKeys.read(config.keyFile(), config.stateDir())
                         .retired()
                         .containsAll(invited().fingerprints());
+    }
+
+    /** Whether the grant of the invitation fits a host behind shared NAT. True if there is no authority. */
+    boolean grantHasPlaceholder() {
+        Optional<Ipv4> placeholder = invitation.extras().nodeKey().map(pair -> Placeholder.of(pair.key()));
+        return invitation
+                .content(Setting.AUTHORITY)
+                .map(signers -> invitation
+                        .grant()
+                        .map(grant -> Authority.parse(signers)
+                                .verify(GrantToken.parse(grant))
+                                .grant())
+                        .flatMap(grant -> placeholder.filter(grant.nodeIps()::contains))
+                        .isPresent())
+                .orElse(true);
     }
 
     Keyring invited() throws ExitException {

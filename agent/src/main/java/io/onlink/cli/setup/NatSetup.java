@@ -1,20 +1,18 @@
 package io.onlink.cli.setup;
 
+import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.cli.admin.Invitation;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.transport.NatProbe;
 import io.onlink.core.gossip.wire.NatAdvice;
 import io.onlink.core.mesh.Placeholder;
-import io.onlink.core.mesh.grant.Authority;
-import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.linux.TestPackets;
@@ -129,13 +127,21 @@ final class NatSetup {
                 }
                 nodeKey = NodeKeyPair.generate(new SecureRandom());
             }
-            return gossipPasses && (advice.isEmpty() || tests.mayHaveArrived() || mayPassOnlyEsp());
+            if (!gossipPasses || tests.mayHaveArrived()) {
+                return gossipPasses;
+            }
         }
+        boolean assumed = advice.isEmpty() || mayNeedUntestedCarrier();
+        if (assumed) {
+            out.println(
+                    "note: only the gossip port is known to pass. If a router forwards just that port, run 'onlink reset', and join with --public-ip shared");
+        }
+        return assumed;
     }
 
-    /** Members cannot send a test packet of ESP. If their own firewalls are closed to WireGuard, the mesh probably relies on ESP. */
-    private boolean mayPassOnlyEsp() {
-        return config.encrypt() != Config.Encrypt.OFF
+    /** Members cannot send a test packet of ESP or GRE. If their firewalls are closed to WireGuard, the mesh probably relies on those. */
+    private boolean mayNeedUntestedCarrier() {
+        return (config.encrypt() != Config.Encrypt.OFF || config.carriers().mode() == CarrierSettings.Mode.GRE)
                 && advice.values().stream().noneMatch(NatAdvice::usesWireGuard)
                 && advice.keySet().stream().noneMatch(TestPackets::reachWireGuardPort);
     }
@@ -160,24 +166,10 @@ final class NatSetup {
             return "that needs 'wireguard: auto', 'relay: auto', probes, a guard other than tc, and an IPv4 subnet";
         } else if (!hasWireGuard.getAsBoolean()) {
             return "its kernel lacks the module wireguard. Install the kernel's extra modules";
-        } else if (!grantHasPlaceholder()) {
+        } else if (!keys.grantHasPlaceholder()) {
             return "its grant lacks a placeholder. Invite again on a current member, with --public-ip shared";
         }
         return isTaken() ? "another host has the placeholder of its node key. Invite again" : "";
-    }
-
-    private boolean grantHasPlaceholder() {
-        Invitation invitation = keys.invitation();
-        return invitation
-                .content(Setting.AUTHORITY)
-                .map(signers -> invitation
-                        .grant()
-                        .map(grant -> Authority.parse(signers)
-                                .verify(GrantToken.parse(grant))
-                                .grant())
-                        .filter(grant -> grant.nodeIps().contains(Placeholder.of(nodeKey.key())))
-                        .isPresent())
-                .orElse(true);
     }
 
     /** The network gets a random name, because the customers of one provider may have the same public and private addresses. */
@@ -186,5 +178,7 @@ final class NatSetup {
         settings.add(Setting.PRIVATE_NETWORK, "nat-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt()));
         out.println("this host is behind NAT at " + address
                 + (gossipPasses ? ", which passes only the gossip port" : "") + "; it uses WireGuard and relays");
+        out.println(
+                "if that address is this host's alone, open its firewall for the mesh, run 'onlink reset', and join again");
     }
 }

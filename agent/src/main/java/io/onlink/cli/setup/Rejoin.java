@@ -21,6 +21,7 @@ import io.onlink.cli.system.SettingsEdit;
 import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.transport.NatProbe.Sighting;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
@@ -111,6 +112,10 @@ final class Rejoin {
     private void repair(boolean former, boolean isOut) throws ConfigException, ExitException {
         boolean neverJoined = Files.notExists(StateFile.VIEW.in(config.stateDir()))
                 && RejoinFile.read(config.stateDir()).isEmpty();
+        if (former && config.sharedNat() && !keys.grantHasPlaceholder()) {
+            throw ExitException.config(
+                    "the grant of the invitation lacks a placeholder; invite again on a current member, with --public-ip shared");
+        }
         addSeeds(former);
         if ((changed && neverJoined) || (former && config.autoSubnet().isPresent())) {
             // Its claim is from a mesh of its own, or from before it was out. It must not displace a member.
@@ -218,6 +223,9 @@ final class Rejoin {
 
     private boolean fits(@Nullable Grant grant, List<Ipv4> addresses, Optional<NodeKeyPair> key) {
         return grant != null
+                && (!config.sharedNat()
+                        || key.filter(pair -> grant.nodeIps().contains(Placeholder.of(pair.key())))
+                                .isPresent())
                 && addresses.stream()
                         .allMatch(address -> grant.excess(
                                         config.nodeName(), address, config.subnets(), key.map(NodeKeyPair::key))

@@ -205,6 +205,9 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
 
     /** With {@code public-ip: auto}, the agent tests an address before it uses it. */
     private boolean movesAddress() {
+        if (before.sharedNat() || after.sharedNat()) {
+            return before.sharedNat() != after.sharedNat();
+        }
         boolean behindNat =
                 before.publicIp().isPresent() || before.privateNetwork().isPresent();
         return (behindNat && changes(Setting.PRIVATE_NETWORK))

@@ -59,7 +59,7 @@ public record NodeStatus(
     public Optional<PeerStatus> peer(String word) {
         return peers.stream()
                 .filter(one -> one.peer().name().isCalled(word)
-                        || one.peer().realIp().toString().equals(word))
+                        || one.peer().nodeIp().toString().equals(word))
                 .findFirst();
     }
 

@@ -85,6 +85,7 @@ class RisksTest {
             subnet=auto      | gossip-port=6000                    | ipip      | no safe order
             subnet=auto      | bind=127.0.0.1                      | ipip      | gossip would listen
             public-ip=auto   | public-ip=198.51.100.1              | ipip      | another address
+            public-ip=shared wireguard=auto relay=auto | public-ip=auto | ipip | another address
             subnet=auto      | public-ip=auto                      | ipip      |
             bridge=mybr0     | bridge=none                         | alone     | workloads on mybr0
             lan=10.9.0.0/24  | lan=none                            | ipip      | a LAN

@@ -69,7 +69,7 @@ public record ClaimPolicy(
 
     private static Optional<Rejection> unsigned(Advertisement claim, Authority signer) {
         if (claim.grant().isNone()) {
-            return refused(claim, Reason.GRANT_MISSING, "node IP " + claim.nodeIp() + " has no grant");
+            return refused(claim, Reason.GRANT_MISSING, "node IP " + claim.place() + " has no grant");
         }
         Authority.Verdict verdict = signer.verify(claim.grant());
         Grant grant = verdict.grant();

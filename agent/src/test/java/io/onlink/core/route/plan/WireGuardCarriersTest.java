@@ -14,6 +14,7 @@ import io.onlink.base.key.WireGuardKeyPair;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.FakeKernel;
 import io.onlink.core.route.ReconcileResult;
@@ -316,5 +317,45 @@ class WireGuardCarriersTest implements PathFacts {
                         0,
                         Set.of(Feature.WIREGUARD, Feature.RELAYED, Feature.AVOIDS_FRAGMENTS)));
         assertThat(pass().plan().guardRules()).contains(new GuardRule.WholeProbes(Set.of(C.nodeIp()), Set.of()));
+    }
+
+    private void throughNat(String nodeIp, SharedNat nat) {
+        peers = List.of(B, new Peer(C.name(), Ipv4.parse(nodeIp), C.subnets(), 0, BOTH, 0, List.of(), nat));
+    }
+
+    @Test
+    void placeholderIsUnreachableWhileARouteHasIt() throws Exception {
+        throughNat("198.19.0.3", new SharedNat(false, Optional.of(Ipv4.parse("192.168.1.10")), false, false));
+        pass();
+        peers = List.of(B);
+        pass();
+        pass();
+
+        assertThat(String.join("\n", kernel.written()))
+                .containsSubsequence(
+                        "route add unreachable 198.19.0.3/32",
+                        "route add 10.42.3.0/24 via 198.19.0.3",
+                        "route del 10.42.3.0/24",
+                        "route del unreachable 198.19.0.3/32");
+    }
+
+    @Test
+    void peerBehindNatGetsOnlyWireGuardWithoutEndpoint() throws Exception {
+        throughNat("198.19.0.3", new SharedNat(false, Optional.of(Ipv4.parse("192.168.1.10")), false, false));
+        agreed = Optional.of(new Fallback(Need.WIREGUARD, true, KEY, Optional.empty()));
+
+        assertThat(pass().hops().get(1).ways()).extracting(Way::name).containsExactly("wireguard");
+        assertThat(wg()).isEqualTo("ol-wg peer C allowed-ips 10.42.3.0/24\n");
+    }
+
+    @Test
+    void hostBehindNatSendsKeepalives() throws Exception {
+        throughNat("192.0.2.3", new SharedNat(true, Optional.empty(), false, false));
+        agreed = Optional.of(new Fallback(Need.WIREGUARD, true, KEY, Optional.empty()));
+        pass();
+
+        assertThat(wg())
+                .isEqualTo("ol-wg peer C endpoint 192.0.2.3:5118 persistent-keepalive 20 allowed-ips 10.42.3.0/24\n");
+        assertThat(pass().applied()).isEmpty();
     }
 }
