@@ -24,11 +24,16 @@ readdress_home() {
   ip_on "$1" 'address flush dev eth0' "address add $2/24 dev eth0" "route add default via ${ROUTER_IP[${LAN[$1]}]}"
 }
 
-# R counts the packets for placeholders from now on.
+# R notes the packets for placeholders from now on.
 watch_placeholders() {
-  on r nft 'table ip leak { chain in { type filter hook prerouting priority -400; ip daddr 198.19.0.0/16 counter drop; }; }'
+  on r nft 'table ip leak { set seen { type ipv4_addr . ipv4_addr . inet_proto; flags dynamic; }
+    chain in { type filter hook prerouting priority -400; ip daddr 198.19.0.0/16 add @seen { ip saddr . ip daddr . ip protocol } drop; }; }'
 }
-none_for_placeholders() { [[ $(on r nft list table ip leak) == *'packets 0 '* ]]; }
+
+none_for_placeholders() {
+  local seen
+  seen=$(on r nft list set ip leak seen) && ! grep 198.19 <<<"$seen"
+}
 
 # goes_by HOST PEER LINK
 goes_by() { [[ $(on "$1" ip route get "${BRIDGE_IP[$2]}" 2>&1) == *" dev $3 "* ]]; }

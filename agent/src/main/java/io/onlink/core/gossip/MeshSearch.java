@@ -34,7 +34,10 @@ final class MeshSearch {
     private final Runnable report;
 
     /** Where the previous run knew members; empty once a member is heard. */
-    private volatile List<Contact> rejoin = List.of();
+    private List<Contact> rejoin = List.of();
+
+    /** The same with the private addresses of neighbours. Their public addresses may be placeholders. */
+    private volatile List<Contact> rejoinDirectly = List.of();
 
     /** Whether this node still waits for a member of the previous run. */
     private boolean rejoining;
@@ -64,6 +67,7 @@ final class MeshSearch {
     void start(List<Advertisement> remembered, RandomGenerator random) {
         io.expect(this::expects);
         step.accept(now -> rejoin = rejoinPlaces.restore(remembered, now, random));
+        rejoinDirectly = rejoin.stream().map(near::of).toList();
         rejoining = !rejoin.isEmpty();
         contactSeeds();
         resolveSeeds();
@@ -84,6 +88,7 @@ final class MeshSearch {
         if (swim.complete() && !rejoin.isEmpty()) {
             rejoin = List.of();
             rejoining = false;
+            rejoinDirectly = List.of();
             contactSeeds();
         }
         boolean alone = seeds.onlySelf() && !rejoining;
@@ -100,7 +105,7 @@ final class MeshSearch {
 
     /** See {@link Membership#places}. Any thread. */
     List<Contact> places() {
-        return Stream.of(seeds.endpoints(), rejoin, rejoinPlaces.latest())
+        return Stream.of(seeds.endpoints(), rejoinDirectly, rejoinPlaces.latest())
                 .flatMap(Collection::stream)
                 .distinct()
                 .toList();

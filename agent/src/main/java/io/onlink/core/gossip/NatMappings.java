@@ -68,7 +68,11 @@ final class NatMappings {
 
     /** Takes each new advertisement, and returns {@link Site#localize}. */
     Advertisement learn(Advertisement claim) {
-        if (claim.isBehindSharedNat()) {
+        // Version 0.3.0 stores its peers without the feature.
+        if (claim.isBehindSharedNat()
+                || (Placeholder.RANGE.contains(claim.publicIp())
+                        && !claim.privateIp().equals(claim.publicIp())
+                        && claim.key().map(Placeholder::of).equals(Optional.of(claim.publicIp())))) {
             placeholders.add(claim.publicIp());
         } else {
             placeholders.remove(claim.publicIp());

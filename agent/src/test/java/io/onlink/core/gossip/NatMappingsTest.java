@@ -12,8 +12,10 @@ import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.Site;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Where a public host sends gossip for the host h. */
@@ -70,5 +72,38 @@ class NatMappingsTest {
     @Test
     void placeholderOfAKeyNeverChanges() {
         assertThat(Placeholder.of(new NodeKey(new byte[32]))).hasToString("198.19.102.104");
+    }
+
+    @Test
+    void placeholderStoredByVersion030IsRecognized() {
+        Ipv4 placeholder = Placeholder.of(key.key());
+        learn(KeyedClaim.of("h 192.168.1.10 10.42.7.0/24", key)
+                .atHome("home", placeholder.toString())
+                .features(Set.of()));
+
+        assertThat(mappings.of(new Contact(placeholder, 5114, 0))).isEmpty();
+    }
+
+    /** A host that hears no member tries TCP connections to these places. */
+    @Test
+    void restartedHostLooksOnlyForItsNeighbours() throws MembershipException {
+        Advertisement self = KeyedClaim.of("a 192.168.1.9 10.42.1.0/24", key)
+                .atHome("home", "198.19.0.1")
+                .signed();
+        List<Advertisement> stored = List.of(
+                KeyedClaim.of("b 192.168.1.10 10.42.2.0/24", key)
+                        .atHome("home", "198.19.0.2")
+                        .signed(),
+                KeyedClaim.of("c 192.168.1.11 10.42.3.0/24", key)
+                        .atHome("other", "198.19.0.3")
+                        .signed());
+        GossipSettings settings =
+                new GossipSettings(Ipv4.ANY, 5114, List.of(), self, Node.KEYRING, stored, Optional.empty());
+
+        try (GossipDriver gossip =
+                new GossipDriver(settings, new ManualIo(), new NoRejoinStore(), (snapshot, at) -> {}, new Random(1))) {
+            gossip.start();
+            assertThat(gossip.places()).containsExactly(new Contact(Ipv4.parse("192.168.1.10"), 5114, 0));
+        }
     }
 }

@@ -19,11 +19,15 @@ final class CallBacks {
     /** How long both ends use a connection through shared NAT for new frames, in nanoseconds. The NAT may change its address at any time. */
     static final long USE = TimeUnit.SECONDS.toNanos(2);
 
-    private static final int CALLS = 4;
+    /** Enough for a busy host: 5 s. */
+    private static final int CALLS = 10;
+
+    private static final long BETWEEN_CALLS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final byte[] CALL = FrameCodec.encode(Frame.oneWay(FrameType.CALL_BACK, new byte[0]));
 
     private record Accepted(Channel stream, long at) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Waiting(byte[] text, OutboundStreams.Callback callback) {}
 
     private final Transport transport;
@@ -73,7 +77,7 @@ final class CallBacks {
             return;
         }
         transport.sessions.send(to, CALL, System.nanoTime());
-        var unused = EventLoops.schedule(transport.loop(), USE / CALLS, () -> call(to, frames, left - 1));
+        var unused = EventLoops.schedule(transport.loop(), BETWEEN_CALLS, () -> call(to, frames, left - 1));
     }
 
     /** A member has opened this connection. */
