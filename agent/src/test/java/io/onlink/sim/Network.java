@@ -238,6 +238,10 @@ final class Network {
         return random.nextLong(MIN_DELAY, maxDelay);
     }
 
+    static boolean needsStream(Message message) {
+        return size(message) > MAX_DATAGRAM;
+    }
+
     private static int size(Message message) {
         if (message instanceof Message.Ping ping) {
             return 10 + sum(ping.news());

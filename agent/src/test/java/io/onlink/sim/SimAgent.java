@@ -47,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +102,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private final DelayedFile<Contact> rejoinTargets = new DelayedFile<>(BareFiles::writePlaces);
     private final Set<Advertisement> everAlive = new HashSet<>();
     private long receivedAt;
+    private LongPredicate callsBack = boot -> false;
     private boolean ended;
     private boolean ranked;
     private boolean paused;
@@ -390,7 +392,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     @Override
     public int send(Contact to, Message message) {
-        route(to, (from, at) -> world.network().send(host, from, at, message));
+        // A home router admits no TCP connection.
+        if (!world.plan().nat() || to.port() == 5114 || !Network.needsStream(message) || callsBack.test(to.boot())) {
+            route(to, (from, at) -> world.network().send(host, from, at, message));
+        }
         return 0;
     }
 
@@ -456,6 +461,11 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     @Override
     public void close() {}
+
+    @Override
+    public void callsBack(LongPredicate boots) {
+        callsBack = boots;
+    }
 
     @Override
     public void confirmed(Advertisement claim) {

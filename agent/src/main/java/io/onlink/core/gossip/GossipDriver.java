@@ -135,8 +135,7 @@ public final class GossipDriver implements Membership {
     public void start() throws MembershipException {
         io.open(new Inbox());
         io.execute(() -> {
-            io.callsBack(
-                    boot -> runOf(boot).filter(Advertisement::hasPlaceholder).isPresent());
+            io.callsBack(mappings::callsBack);
             settings.remembered().forEach(mappings::learn);
             search.start(settings.remembered(), random);
             if (advertised.isBehindSharedNat()) {
@@ -147,7 +146,7 @@ public final class GossipDriver implements Membership {
 
     private void keepMappings() {
         mappings.nextRound().forEach(this::keepAlive);
-        var unused = io.schedule(this::keepMappings, NatMappings.ROUND);
+        var unused = io.schedule(this::keepMappings, NatMappings.ROUND + overloadDelay);
     }
 
     private void keepAlive(Advertisement member) {

@@ -49,6 +49,9 @@ final class NatMappings {
     /** By boot id, the oldest first. */
     private final Map<Long, Source> sources = new LinkedHashMap<>();
 
+    /** The runs among them that are answered there. A run that was declared dead has no advertisement that says so. */
+    private final Set<Long> translated = new HashSet<>();
+
     /** Also those of members that have died. At most the 65,536 addresses of the range. */
     private final Set<Ipv4> placeholders = new HashSet<>();
 
@@ -90,8 +93,11 @@ final class NatMappings {
         sources.remove(from.boot());
         sources.put(from.boot(), new Source(from, now));
         Iterator<Source> oldest = sources.values().iterator();
-        while (now - oldest.next().at >= LIFETIME || sources.size() > PeerView.MAX_MEMBERS) {
+        for (Source one = oldest.next();
+                now - one.at >= LIFETIME || sources.size() > PeerView.MAX_MEMBERS;
+                one = oldest.next()) {
             oldest.remove();
+            translated.remove(one.from.boot());
         }
     }
 
@@ -111,7 +117,7 @@ final class NatMappings {
         Advertisement run = runs.apply(member.boot()).orElse(null);
         if (run == null) {
             // Without an advertisement, any address in the range may be a placeholder.
-            return inRange ? source(member.boot()) : Optional.of(near.of(member));
+            return inRange ? throughNat(member) : Optional.of(near.of(member));
         }
         return of(run, near.of(member));
     }
@@ -123,9 +129,20 @@ final class NatMappings {
 
     private Optional<Contact> of(Advertisement run, Contact usual) {
         if (run.hasPlaceholder()) {
-            return source(run.boot());
+            return throughNat(usual);
         }
         return SharedNat.between(self, run).needsRelay() ? Optional.empty() : Optional.of(usual);
+    }
+
+    private Optional<Contact> throughNat(Contact advertised) {
+        Optional<Contact> source = source(advertised.boot());
+        source.filter(place -> !place.equals(near.of(advertised))).ifPresent(place -> translated.add(place.boot()));
+        return source;
+    }
+
+    /** Whether this run has to open the connections for long frames. Ask after {@link #of}. */
+    boolean callsBack(long boot) {
+        return translated.contains(boot);
     }
 
     /** Takes the live members. Returns some that need their first keepalive. */

@@ -106,4 +106,12 @@ class NatMappingsTest {
             assertThat(gossip.places()).containsExactly(new Contact(Ipv4.parse("192.168.1.10"), 5114, 0));
         }
     }
+
+    /** The answer that tells a host of its death is often too long for a datagram. */
+    @Test
+    void hostThatWasDeclaredDeadStillCallsBack() {
+        mappings.heard(ROUTER);
+        assertThat(mappings.of(RECORD)).contains(ROUTER);
+        assertThat(mappings.callsBack(RECORD.boot())).isTrue();
+    }
 }
