@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 public final class TestPackets implements AutoCloseable {
     private static final String TEXT = "onlink NAT test";
     private static final byte[] BYTES = TEXT.getBytes(StandardCharsets.US_ASCII);
-    private static final List<Integer> PORTS = List.of(Outer.FOU.port(), Outer.WIREGUARD.port());
 
     /** The port "discard" (RFC 863). */
     private static final int INNER_PORT = 9;
@@ -45,12 +44,15 @@ public final class TestPackets implements AutoCloseable {
     /**
      * Sends them. IPv4 needs no route for a socket that is bound to a link.
      *
-     * @param tunnel the IPIP link; empty to send no IPIP
+     * @param tunnel the IPIP link; empty to send nothing that looks like an unencrypted tunnel
      */
     public static void send(Ipv4 from, Ipv4 to, Optional<String> tunnel) throws KernelException {
         try (TunnelSocket socket = TunnelSocket.open(new TunnelSocket.Place("", from, 0), BYTES.length)) {
-            PORTS.forEach(port -> socket.sendThrough("", from, to, port, BYTES));
-            tunnel.ifPresent(link -> socket.sendThrough(link, from, to, INNER_PORT, BYTES));
+            socket.sendThrough("", from, to, Outer.WIREGUARD.port(), BYTES);
+            if (tunnel.isPresent()) {
+                socket.sendThrough("", from, to, Outer.FOU.port(), BYTES);
+                socket.sendThrough(tunnel.get(), from, to, INNER_PORT, BYTES);
+            }
         }
     }
 
