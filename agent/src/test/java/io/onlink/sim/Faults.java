@@ -39,6 +39,7 @@ final class Faults {
         all.stream().filter(kind -> random.nextInt(odds) == 0).forEach(kinds::add);
         if (world.plan().nat()) {
             kinds.add(() -> world.routers().readdress(randomHost()));
+            world.time().at(20 * SECOND, this::cutLastHome);
         } else if (world.plan().broken()) {
             kinds.addAll(new BrokenPairs(world).start(this));
         }
@@ -49,6 +50,19 @@ final class Faults {
             scheduleNext();
         }
         world.time().at(world.plan().faultsEnd(), this::endAll);
+    }
+
+    /** Its host is declared dead, and has to return by itself: no member can contact it. */
+    private void cutLastHome() {
+        SimHost last = world.hosts().get(world.hosts().size() - 1);
+        for (SimHost other : world.hosts().subList(0, last.number - 1)) {
+            world.network().cut(last, other);
+            world.network().cut(other, last);
+            scheduleEnd(90 * SECOND, () -> {
+                world.network().restore(last, other);
+                world.network().restore(other, last);
+            });
+        }
     }
 
     private void scheduleNext() {

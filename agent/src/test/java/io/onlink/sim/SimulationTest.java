@@ -69,6 +69,13 @@ class SimulationTest {
         assertInvariantsHold(Plan.homes(0), 12);
     }
 
+    /** With eleven hosts, the list of members needs a TCP connection. */
+    @Tag("slow")
+    @Test
+    void homeReturnsAfterAnOutage() {
+        assertInvariantsHold(Plan.nat(107, 12), 12);
+    }
+
     /** Ten virtual minutes with 2 to 8 hosts. */
     @Tag("slow")
     @ParameterizedTest
