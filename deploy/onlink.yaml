@@ -34,7 +34,7 @@ accept-keys: true
 #node-ip: auto
 
 # The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP. With
-# auto, the agent asks other members for it.
+# auto, the agent asks other members for it. shared is for a host behind a home router or a NAT gateway.
 #public-ip: none
 
 # A name for this host's private network. Hosts with the same name ignore each other's public-ip. Up to 15

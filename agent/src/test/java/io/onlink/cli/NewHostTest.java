@@ -18,6 +18,7 @@ import io.onlink.cli.setup.Preflight;
 import io.onlink.cli.system.HostKeys;
 import io.onlink.cli.system.Service;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.ListFile;
@@ -609,7 +610,10 @@ class NewHostTest {
                         authority + "/authority.pub"))
                 .isZero();
         assertThat(printed(out))
-                .startsWith("node    b\nnode-ip 172.16.0.7\nsubnet  10.50.0.0/16\n")
+                .startsWith("node    b\nnode-ip 172.16.0.7\nnode-ip "
+                        + Placeholder.of(NodeKeyFile.read(file("b/state"), "b")
+                                .orElseThrow()
+                                .key()) + "\nsubnet  10.50.0.0/16\n")
                 .contains("\nnode-key "
                         + NodeKeyFile.read(file("b/state"), "b")
                                 .orElseThrow()

@@ -37,7 +37,7 @@ class BadFramesTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"MEMBERSHIP", "WHERE", "SEEN", "DETOUR"})
+            names = {"MEMBERSHIP", "WHERE", "SEEN", "DETOUR", "CALL_BACK", "ADVICE"})
     void onlyAGoodFrameHasAnEffect(FrameType type) throws Exception {
         Topic topic = topic(type);
         new Messenger(node.sockets, node.membership).listen(type, topic);

@@ -22,7 +22,7 @@ class FrameCodecTest {
         assertThatThrownBy(() -> FrameCodec.decode(new byte[0])).hasMessage("is empty");
         for (int type = -128; type < 128; type++) {
             byte[] text = {(byte) type, 1, 2};
-            if (type < FrameType.MEMBERSHIP.code || type > FrameType.UNANSWERED.code) {
+            if (type < FrameType.MEMBERSHIP.code || type > FrameType.ADVICE.code) {
                 assertThatThrownBy(() -> FrameCodec.decode(text)).hasMessage("has unknown type " + type);
             }
         }
