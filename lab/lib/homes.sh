@@ -3,6 +3,7 @@
 # mapping after 30 s. To be sourced after hosts.sh.
 
 # make_home NAME OUTER_LAN ADDRESS [INNER_ADDRESS]: a router, and the LAN of the same name behind it. R only switches that LAN.
+# shellcheck disable=SC2034 # hosts.sh reads NODE_IP
 make_home() {
   LAN[$1]=$2 NODE_IP[$1]=$3 ROUTER_IP[$1]=${4:-192.168.1.1}
   make_host "$1"
