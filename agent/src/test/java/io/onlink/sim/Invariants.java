@@ -68,7 +68,7 @@ import java.util.TreeMap;
  *       have a common neighbour that relays, and only the latter use a relay. Around a hub without other faults, nobody is declared dead.
  *       Such a run checks I3 to I7, I9 and I15 besides.
  *   <li>I18: with shared NAT, I17 holds too. Nothing is sent to a placeholder, and each placeholder that is a gateway has an
- *       unreachable route. Without faults, no route is removed.
+ *       unreachable route. Without faults, no route is removed, and no change counts as drift.
  * </ul>
  */
 final class Invariants {

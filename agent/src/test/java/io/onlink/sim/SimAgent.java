@@ -198,6 +198,9 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
             encryption.afterPass(report);
         }
         paths.afterPass(report);
+        if (world.plan().isCalm() && !report.repairs().isEmpty()) {
+            world.invariants().violated("I18: " + host + " takes its own change for drift: " + report.repairs());
+        }
     }
 
     @Nullable

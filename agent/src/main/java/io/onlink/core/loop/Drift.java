@@ -2,6 +2,7 @@ package io.onlink.core.loop;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Plan;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Link;
 import java.util.List;
@@ -16,6 +17,7 @@ final class Drift {
     private boolean wasGood;
     private int tunnelMtu;
     private Set<Prefix> conflicts = Set.of();
+    private List<Plan.Candidates> ways = List.of();
 
     Drift(String tunnel) {
         this.tunnel = tunnel;
@@ -24,11 +26,13 @@ final class Drift {
     void passed(PassReport report) {
         wasGood = report.result() != null && report.result().good();
         conflicts = report.conflicts();
+        ways = report.result() == null ? List.of() : report.result().plan().peers();
     }
 
     /** The repairs in a pass whose peers and hops have not changed. A route that replaces a conflicting one is no repair, nor is an MTU that follows the underlay's. */
     List<Change> repairs(ReconcileResult result, Optional<Change.SetMtu> newMtu) {
-        if (!wasGood) {
+        // A way through shared NAT gets its link before any hop lists that way.
+        if (!wasGood || result.applied().isEmpty() || !result.plan().peers().equals(ways)) {
             return List.of();
         }
         return result.applied().stream()
