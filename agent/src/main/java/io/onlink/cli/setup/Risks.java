@@ -193,13 +193,17 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 !mesh.off.isEmpty() && (stopsEncrypting || newAuthority || narrower),
                 "the change may cut off hosts that are off: " + Problem.some(mesh.off)
                         + "; start them first, or run 'onlink forget'");
+        boolean nat = before.sharedNat() || mesh.peers.stream().anyMatch(Advertisement::isBehindSharedNat);
         mesh.carriers.stream()
                 .sorted()
                 .filter(carrier -> allows(before, carrier) && !allows(after, carrier))
                 .forEach(
                         carrier -> risks.add(
                                 "traffic depends on " + carrier
-                                        + " now; first let the tunnel pass between the hosts, and change 'always' to 'auto' on all of them"));
+                                        + " now; "
+                                        + (nat && !carrier.equals("udp")
+                                                ? "hosts behind shared NAT need it, so there is no safe order"
+                                                : "first let the tunnel pass between the hosts, and change 'always' to 'auto' on all of them")));
         return risks;
     }
 

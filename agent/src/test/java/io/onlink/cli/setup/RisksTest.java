@@ -7,11 +7,13 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claim;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
@@ -22,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -107,5 +111,17 @@ class RisksTest {
         } else {
             assertThat(found).contains(risk);
         }
+    }
+
+    @Test
+    void hostBehindSharedNatCannotUseTheTunnelInstead() throws ConfigException {
+        Advertisement home = KeyedClaim.of("b 192.168.1.10 10.42.2.0/24", NodeKeyPair.generate(new SplittableRandom(1)))
+                .atHome("home", "198.19.0.2")
+                .signed();
+        Risks.Mesh mesh = new Risks.Mesh(List.of(), List.of(home), List.of(), Set.of("wireguard"), Optional::empty);
+
+        assertThat(new Risks(config("wireguard=auto"), config("wireguard=never"), Optional.empty()).present(mesh))
+                .containsExactly(
+                        "traffic depends on wireguard now; hosts behind shared NAT need it, so there is no safe order");
     }
 }
