@@ -250,7 +250,12 @@ public final class Agent {
         others = claim.others(snapshot, duplicates.among(snapshot.alive(), now));
         if (others.complete() && !wasComplete) {
             adoption.endAfter(settings.hold(), now);
-            int count = others.alive().size();
+            // Gossip may still list the run in which a host chose its subnet.
+            long count = others.alive().stream()
+                    .map(Advertisement::name)
+                    .filter(name -> !name.equals(claim.now().name()))
+                    .distinct()
+                    .count();
             LOG.info(
                     "connected to the mesh; {}", count == 0 ? "no other host has joined yet" : "other hosts: " + count);
         }
