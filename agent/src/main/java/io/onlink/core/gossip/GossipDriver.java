@@ -146,7 +146,7 @@ public final class GossipDriver implements Membership {
 
     private void keepMappings() {
         mappings.nextRound().forEach(this::keepAlive);
-        var unused = io.schedule(this::keepMappings, NatMappings.ROUND + overloadDelay);
+        var unused = io.schedule(this::keepMappings, mappings.untilNextRound(overloadDelay));
     }
 
     private void keepAlive(Advertisement member) {

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  */
 final class NatMappings {
     /** Between two rounds of keepalives, in nanoseconds. */
-    static final long ROUND = TimeUnit.SECONDS.toNanos(1);
+    private static final long ROUND = TimeUnit.SECONDS.toNanos(1);
 
     /** Most keepalives in a round, and most members that get them. So each mapping is used every 16 s at least. */
     private static final int PER_ROUND = 8;
@@ -170,6 +170,12 @@ final class NatMappings {
     private static boolean canHelp(Advertisement run) {
         return run.features().contains(Feature.KNOWS_SHARED_NAT)
                 && run.features().contains(Feature.DETOURS);
+    }
+
+    /** In nanoseconds. An overloaded agent waits longer, unless its mappings would expire. */
+    long untilNextRound(long overloadDelay) {
+        int rounds = Math.max(1, (kept.size() + PER_ROUND - 1) / PER_ROUND);
+        return Math.min(ROUND + overloadDelay, ROUND * MAX_KEPT / PER_ROUND / rounds);
     }
 
     /** The members that get a keepalive in this round. */

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where a public host sends gossip for the host h. */
 class NatMappingsTest {
@@ -113,5 +116,18 @@ class NatMappingsTest {
         mappings.heard(ROUTER);
         assertThat(mappings.of(RECORD)).contains(ROUTER);
         assertThat(mappings.callsBack(RECORD.boot())).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 5", "57, 2", "200, 1"})
+    void overloadLetsNoMappingExpire(int publicHosts, int seconds) {
+        learn(KeyedClaim.of("h 192.168.1.10 10.42.7.0/24", key).atHome("home", "198.19.0.7"));
+        mappings.update(IntStream.rangeClosed(1, publicHosts)
+                .mapToObj(n -> Claims.one("p%d 198.51.100.%d 10.43.%d.0/24".formatted(n, n, n)))
+                .toList());
+
+        assertThat(Duration.ofNanos(
+                        mappings.untilNextRound(Duration.ofSeconds(4).toNanos())))
+                .hasSeconds(seconds);
     }
 }
