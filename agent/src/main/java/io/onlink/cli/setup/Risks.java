@@ -136,7 +136,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                         + " can cut this host off from its peers; there is no safe order"));
         add(
                 risks,
-                movesAddress(),
+                movesAddress(mesh),
                 "some peers would send to another address of this host; check first that they reach it");
         add(
                 risks,
@@ -208,9 +208,13 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
     }
 
     /** With {@code public-ip: auto}, the agent tests an address before it uses it. */
-    private boolean movesAddress() {
+    private boolean movesAddress(Mesh mesh) {
         if (before.sharedNat() || after.sharedNat()) {
-            return before.sharedNat() != after.sharedNat();
+            boolean leavesNeighbours = changes(Setting.PRIVATE_NETWORK)
+                    && mesh.peers.stream()
+                            .anyMatch(peer -> before.privateNetwork()
+                                    .equals(Optional.of(peer.attachment().site().network())));
+            return before.sharedNat() != after.sharedNat() || leavesNeighbours;
         }
         boolean behindNat =
                 before.publicIp().isPresent() || before.privateNetwork().isPresent();

@@ -113,14 +113,31 @@ class RisksTest {
         }
     }
 
-    @Test
-    void hostBehindSharedNatCannotUseTheTunnelInstead() throws ConfigException {
+    private static Risks.Mesh meshWithAHome() {
         Advertisement home = KeyedClaim.of("b 192.168.1.10 10.42.2.0/24", NodeKeyPair.generate(new SplittableRandom(1)))
                 .atHome("home", "198.19.0.2")
                 .signed();
-        Risks.Mesh mesh = new Risks.Mesh(List.of(), List.of(home), List.of(), Set.of("wireguard"), Optional::empty);
+        return new Risks.Mesh(List.of(), List.of(home), List.of(), Set.of("wireguard"), Optional::empty);
+    }
 
-        assertThat(new Risks(config("wireguard=auto"), config("wireguard=never"), Optional.empty()).present(mesh))
+    @Test
+    void hostBehindSharedNatMayJoinNeighboursButNotLeaveThem() throws ConfigException {
+        Config near = config("public-ip=shared wireguard=auto relay=auto private-network=home");
+        Config apart = config("public-ip=shared wireguard=auto relay=auto private-network=other");
+
+        assertThat(new Risks(apart, near, Optional.empty()).certain(meshWithAHome()))
+                .isEmpty();
+        assertThat(new Risks(near, apart, Optional.empty()).certain(meshWithAHome()))
+                .singleElement()
+                .asString()
+                .contains("another address");
+    }
+
+    @Test
+    void hostBehindSharedNatCannotUseTheTunnelInstead() throws ConfigException {
+
+        assertThat(new Risks(config("wireguard=auto"), config("wireguard=never"), Optional.empty())
+                        .present(meshWithAHome()))
                 .containsExactly(
                         "traffic depends on wireguard now; hosts behind shared NAT need it, so there is no safe order");
     }
