@@ -133,8 +133,9 @@ final class NatSetup {
         }
         boolean assumed = advice.isEmpty() || mayNeedUntestedCarrier();
         if (assumed) {
-            out.println(
-                    "note: only the gossip port is known to pass. If a router forwards just that port, run 'onlink reset', and join with --public-ip shared");
+            out.println("note: only the gossip port is known to pass. If a router forwards just that port, "
+                    + (advice.isEmpty() ? "upgrade" : "open UDP port 5118 on")
+                    + " the public members. Then run 'onlink reset', and join with --public-ip shared");
         }
         return assumed;
     }
