@@ -248,11 +248,16 @@ public final class MeshApi implements Subsystem {
     /** The status is 504 if the host's agent gives no answer. */
     private CompletionStage<Response> statusOf(String name, Page page) {
         List<MemberStatus> all = roster.members();
-        MemberStatus member = all.stream()
-                .filter(one -> one.name().isCalled(name)
-                        || (!one.isBehindNat() && one.nodeIp().toString().equals(name)))
-                .findFirst()
-                .orElse(null);
+        List<MemberStatus> found = all.stream()
+                .filter(one ->
+                        one.name().isCalled(name) || one.nodeIp().toString().equals(name))
+                .toList();
+        List<NodeName> names = found.stream().map(MemberStatus::name).distinct().toList();
+        if (names.size() > 1 && found.stream().anyMatch(MemberStatus::isBehindNat)) {
+            return now(Response.text(
+                    409, "several hosts have that address; give one of the names " + Problem.some(names)));
+        }
+        MemberStatus member = found.stream().findFirst().orElse(null);
         if (member == null) {
             String similar = Suggestions.suggest(
                     name, all.stream().map(one -> one.name().text()).toList());

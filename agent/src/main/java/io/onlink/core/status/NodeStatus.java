@@ -55,12 +55,20 @@ public record NodeStatus(
         return causes().stream().filter(problem -> !problem.isNote()).count();
     }
 
-    /** The peer with this name or node IP. */
+    /** The peer with this name or node IP, or the only one that has this address behind shared NAT. */
     public Optional<PeerStatus> peer(String word) {
         return peers.stream()
                 .filter(one -> one.peer().name().isCalled(word)
                         || one.peer().nodeIp().toString().equals(word))
-                .findFirst();
+                .findFirst()
+                .or(() -> behindNatAt(word));
+    }
+
+    private Optional<PeerStatus> behindNatAt(String address) {
+        List<PeerStatus> found = peers.stream()
+                .filter(one -> one.peer().nat().there().map(Ipv4::toString).equals(Optional.of(address)))
+                .toList();
+        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
     }
 
     /** The same status without the other peers. */
