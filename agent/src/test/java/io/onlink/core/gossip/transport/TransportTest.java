@@ -130,12 +130,14 @@ class TransportTest {
     void busyTransportReleasesItsPort() throws Exception {
         Transport busy = transport(1, frame -> {});
         CompletableFuture<Void> running = new CompletableFuture<>();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
         busy.loop().execute(() -> {
             running.complete(null);
-            eventually().until(busy.loop()::isShuttingDown);
+            closed.join();
         });
         running.get(10, TimeUnit.SECONDS);
         busy.close();
+        closed.complete(null);
         eventually().until(busy.loop()::isTerminated);
         assertThatCode(() -> GossipSockets.checkPort(at(1).ip(), port)).doesNotThrowAnyException();
     }
