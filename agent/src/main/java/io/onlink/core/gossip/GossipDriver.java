@@ -20,6 +20,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.SubnetAcks;
 import java.net.InetAddress;
 import java.util.HexFormat;
@@ -153,10 +154,12 @@ public final class GossipDriver implements Membership {
         tell(member, new Message.Ping(0, List.of()));
     }
 
-    /** The advertisement of a present member, even before the next {@link #update}. */
+    /** The advertisement of a present member. A path through shared NAT cannot wait for the next {@link #update}. */
     private Optional<Advertisement> runOf(long boot) {
         return atomix.advertisement(boot)
                 .or(() -> Optional.ofNullable(swim.member(boot))
+                        .filter(member -> advertised.isBehindSharedNat()
+                                || Placeholder.RANGE.contains(member.contact().ip()))
                         .map(member -> GossipMember.of(member, null, mappings::learn).advertisement));
     }
 
