@@ -2,11 +2,11 @@
 //
 // net-echo serve PORT                             answers TCP and UDP with "HOSTNAME CLIENT" and as many bytes as it got
 // net-echo tcp|udp ADDRESS PORT [BYTES [SOURCE]]  prints that line if all bytes came back
+#include <arpa/inet.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <arpa/inet.h>
 #include <unistd.h>
 
 enum { LINE = 128, SECONDS = 8, SECONDS_IF_LARGE = 90 };
