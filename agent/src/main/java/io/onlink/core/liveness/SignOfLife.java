@@ -138,9 +138,13 @@ public final class SignOfLife implements Suspects {
         private void underlay(GossipIo.Answer answer) {
             switch (answer) {
                 case ACCEPTED_OR_REFUSED -> waitForTunnel();
-                case NOT_SENT -> end(Reachability.NOT_ASKED);
+                case NOT_SENT -> end(failure());
                 case SILENT -> end(silence());
             }
+        }
+
+        private Reachability failure() {
+            return hearing.hasHeardSince(began) ? Reachability.UNKNOWN : Reachability.NOT_ASKED;
         }
 
         private Reachability silence() {
@@ -160,7 +164,7 @@ public final class SignOfLife implements Suspects {
         /** If this process was paused meanwhile, the result is out of date. It must not end the peer's {@code hold}. */
         private void endWithoutTunnel() {
             boolean paused = io.now() - began > TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS + LEAST_MILLIS);
-            end(paused ? Reachability.NOT_ASKED : relayed ? silence() : Reachability.UNDERLAY);
+            end(paused ? failure() : relayed ? silence() : Reachability.UNDERLAY);
         }
 
         /** Remembers how long this host takes. */

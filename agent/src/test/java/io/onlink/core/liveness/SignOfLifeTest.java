@@ -203,6 +203,15 @@ class SignOfLifeTest {
     }
 
     @Test
+    void failedQuestionIsNoIsolationWhileAnotherNodeIsHeard() {
+        CompletableFuture<Reachability> result = hosts.ask(B);
+        io.at(1.3);
+        hearing.heard(contact(C));
+        asked(0).underlay().complete(Answer.NOT_SENT);
+        assertThat(result).isCompletedWithValue(Reachability.UNKNOWN);
+    }
+
+    @Test
     void silenceOfASuspectedHostIsUsedOnce() {
         hosts.suspected(B);
         asked(0).underlay().complete(Answer.SILENT);

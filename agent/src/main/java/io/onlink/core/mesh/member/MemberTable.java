@@ -347,7 +347,7 @@ public final class MemberTable {
 
     /** Records whether a lost peer's host has answered. Returns false if the peer has used up its {@code hold}. */
     private boolean updateHold(Entry entry, long now) {
-        if (entry.state != PeerState.ISOLATED) {
+        if (entry.state == PeerState.REACHABLE || entry.state == PeerState.UNDERLAY) {
             lastAnswerAt = OptionalLong.of(now);
             lastAnswerOf = entry.advertisement.name();
             entry.answeredAt = now;

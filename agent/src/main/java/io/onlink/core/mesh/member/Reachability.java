@@ -17,6 +17,9 @@ public enum Reachability {
     /** No answer, and no sign of any other node either: this host may be isolated. */
     SILENT_ALONE,
 
-    /** No packet could be sent. This says nothing about the peer. */
+    /** This host could not send the question, or may have missed the answer. It still hears other nodes. */
+    UNKNOWN,
+
+    /** The same without a sign of any other node: this host may be isolated. */
     NOT_ASKED
 }

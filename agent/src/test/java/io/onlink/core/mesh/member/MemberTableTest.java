@@ -238,6 +238,24 @@ class MemberTableTest {
     }
 
     @Test
+    void busyHostAsksAgainAndReportsNoIsolation() {
+        gossip(0, B, C);
+        gossip(10, C);
+        ask(10, Reachability.UNKNOWN);
+        assertThat(peers.peers()).containsExactly(B, C);
+        assertThat(peers.isolated()).isZero();
+        ask(12, SILENT);
+        assertThat(peers.peers()).containsExactly(C);
+    }
+
+    @Test
+    void failedQuestionIsNoAnswerOfACachedPeer() {
+        peers.restore(List.of(B), Duration.ofMinutes(1), 0);
+        ask(1, Reachability.UNKNOWN);
+        assertThat(peers.cached()).isOne();
+    }
+
+    @Test
     void peerThatLeavesGoesAtOnce() {
         gossip(0, B, C);
         leaves(10, B, C);
