@@ -161,6 +161,16 @@ class SignOfLifeTest {
     }
 
     @Test
+    void pauseIsNoIsolationIfAnotherNodeWasHeard() {
+        CompletableFuture<Reachability> result = hosts.ask(B);
+        asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
+        io.at(0.5);
+        hearing.heard(contact(C));
+        io.at(140);
+        assertThat(result).isCompletedWithValue(Reachability.UNKNOWN);
+    }
+
+    @Test
     void silenceCountsIfAnotherNodeIsHeard() {
         CompletableFuture<Reachability> result = hosts.ask(B);
         io.at(0.5);

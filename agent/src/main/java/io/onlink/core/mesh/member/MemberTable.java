@@ -325,7 +325,7 @@ public final class MemberTable {
                 && lastAnswerAt.getAsLong() - entry.askedAt.getAsLong() >= 0;
         PeerState before = entry.state;
         entry.state = PeerState.after(answer, !keepsRoutesAlone() || othersAnswer);
-        // A busy host fails to ask too. It still hears gossip.
+        // A failed question does not slow the next ones while gossip holds peers alive.
         alone = entry.state == PeerState.ISOLATED && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         entry.askedAt = OptionalLong.empty();
         if (entry.state == PeerState.GONE) {

@@ -9,7 +9,7 @@ package io.onlink.core.mesh.member;
  * gossip loses the agent: its host is asked              ASKED       stay
  * the host answers through the tunnel                    REACHABLE   stay
  * the host answers on the underlay only                  UNDERLAY    stay for `hold`, then GONE
- * the question fails here, while other peers are heard   ASKED       stay
+ * this host cannot ask, while other peers are heard      ASKED       stay
  * no answer, and no other peer is heard                  ISOLATED    stay
  * no answer, while other peers are heard                 GONE        removed
  * the agent announced that it leaves                     GONE        removed

@@ -20,6 +20,6 @@ public enum Reachability {
     /** This host could not send the question, or may have missed the answer. It still hears other nodes. */
     UNKNOWN,
 
-    /** The same without a sign of any other node: this host may be isolated. */
+    /** The question failed on this host, and there is no sign of any other node: this host may be isolated. */
     NOT_ASKED
 }
