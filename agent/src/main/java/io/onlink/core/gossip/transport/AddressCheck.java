@@ -67,6 +67,7 @@ public final class AddressCheck {
     private Duration retry = FIRST;
     private boolean heard;
     private boolean answered;
+    private boolean asking;
 
     AddressCheck(Contact advertised, Site site, Mesh mesh, Consumer<Optional<Finding>> result) {
         this.advertised = advertised;
@@ -78,6 +79,10 @@ public final class AddressCheck {
 
     /** A message of the membership protocol has come straight from this address. */
     void heard(Ipv4 member) {
+        if (asking && member.isPublic()) {
+            // The sender is hidden now, so members answer gossip at any address.
+            return;
+        }
         if (site.network().isEmpty() || member.isPublic()) {
             heard = true;
         } else if (privateSenders.size() < MAX_ANSWERS) {
@@ -108,6 +113,7 @@ public final class AddressCheck {
             return;
         }
         answers.clear();
+        asking = true;
         mesh.hideSender(true);
         ask(members, NatProbe.ROUNDS);
     }
@@ -118,6 +124,7 @@ public final class AddressCheck {
                         .noneMatch(one -> one.byTcp() && one.member().equals(member.ip())))
                 .toList();
         if (rounds == 0 || open.isEmpty()) {
+            asking = false;
             mesh.hideSender(false);
             conclude(answers.stream()
                     .filter(one -> members.stream().map(Contact::ip).anyMatch(one.member()::equals))

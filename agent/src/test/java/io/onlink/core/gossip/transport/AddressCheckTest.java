@@ -96,6 +96,23 @@ class AddressCheckTest implements AddressCheck.Mesh {
     }
 
     @Test
+    void gossipThatOnlyTheQuestionLetsInProvesNothing() {
+        timers.remove().run();
+        assertThat(hidden).isTrue();
+        check.heard(A);
+        assertThat(next(reached(A, NEW))).contains(new Finding(NEW, A, true));
+        check.heard(A);
+        assertThat(next(reached(A, NEW))).as("gossip after the question").isEmpty();
+    }
+
+    @Test
+    void privateMemberThatIsHeardDuringTheQuestionKeepsTheAddress() {
+        timers.remove().run();
+        check.heard(Ipv4.parse("10.0.0.9"));
+        assertThat(next(reached(A, NEW))).isEmpty();
+    }
+
+    @Test
     void addressNeedsAConnectionToTheGossipPort() {
         assertThat(next(new Sighting(A, NEW, 5114, "", false))).contains(new Finding(NEW, A, false));
         assertThat(next(new Sighting(A, NEW, 40000, "", true))).contains(new Finding(NEW, A, false));
