@@ -79,8 +79,8 @@ public final class AddressCheck {
 
     /** A message of the membership protocol has come straight from this address. */
     void heard(Ipv4 member) {
-        if (asking && member.isPublic()) {
-            // The sender is hidden now, so members answer gossip at any address.
+        if (asking && site.nat().isEmpty() && member.isPublic()) {
+            // This host hides its address only for the question, and only then do members answer through a NAT.
             return;
         }
         if (site.network().isEmpty() || member.isPublic()) {

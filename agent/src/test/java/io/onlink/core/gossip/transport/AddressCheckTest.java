@@ -78,6 +78,11 @@ class AddressCheckTest implements AddressCheck.Mesh {
         return results.remove();
     }
 
+    private void advertisePrivateAddress() {
+        timers.clear();
+        check = new AddressCheck(new Contact(Ipv4.parse("172.31.1.2"), 5114, 1), Site.NONE, this, results::add);
+    }
+
     private static Sighting reached(Ipv4 member, Ipv4 address) {
         return new Sighting(member, address, 5114, "", true);
     }
@@ -96,7 +101,15 @@ class AddressCheckTest implements AddressCheck.Mesh {
     }
 
     @Test
+    void gossipDuringTheQuestionConfirmsAPublicAddress() {
+        timers.remove().run();
+        check.heard(B);
+        assertThat(next(reached(A, NEW))).isEmpty();
+    }
+
+    @Test
     void gossipThatOnlyTheQuestionLetsInProvesNothing() {
+        advertisePrivateAddress();
         timers.remove().run();
         assertThat(hidden).isTrue();
         check.heard(A);
@@ -107,6 +120,7 @@ class AddressCheckTest implements AddressCheck.Mesh {
 
     @Test
     void privateMemberThatIsHeardDuringTheQuestionKeepsTheAddress() {
+        advertisePrivateAddress();
         timers.remove().run();
         check.heard(Ipv4.parse("10.0.0.9"));
         assertThat(next(reached(A, NEW))).isEmpty();
@@ -144,8 +158,7 @@ class AddressCheckTest implements AddressCheck.Mesh {
 
     @Test
     void onlyPublicMemberCannotMoveAPrivateHost() {
-        timers.clear();
-        check = new AddressCheck(new Contact(Ipv4.parse("172.31.1.2"), 5114, 1), Site.NONE, this, results::add);
+        advertisePrivateAddress();
         check.heard(Ipv4.parse("172.31.1.3"));
         assertThat(next(reached(A, NEW))).isEmpty();
     }
