@@ -1,6 +1,7 @@
 package io.onlink.feature.path.probe;
 
 import io.onlink.base.crypto.TokenBucket;
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -437,7 +438,7 @@ public final class Prober {
         return false;
     }
 
-    /** Takes all that this host's packet guard has dropped lately. */
+    /** Takes all that this host's packet guard has dropped lately. The guard records only IPv4 packets. */
     public void dropped(Collection<DroppedSource> sources, long now) {
         Map<Ip, DroppedSource> byInner = new HashMap<>();
         Map<Ip, DroppedSource> byOuter = new HashMap<>();
@@ -448,7 +449,7 @@ public final class Prober {
             }
         }
         for (PathState path : List.copyOf(busy)) {
-            if (path.isSuspected()) {
+            if (path.isSuspected() && path.target().hop().family() == Family.IPV4) {
                 Target target = path.target();
                 DroppedSource source = target.addresses().stream()
                         .map(byInner::get)

@@ -2,13 +2,17 @@ package io.onlink.feature.path.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.route.plan.Trial;
+import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PathVerdict;
 import io.onlink.feature.guard.rules.DroppedSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -205,6 +209,21 @@ class OutageTest {
         network.prober(1).dropped(List.of(new DroppedSource(FakeNetwork.nodeIp(2), inner)), network.now);
         assertThat(network.verdict(1, 2))
                 .isEqualTo("guard drops: its packets have the inner source 10.99.0.1, which is in none of its subnets");
+    }
+
+    @Test
+    void droppedIpv4PacketExplainsNoIpv6Path() {
+        Prober prober = new Prober(new Random(1), 0);
+        Ip address = Prefix.parse("fd42:0:0:2::/64").tunnelAddress();
+        prober.peers(List.of(Targets.of(H2, List.of(address), true, true, FakeNetwork.nodeIp(2), 0)), 1480, 0);
+        long end = WITHIN.toNanos();
+        for (long now = 0; now < end; now += end / 1000) {
+            prober.tick(now);
+        }
+
+        prober.dropped(List.of(new DroppedSource(FakeNetwork.nodeIp(2), FakeNetwork.address(2))), end);
+
+        assertThat(prober.paths(end)).map(PathStatus::verdict).containsExactly(PathVerdict.PROTOCOL_4_DROPPED);
     }
 
     @Test
