@@ -153,6 +153,7 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
     /** The same run without subnets, LANs and seniority. */
     public Advertisement withoutRights() {
         Claim nothing = new Claim(nodeIp(), List.of(), 0, grant(), false, Reservations.NONE);
-        return new Advertisement(name, run, nothing, new Capabilities(features(), Attachment.NONE));
+        Attachment onlySite = new Attachment(List.of(), 0, 0, 0, attachment().site());
+        return new Advertisement(name, run, nothing, new Capabilities(features(), onlySite));
     }
 }

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -103,18 +103,20 @@ public final class Roster implements Subsystem {
     public List<MemberStatus> members() {
         Known now = known;
         Map<List<?>, MemberStatus> hosts = new HashMap<>();
-        Consumer<MemberStatus> add = member -> hosts.putIfAbsent(List.of(member.name(), member.nodeIp()), member);
-        add.accept(self);
+        // Two homes may have the same private address, so their placeholders tell them apart.
+        BiConsumer<Advertisement, MemberStatus.Kind> add =
+                (node, kind) -> hosts.putIfAbsent(List.of(node.name(), node.nodeIp()), MemberStatus.of(node, kind));
+        hosts.put(List.of(self.name(), self.nodeIp()), self);
         for (Advertisement node : now.news.known()) {
             boolean silent = now.status.lost().containsKey(node.name());
             if (!silent || !leftUnseen.contains(node.boot())) {
-                add.accept(MemberStatus.of(
+                add.accept(
                         node,
                         silent
                                 ? MemberStatus.Kind.SILENT
                                 : node.reservations().wanted().isPresent()
                                         ? MemberStatus.Kind.CHOOSING
-                                        : MemberStatus.Kind.ALIVE));
+                                        : MemberStatus.Kind.ALIVE);
             }
         }
         // The latest run first.
@@ -122,8 +124,8 @@ public final class Roster implements Subsystem {
                 .filter(node -> !hosts.containsKey(List.of(node.name(), node.nodeIp())))
                 .sorted(Comparator.comparingLong(Advertisement::generation).reversed())
                 .toList()
-                .forEach(node -> add.accept(MemberStatus.of(node, MemberStatus.Kind.REFUSED)));
-        now.dead.forEach(host -> add.accept(MemberStatus.of(host)));
+                .forEach(node -> add.accept(node, MemberStatus.Kind.REFUSED));
+        now.dead.forEach(host -> hosts.putIfAbsent(List.of(host.name(), host.nodeIp()), MemberStatus.of(host)));
         return hosts.values().stream()
                 .sorted(Comparator.comparing(MemberStatus::name)
                         .thenComparing(MemberStatus::kind)

@@ -2,11 +2,13 @@ package io.onlink.feature.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.state.ListFile;
@@ -17,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +104,25 @@ class RosterTest {
     void hostWhoseClaimDoesNotCountIsListed() {
         assertThat(pass(B + "\n" + C + "\nb 192.0.2.9\na 192.0.2.1", B, Map.of()))
                 .isEqualTo("a:SELF b:ALIVE b:REFUSED c:REFUSED");
+    }
+
+    private static Advertisement atHome(int home) {
+        return KeyedClaim.of("pi 192.168.1.10 10.42.2.0/24", NodeKeyPair.generate(new Random(home)))
+                .atHome("home" + home, "198.19.0." + home)
+                .run(home, 1)
+                .signed();
+    }
+
+    @Test
+    void namesakesWithOnePrivateAddressAreBothListed() {
+        List<Advertisement> alive = List.of(atHome(1), atHome(2));
+        roster.afterPass(Reports.of(
+                Status.STARTING,
+                new PassReport.News(alive, List.of(atHome(1)), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+
+        assertThat(roster.members())
+                .map(member -> member.name() + " " + member.nodeIp() + " " + member.kind())
+                .containsExactly("a 192.0.2.1 SELF", "pi 192.168.1.10 ALIVE", "pi 192.168.1.10 REFUSED");
     }
 
     @Test

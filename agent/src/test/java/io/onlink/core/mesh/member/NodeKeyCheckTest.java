@@ -235,6 +235,20 @@ class NodeKeyCheckTest {
     }
 
     @Test
+    void namesakeBehindSharedNatShowsItsPrivateAddress() {
+        Advertisement first = atHome("b", keyOfB).run(50, 5).signed();
+        Advertisement second = KeyedClaim.of("b 192.168.7.7 10.42.3.0/24", keyOfM)
+                .atHome("other", "198.19.0.3")
+                .run(60, 1)
+                .signed();
+        hear(first);
+
+        assertThat(hear(first, second))
+                .map(Advertisement::place)
+                .containsExactly("192.168.1.10 behind NAT", "192.168.7.7 behind NAT");
+    }
+
+    @Test
     void replayedPlaceholderMovesNoPublicHost() {
         Advertisement replayed = atHome("b", keyOfB).run(40, 4).signed();
         hear(b);
