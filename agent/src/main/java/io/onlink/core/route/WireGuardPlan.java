@@ -3,6 +3,7 @@ package io.onlink.core.route;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.WireGuardKey;
+import io.onlink.core.mesh.member.LivenessTiming;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.Way;
 import io.onlink.linux.model.Change;
@@ -32,8 +33,7 @@ final class WireGuardPlan {
      */
     record Deletions(List<Change> now, List<Change> later) {}
 
-    /** Keeps the mapping in a shared NAT while no agent runs. Many routers forget an unused mapping after 30 s. */
-    private static final int KEEPALIVE_SECONDS = 20;
+    private static final int KEEPALIVE_SECONDS = (int) LivenessTiming.KEEPALIVE.toSeconds();
 
     private WireGuardPlan() {}
 

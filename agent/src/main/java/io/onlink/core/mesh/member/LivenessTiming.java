@@ -34,5 +34,11 @@ public final class LivenessTiming {
     /** How long trials pause after a host has refused a probe. They would use up the ICMP errors that the next question needs. */
     public static final Duration TRIALS_PAUSE = Duration.ofSeconds(4);
 
+    /** After this time without a packet, the kernel of a host behind shared NAT sends one. That keeps the mapping, and shows a new address. */
+    public static final Duration KEEPALIVE = Duration.ofSeconds(4);
+
+    /** How long a host behind shared NAT may leave questions unanswered. No packet reaches it while its router gets a new address. */
+    public static final Duration BEHIND_NAT = Duration.ofSeconds(7);
+
     private LivenessTiming() {}
 }

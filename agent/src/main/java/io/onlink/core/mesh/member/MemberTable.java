@@ -324,10 +324,14 @@ public final class MemberTable {
                 && !name.equals(lastAnswerOf)
                 && lastAnswerAt.getAsLong() - entry.askedAt.getAsLong() >= 0;
         PeerState before = entry.state;
-        entry.state = PeerState.after(answer, !keepsRoutesAlone() || othersAnswer);
+        PeerState after = PeerState.after(answer, !keepsRoutesAlone() || othersAnswer);
+        entry.askedAt = OptionalLong.empty();
+        if (after == PeerState.GONE && mayBeChangingAddress(entry, now)) {
+            return false;
+        }
+        entry.state = after;
         // A failed question does not slow the next ones while gossip holds peers alive.
         alone = entry.state == PeerState.ISOLATED && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
-        entry.askedAt = OptionalLong.empty();
         if (entry.state == PeerState.GONE) {
             remove(entry, Departure.Cause.SILENT, entry.answeredAt);
             return true;
@@ -343,6 +347,13 @@ public final class MemberTable {
             return false;
         }
         return true;
+    }
+
+    /** A host that may have only a deleted mesh key gets no extra time. */
+    private boolean mayBeChangingAddress(Entry entry, long now) {
+        return entry.advertisement.hasPlaceholder()
+                && now - entry.answeredAt < LivenessTiming.BEHIND_NAT.toNanos()
+                && proofs.unprovenSince(entry.advertisement).isEmpty();
     }
 
     /** Records whether a lost peer's host has answered. Returns false if the peer has used up its {@code hold}. */

@@ -18,7 +18,8 @@ package io.onlink.core.mesh.member;
  * a key was deleted, and the peer shows no other one     GONE        removed
  * </pre>
  *
- * <p>The next state does not depend on the present one, with one exception: answers about an ALIVE peer are ignored.
+ * <p>The next state does not depend on the present one, but two answers are ignored: any about an ALIVE peer, and the silence of a host
+ * behind shared NAT for {@link LivenessTiming#BEHIND_NAT}.
  */
 public enum PeerState {
     ALIVE,

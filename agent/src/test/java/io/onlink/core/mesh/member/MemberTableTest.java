@@ -9,15 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -78,6 +81,52 @@ class MemberTableTest {
         }
         assertThat(peers.peers()).contains(B);
         assertThat(peers.lost()).containsEntry(B.name(), PeerState.REACHABLE);
+    }
+
+    private static Advertisement atHome() {
+        return KeyedClaim.of("h 192.168.1.10 10.42.9.0/24", NodeKeyPair.generate(new Random(1)))
+                .atHome("home", "198.19.0.2")
+                .signed();
+    }
+
+    @Test
+    void hostBehindSharedNatMayBeSilentBriefly() {
+        Advertisement home = atHome();
+        gossip(0, home, C, D);
+        gossip(10, C, D);
+        ask(10, SILENT);
+        ask(16.9, SILENT);
+        assertThat(peers.lost()).containsEntry(home.name(), PeerState.ASKED);
+
+        ask(19, SILENT);
+        assertThat(peers.departures()).containsEntry(home.name(), new Departure(Departure.Cause.SILENT, at(10)));
+    }
+
+    @Test
+    void answerFromBehindSharedNatRestartsTheWait() {
+        Advertisement home = atHome();
+        gossip(0, home, C, D);
+        gossip(10, C, D);
+        ask(100, TUNNEL);
+        ask(106, SILENT);
+        assertThat(peers.peers()).contains(home);
+
+        ask(108, SILENT);
+        assertThat(peers.peers()).doesNotContain(home);
+    }
+
+    @Test
+    void sharedNatGivesADeletedKeyNoMoreTime() {
+        KeyProofs proofs = new KeyProofs(List.of("old", "new"), stored -> {});
+        peers = new MemberTable(new MemberTable.Policy(HOLD, false, true, claim -> true), proofs);
+        Advertisement home = atHome();
+        gossip(0, home, C, D);
+        proofs.keys(List.of("new"), at(8));
+        gossip(10, C, D);
+
+        ask(10, SILENT);
+
+        assertThat(peers.peers()).doesNotContain(home);
     }
 
     private static Advertisement wanting(String node, String subnet) {

@@ -262,6 +262,7 @@ class NodeKeyCheckTest {
         Advertisement reinstalled = atHome("b", keyOfM).run(60, 1).signed();
         hear(atHome("b", keyOfB).run(50, 5).signed());
         hear(reinstalled);
+        now += LivenessTiming.BEHIND_NAT.toNanos();
         members.due(now).forEach(lost -> members.answered(lost.name(), lost.boot(), Reachability.SILENT, now));
 
         assertThat(hear(reinstalled)).containsExactly(reinstalled);

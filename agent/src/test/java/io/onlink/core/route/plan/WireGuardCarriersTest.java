@@ -355,7 +355,7 @@ class WireGuardCarriersTest implements PathFacts {
         pass();
 
         assertThat(wg())
-                .isEqualTo("ol-wg peer C endpoint 192.0.2.3:5118 persistent-keepalive 20 allowed-ips 10.42.3.0/24\n");
+                .isEqualTo("ol-wg peer C endpoint 192.0.2.3:5118 persistent-keepalive 4 allowed-ips 10.42.3.0/24\n");
         assertThat(pass().applied()).isEmpty();
     }
 }

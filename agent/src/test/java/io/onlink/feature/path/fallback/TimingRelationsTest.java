@@ -38,6 +38,12 @@ class TimingRelationsTest {
         assertThat(LivenessTiming.TRIALS_PAUSE).isGreaterThan(LivenessTiming.PERIOD.plusMillis(LAST_PROBE_MILLIS));
     }
 
+    /** The relay's own question can restart the keepalive timer one period after this host's last answer. */
+    @Test
+    void keepaliveTellsANewAddressBeforeRoutesGo() {
+        assertThat(LivenessTiming.BEHIND_NAT).isGreaterThan(LivenessTiming.KEEPALIVE.plus(LivenessTiming.PERIOD));
+    }
+
     @Test
     void leaseOutlastsALostRenewal() {
         assertThat(FallbackTiming.LEASE).isGreaterThan(2 * (FallbackTiming.RENEWAL + Fallbacks.TICK.toNanos()));
