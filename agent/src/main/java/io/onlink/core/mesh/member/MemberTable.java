@@ -349,10 +349,11 @@ public final class MemberTable {
         return true;
     }
 
-    /** A host that may have only a deleted mesh key gets no extra time. */
+    /** The extra time ends with a configured {@code hold}. A host that may have only a deleted mesh key gets none. */
     private boolean mayBeChangingAddress(Entry entry, long now) {
         return entry.advertisement.hasPlaceholder()
                 && now - entry.answeredAt < LivenessTiming.BEHIND_NAT.toNanos()
+                && !(policy.holdLimitsTunnel() && isLostForHold(entry, now))
                 && proofs.unprovenSince(entry.advertisement).isEmpty();
     }
 
@@ -447,7 +448,7 @@ public final class MemberTable {
         return lost.stream()
                 .flatMapToLong(entry -> LongStream.of(
                         entry.cached ? Math.max(0, cachedUntil - now) : Long.MAX_VALUE,
-                        ranksLast(entry, now)
+                        isLostForHold(entry, now)
                                 ? Long.MAX_VALUE
                                 : entry.lostAt + policy.hold().toNanos() - now))
                 .min();
@@ -496,12 +497,12 @@ public final class MemberTable {
     }
 
     private Advertisement claim(Entry entry, long now) {
-        return ranksLast(entry, now)
+        return isLostForHold(entry, now)
                 ? entry.advertisement.ranked(entry.advertisement.generation(), 0)
                 : entry.advertisement;
     }
 
-    private boolean ranksLast(Entry entry, long now) {
+    private boolean isLostForHold(Entry entry, long now) {
         return entry.state != PeerState.ALIVE
                 && now - entry.lostAt >= policy.hold().toNanos();
     }

@@ -129,6 +129,20 @@ class MemberTableTest {
         assertThat(peers.peers()).doesNotContain(home);
     }
 
+    @Test
+    void configuredHoldEndsTheWaitBehindSharedNat() {
+        peers = table(true, true);
+        Advertisement home = atHome();
+        gossip(0, home, C, D);
+        gossip(10, C, D);
+        ask(66, TUNNEL);
+        ask(68, SILENT);
+        assertThat(peers.peers()).contains(home);
+
+        ask(70, SILENT);
+        assertThat(peers.peers()).doesNotContain(home);
+    }
+
     private static Advertisement wanting(String node, String subnet) {
         return Claims.one(node).reserving(new Reservations(Optional.of(Prefix.parse(subnet)), List.of()));
     }
