@@ -17,6 +17,7 @@ from .world import World
 OVERLAY, OVERLAY6 = "10.50.0.0/16", "fd50::/48"
 # docs/internals/failures.md: 5 s, and up to 8 s more on an agent that is short of CPU time. The rest is for the tester.
 REMOVAL_SECONDS = 15
+HOME_SECONDS = 7  # the same page: the wait for a host behind shared NAT
 
 
 class Mesh:
@@ -138,10 +139,9 @@ class Mesh:
         return [host.name for host in self.judged() if set(gone.subnets) & set(host.routes())]
 
     def await_removal(self, gone: Host) -> None:
-        if not within(REMOVAL_SECONDS, lambda: not self.routes_to(gone)):
-            self.fault(
-                "routes", f"{' '.join(self.routes_to(gone))} still route to {gone.name} after {REMOVAL_SECONDS} s"
-            )
+        limit = REMOVAL_SECONDS + (HOME_SECONDS if self.model.at_home(gone.name) else 0)
+        if not within(limit, lambda: not self.routes_to(gone)):
+            self.fault("routes", f"{' '.join(self.routes_to(gone))} still route to {gone.name} after {limit} s")
             within(90, lambda: not self.routes_to(gone))
 
     def kill(self, host: Host) -> None:
