@@ -42,6 +42,9 @@ class ReleasedAgentIT {
                             .contains(Released.names("subnet-env.txt").stream()
                                     .map(name -> name + "=")
                                     .toList()));
+            await().atMost(Netns.SOON)
+                    .untilAsserted(() ->
+                            assertThat(net.dir(1).resolve("hosts")).content().contains("10.42.2.0 h2.onlink\n"));
             for (String page : Released.names("pages.txt")) {
                 String[] words = page.split(" ", -1);
                 assertThat(fetch(net, page)).as(page).endsWith("\n" + (words.length > 3 ? words[3] : "200"));

@@ -37,7 +37,7 @@ class ReleasedNamesTest {
     private static final Pattern ALERT = Pattern.compile("(?m)^ *- alert: (\\w+)$");
 
     private static final Pattern SWITCHES =
-            Pattern.compile("--(all|apply|check|fix|force|json|keep-key|metrics|open-firewall|yes)");
+            Pattern.compile("--(all|apply|brief|check|dry-run|fix|force|json|keep-key|metrics|open-firewall|yes)");
 
     /** If {@code reset --yes} overlooked the unknown flag, it would reset the machine that runs the tests. */
     private static final Pattern NOT_RUN = Pattern.compile("onlink (authority .*|reset --yes|.* -h|.* --help)");
@@ -51,9 +51,13 @@ class ReleasedNamesTest {
     /**
      * Each command gets a released flag and an unknown one, which keeps it from acting. It must object to the unknown one only.
      * The commands of the authority have no settings, and AuthorityCommandTest uses all their flags.
+     *
+     * <p>A command that overlooks the unknown flag must not change this machine either. {@code names} and {@code forget} need
+     * an agent, and the run directory has none. {@code set} and {@code unset} get a file of their own and {@code --dry-run}.
      */
     @Test
-    void commandsAndOptions() {
+    void commandsAndOptions() throws IOException {
+        Path settings = Files.writeString(directory.resolve("set.yaml"), "subnet: 10.42.1.0/24\n");
         for (String line : Released.names("commands.txt")) {
             String[] words = line.split(" ", -1);
             String flag = words[words.length - 1];
@@ -68,10 +72,15 @@ class ReleasedNamesTest {
                             case "monitoring" -> List.of(directory.toString());
                             case "network" -> List.of("docker");
                             case "init" -> List.of("--node-ip=192.0.2.1", "--overlay-cidr=10.42.0.0/16");
+                            case "set" -> List.of("--dry-run", "--config=" + settings);
+                            case "unset" -> List.of("mtu", "--dry-run", "--config=" + settings);
                             default -> List.<String>of();
                         });
                 arguments.add(flag);
-                if (!SWITCHES.matcher(flag).matches()) {
+                if (line.matches("onlink (set|unset) --config")) {
+                    // Without a settings file, these commands end before they look at their flags.
+                    arguments.add(settings.toString());
+                } else if (!SWITCHES.matcher(flag).matches()) {
                     arguments.add(
                             flag.equals("-o")
                                     ? "json"
@@ -191,7 +200,18 @@ class ReleasedNamesTest {
     /** These need a state that {@link ReleasedAgentIT} does not have, so they are looked up in the class that writes them. */
     @Test
     void rareJsonFields() throws IOException {
-        for (String line : Released.names("json-rare.txt")) {
+        assertInSources("json-rare.txt", "put|of|object");
+    }
+
+    /** The same for the labels of {@code onlink status}. */
+    @Test
+    void rareStatusLabels() throws IOException {
+        assertInSources("status-rare.txt", "fact");
+    }
+
+    /** Each line of the list has a class, and names that the class passes to one of these methods. */
+    private static void assertInSources(String list, String methods) throws IOException {
+        for (String line : Released.names(list)) {
             List<String> words = List.of(line.split(" ", -1));
             try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
                 Path source = files.filter(file -> file.endsWith(words.get(0) + ".java"))
@@ -199,7 +219,7 @@ class ReleasedNamesTest {
                         .orElseThrow();
                 String code = Files.readString(source);
                 assertThat(words.subList(1, words.size()))
-                        .allMatch(field -> Pattern.compile("\\.(put|of|object)\\(([^;]*,)?\\s*\"" + field + "\",")
+                        .allMatch(field -> Pattern.compile("\\.(" + methods + ")\\(([^;]*,)?\\s*\"" + field + "\",")
                                 .matcher(code)
                                 .find());
             }
