@@ -26,7 +26,7 @@ public final class Recorded {
     private Recorded() {}
 
     /** The agent refuses state that a group can write, and the files of a checkout may have that mode. */
-    private static Path copyOf(Path directory) {
+    static Path copyOf(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             Path copy = Files.createTempDirectory(Path.of("target"), "state");
             for (Path file : files.toList()) {

@@ -3,16 +3,18 @@ package io.onlink.feature.rotation.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.key.Purpose;
+import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
 import io.onlink.released.Recorded;
+import io.onlink.released.Recorded040;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Frame types 11 and 12 of 0.3.0. Protobuf keeps unknown fields, so equal bytes alone would prove little. */
+/** Frame types 11 and 12 of 0.3.0, and the order FORGET of 0.4.0. Protobuf keeps unknown fields, so equal bytes alone would prove little. */
 class ReleasedOrdersTest {
     @Test
     void stepsKeepTheirNumbers() throws IOException {
@@ -55,6 +57,21 @@ class ReleasedOrdersTest {
         assertThat(receipt.getBox()).hasSize(32);
         assertThat(OrderCodec.sign(receipt, Purpose.RECEIPT, Recorded.nodeKey()))
                 .isEqualTo(signed);
+    }
+
+    @Test
+    void forgettingIsUnderstood() throws IOException {
+        Signed signed = OrderCodec.parse(Signed.parser(), Recorded040.payload("order-forget"))
+                .orElseThrow();
+        Order order =
+                OrderCodec.parse(Order.parser(), signed.getBody().toByteArray()).orElseThrow();
+        assertThat(order.getStep()).isEqualTo(Order.Step.FORGET);
+        Forgetting run = Forgetting.parse(order.getForgettings());
+        assertThat(run.number() + " " + run.names()).isEqualTo("1 [h4]");
+        assertThat(Recorded040.authority().approves(run.statement(), run.approval()))
+                .isTrue();
+        assertThat(OrderCodec.lines(List.of(run))).isEqualTo(order.getForgettings());
+        assertThat(OrderCodec.sign(order, Purpose.ORDER, Recorded040.nodeKey())).isEqualTo(signed);
     }
 
     /** Also checks that this version signs it alike. */
