@@ -3,6 +3,7 @@
 A value is the median over the hosts unless stated otherwise. It is infinite if the time limit was reached.
 """
 
+import signal
 import socket
 import time
 from collections.abc import Callable, Collection, Iterator
@@ -15,7 +16,7 @@ from systems import Onlink, System
 
 Rows = Iterator[tuple[str, float]]
 
-FIGURES = ["cold", "memory", "idle", "late", "status", "scrape", "join", "silent", "restore"]
+FIGURES = ["cold", "memory", "idle", "late", "status", "scrape", "join", "silent", "frozen", "restore"]
 SETTLE_SECONDS, IDLE_SECONDS, RESTORE_SECONDS = 3, 30, 5
 
 
@@ -102,6 +103,28 @@ class Mesh:
         lost.kill()
         yield "silent host removed, s", self.delay([(host, lost) for host in self.members], False, start, self.timeout)
 
+    def frozen(self) -> Rows:
+        """One agent gets SIGSTOP, so its kernel still accepts connections. A peer has noticed when it removes the route,
+        or when Onlink logs it: Onlink keeps the routes of a host that still carries traffic."""
+        *others, stopped = self.members
+        log_starts = {host: host.log.stat().st_size for host in others}
+        message = f"{stopped.name}: its agent is silent".encode()
+        delays = dict.fromkeys(others, inf)
+
+        def noticed() -> bool:
+            for host in others:
+                if not self.routes.has(host, stopped) or message in host.log.read_bytes()[log_starts[host] :]:
+                    delays[host] = min(delays[host], time.monotonic() - start)
+            return inf not in delays.values()
+
+        start = time.monotonic()
+        stopped.kill(signal.SIGSTOP)
+        self.wait(noticed, start + self.timeout, pause=0.05)
+        yield "frozen agent noticed, s", median(delays.values())
+        stopped.kill(signal.SIGCONT)
+        time.sleep(SETTLE_SECONDS)  # the agent may remove routes as it wakes up
+        self.wait(lambda: not self.missing_routes(), time.monotonic() + self.timeout, pause=0.1)
+
     def restore(self) -> Rows:
         """One route is deleted on each of up to three hosts. The time starts before the first `ip route delete`."""
         time.sleep(1)
@@ -143,8 +166,8 @@ class Mesh:
 
         def delays() -> Iterator[float]:
             for host, peer in pairs:
-                done = self.routes.has(host, peer) == present and self.routes.changed_at[host, peer.number] >= start
-                yield self.routes.changed_at[host, peer.number] - start if done else inf
+                changed_at = self.routes.changed_at.get((host, peer.subnet_number), 0)
+                yield changed_at - start if self.routes.has(host, peer) == present and changed_at >= start else inf
 
         self.wait(lambda: inf not in delays(), start + limit, pause=0.1)
         return median(delays())

@@ -1,4 +1,5 @@
-"""Hosts as network namespaces on one bridge, each with one agent. Host N has the address 172.31.0.N and the subnet 10.42.N.0/24."""
+"""Hosts as network namespaces on one bridge, each with one agent. Host N has the address 172.31.0.N.
+Its subnet is 10.42.N.0/24, unless its agent chooses another /24 in 10.42.0.0/16."""
 
 import contextlib
 import ctypes
@@ -71,11 +72,8 @@ class Host(Namespace):
         super().__init__(f"h{number}", cleanup)
         self.number, self.switch = number, switch
         self.agent: subprocess.Popen[bytes] | None = None
-        self.address, self.subnet, self.mac = (
-            f"172.31.0.{number}",
-            f"10.42.{number}.0/24",
-            f"02:6d:62:00:00:{number:02x}",
-        )
+        self.address, self.mac = f"172.31.0.{number}", f"02:6d:62:00:00:{number:02x}"
+        self.subnet_number = number  # Routes keeps it current
         self.ports = [self.name]
         self.peers: list[Host] = []
         self.directory = work / self.name
@@ -90,6 +88,10 @@ class Host(Namespace):
             "link set pod0 up",
             f"address add 10.42.{number}.1/24 dev cni0",
         )
+
+    @property
+    def subnet(self) -> str:
+        return f"10.42.{self.subnet_number}.0/24"
 
     def add_neighbours(self, link: str) -> None:
         """All namespaces share one neighbour table, which 100 hosts would overflow. This also keeps ARP out of the byte counts."""
@@ -121,9 +123,9 @@ class Host(Namespace):
                 start_new_session=True,
             )
 
-    def kill(self) -> None:
+    def kill(self, sent: signal.Signals = signal.SIGKILL) -> None:
         if self.agent and self.agent.poll() is None:
-            os.killpg(self.agent.pid, signal.SIGKILL)
+            os.killpg(self.agent.pid, sent)
 
     def check_running(self) -> int:
         """Returns the process id of the agent."""

@@ -1,4 +1,4 @@
-"""Measures Onlink, serf and BIRD with BFD in network namespaces. The table goes to stdout, progress to stderr.
+"""Measures Onlink, serf, BIRD with BFD and Atomix's SWIM in network namespaces. The table goes to stdout, progress to stderr.
 The exit status is 1 if an agent exited or a mesh was incomplete. With --waits as the first option, it measures
 starts and broken paths next to nebula instead."""
 
@@ -18,11 +18,13 @@ from statistics import median
 from figures import FIGURES, RESTORE_SECONDS, Mesh
 from hosts import Failure, create_hosts
 from routes import Routes
-from systems import Bird, Onlink, Serf
+from systems import Atomix, Bird, Onlink, Serf
 
 Results = dict[str, dict[str, list[float]]]  # by figure and system
 
-SYSTEMS = {"onlink": Onlink(os.environ["ONLINK"]), "serf": Serf(), "bird": Bird()}
+ONLINK = os.environ["ONLINK"]
+DEFAULT_SYSTEMS = {"onlink": Onlink(ONLINK), "onlink-auto": Onlink(ONLINK, auto=True), "serf": Serf(), "bird": Bird()}
+SYSTEMS = {**DEFAULT_SYSTEMS, "atomix": Atomix()}
 
 
 def between(low: int, high: int) -> Callable[[str], int]:
@@ -51,13 +53,18 @@ def parse_options() -> argparse.Namespace:
     add = parser.add_argument
     add("--nodes", type=between(3, 250), default=10, help="default: 10")
     add("--runs", type=between(1, 99), default=3, help="default: 3")
-    add("--systems", type=some_of(SYSTEMS), default="all", help=f"default: {','.join(SYSTEMS)}")
+    add(
+        "--systems",
+        type=some_of(SYSTEMS),
+        default=DEFAULT_SYSTEMS,
+        help=f"'all' or some of {','.join(SYSTEMS)}; default: all except atomix",
+    )
     add("--also", action="append", default=[], metavar="NAME=LAUNCHER", help="another build of Onlink; may be repeated")
     add(
         "--figures",
         type=some_of(FIGURES),
-        default=set(FIGURES) - {"late"},
-        help=f"'all' or some of {','.join(FIGURES)}; default: all except late",
+        default=set(FIGURES) - {"late", "frozen"},
+        help=f"'all' or some of {','.join(FIGURES)}; default: all except late and frozen",
     )
     add(
         "--late",
@@ -71,7 +78,7 @@ def parse_options() -> argparse.Namespace:
         type=between(1, 3600),
         default=120,
         metavar="SECONDS",
-        help="limit for cold, join and silent; default: 120",
+        help="limit for cold, join, silent and frozen; default: 120",
     )
     add("--logs", type=Path, metavar="DIRECTORY", help="keep the agents' logs as DIRECTORY/SYSTEM-RUN/HOST.log")
     add("--print-systems", action="store_true", help=argparse.SUPPRESS)  # tells compare what to install

@@ -18,10 +18,10 @@ class System:
 
 
 class Onlink(System):
-    """The settings of init, but with a fixed subnet, as the other systems have."""
+    """The settings of init. Without `auto`, the subnet is fixed, as it is in the other systems."""
 
-    def __init__(self, launcher: str) -> None:
-        self.launcher = os.path.abspath(launcher)
+    def __init__(self, launcher: str, auto: bool = False) -> None:
+        self.launcher, self.auto = os.path.abspath(launcher), auto
         self.key = base64.b64encode(os.urandom(32))
 
     def prepare(self, host: Host, members: list[Host]) -> Command:
@@ -40,7 +40,7 @@ class Onlink(System):
             "--node-ip",
             host.address,
             "--subnet",
-            host.subnet,
+            "auto" if self.auto else host.subnet,
             "--seed",
             ",".join(seed.address for seed in members[:SEEDS]),
             "--key-file",
@@ -49,6 +49,21 @@ class Onlink(System):
             host.directory,
             "--state-dir",
             host.directory,
+        ]
+
+
+class Atomix(System):
+    """agent/src/rival/AtomixRoutes.java, unencrypted. The JVM has the collector, heap limit and compiler of Onlink's
+    launcher, as a user would choose for a small daemon. It has no class archive and none of the finer options."""
+
+    def prepare(self, host: Host, members: list[Host]) -> Command:
+        return [
+            "java",
+            *("-XX:+UseSerialGC", "-Xmx192m", "-XX:TieredStopAtLevel=1"),
+            "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED",  # for Kryo
+            "-Djdk.net.hosts.file=/dev/null",  # Atomix looks up the name of each client, and must not wait for DNS
+            f"--class-path={os.environ['ATOMIX']}:{os.environ['ATOMIX']}/*",
+            *("AtomixRoutes", host.address, host.subnet, *(seed.address for seed in members[:SEEDS])),
         ]
 
 
