@@ -34,9 +34,8 @@ uml_kernel() {
   if [[ ${LAB_KERNEL:-} == */* ]]; then
     [[ -f $LAB_KERNEL && -x $LAB_KERNEL ]] || die "LAB_KERNEL=$LAB_KERNEL is not an executable file"
     realpath "$LAB_KERNEL"
-  elif [[ $(linux.uml --showconfig 2>/dev/null) == *CONFIG_NET_FOU_IP_TUNNELS=y*CONFIG_NF_TABLES_IPV4=y*CONFIG_WIREGUARD=y* ]]; then
-    # Debian's package user-mode-linux lacks the first two options.
-    realpath "$(command -v linux.uml)"
+  elif [[ ${LAB_KERNEL:-} == oldest ]]; then
+    "$LAB/build-kernel" --oldest
   else
     "$LAB/build-kernel"
   fi
@@ -46,11 +45,13 @@ uml_kernel() {
 kernel_kind() {
   case ${LAB_KERNEL:-} in
     native) say native ;;
-    uml | */*) say uml ;;
+    uml | oldest | */*) say uml ;;
     '') if "$1"; then say native; else say uml; fi ;;
-    *) die "LAB_KERNEL=$LAB_KERNEL: use native, uml, or the path of a User-Mode Linux kernel" ;;
+    *) die "LAB_KERNEL=$LAB_KERNEL: use native, uml, oldest, or the path of a User-Mode Linux kernel" ;;
   esac
 }
+
+has_amx() { grep -qw amx_tile /proc/cpuinfo; }
 
 # Whether this distribution has the packages for User-Mode Linux.
 can_get_uml() { [[ $(uname -m) == x86_64 && $(os_release ID) == debian ]]; }
@@ -73,8 +74,9 @@ check_kernel() {
 }
 
 # Prints the path of a User-Mode Linux kernel with IPIP, and compiles none: the cached one, or else that of the distribution.
+# A processor with AMX is the exception, because Debian's kernel cannot boot on it.
 ready_uml_kernel() {
-  if [[ -n ${LAB_KERNEL:-} ]]; then
+  if [[ -n ${LAB_KERNEL:-} ]] || has_amx; then
     uml_kernel
   elif ! "$LAB/build-kernel" --cached; then
     need_file /usr/bin/linux.uml user-mode-linux

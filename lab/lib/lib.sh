@@ -5,7 +5,9 @@
 REPO=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 # shellcheck disable=SC2034 # for the scripts that source this
 LAB=$REPO/lab
-ONLINK=${ONLINK:-$REPO/agent/target/onlink/bin/onlink}
+BUILT_LAUNCHER=$REPO/agent/target/onlink/bin/onlink
+ONLINK=${ONLINK:-$BUILT_LAUNCHER}
+[[ $ONLINK == /* ]] || ONLINK=$PWD/$ONLINK
 # For what takes long to build and does not depend on the checkout.
 # shellcheck disable=SC2034 # for the scripts that source this
 CACHE=${XDG_CACHE_HOME:-${HOME:-~}/.cache}/onlink
@@ -16,6 +18,14 @@ say() { printf '%s\n' "$*"; }
 die() {
   printf 'failed: %s\n' "$*" >&2
   exit 1
+}
+
+# Prints the comment at the top of this script.
+usage() { sed -n '2,/^[^#]/s/^# \?//p' "$0" | sed '/^shellcheck /d'; }
+
+usage_error() {
+  usage >&2
+  exit 64
 }
 
 # cannot_run REASON: ends, and names the way out that every machine has.
@@ -52,6 +62,8 @@ within() {
 source "$LAB/lib/packages.sh"
 # shellcheck source=lab/lib/debian.sh
 source "$LAB/lib/debian.sh"
+# shellcheck source=lab/lib/releases.sh
+source "$LAB/lib/releases.sh"
 
 need_root() {
   [[ $(id -u) == 0 ]] || die "run this as root: it creates network namespaces and routes"
@@ -67,19 +79,36 @@ unchanged_since() {
   [[ -z $(find pom.xml proto agent grafana "${@:2}" -name target -prune -o -path grafana/preview -prune -o -path agent/src/test -prune -o -type f -newer "$1" -print -quit) ]]
 }
 
+# lab/all calls each row twice. In the first call, with LAB_PHASE=prepare, a script installs and builds what it needs, and then calls this.
+end_preparation() { [[ ${LAB_PHASE:-} != prepare ]] || exit 0; }
+
 BUILD_STAMP=$REPO/agent/target/onlink.built
 
 # Builds the agent and the test classes, unless the last build is newer than every source file.
 build_if_stale() { build_with agent/target/test-classes/io -DskipTests; }
 
-# The same without lint and test classes, which is much faster.
-build_agent_if_stale() { build_with "$ONLINK" -Pquick -Dmaven.test.skip; }
+# The same without lint and test classes, which is much faster. It builds nothing if ONLINK names another launcher.
+build_agent_if_stale() { [[ $ONLINK != "$BUILT_LAUNCHER" ]] || build_with "$ONLINK" -Pquick -Dmaven.test.skip; }
+
+# Builds the packages in dist/, unless they are newer than all that they contain. WITH_ARM64 adds those for that processor.
+need_dist() {
+  local file log
+  cd "$REPO" || return
+  for file in dist/onlink_*.deb ${WITH_ARM64:+dist/onlink_*_arm64.deb} dist/SHA256SUMS; do
+    if [[ -e $file ]] && unchanged_since "$file" deploy docs licenses ./*.md; then continue; fi
+    say "Building the packages (deploy/package)."
+    log=$(deploy/package ${WITH_ARM64:+--arch amd64,arm64} 2>&1 </dev/null) || die "deploy/package: $log"
+    break
+  done
+}
 
 # build_with RESULT OPTION...
 build_with() {
   local log start result=$1 options=("${@:2}")
+  # Other rows use the build now.
+  [[ ${LAB_PHASE:-} != run ]] || return 0
   cd "$REPO" || return
-  if [[ -x $ONLINK && -e $result && -e $BUILD_STAMP ]] && unchanged_since "$BUILD_STAMP"; then return; fi
+  if [[ -x $BUILT_LAUNCHER && -e $result && -e $BUILD_STAMP ]] && unchanged_since "$BUILD_STAMP"; then return; fi
   say "Building (mvn package ${options[*]}); the first build fetches its libraries."
   start=$(now)
   log=$(mktemp)

@@ -1,19 +1,27 @@
 # shellcheck shell=bash
-# Earlier releases, built from the history of this repository on first use and cached outside the checkout. To be sourced after lib.sh.
+# Earlier releases, built from the history of this repository on first use and cached outside the checkout. lib.sh sources this.
 
-# 0.1.0, 0.2.0 and 0.3.0. The second one is the newest without node keys, reports, NAT and relays.
+declare -A RELEASES=([0.1.0]=ed694e4 [0.2.0]=330e1892 [0.3.0]=50ab3004 [0.4.0]=b6b00899)
 # shellcheck disable=SC2034 # for the scripts that source this
-FIRST_RELEASE=ed694e4 SECOND_RELEASE=330e1892 LAST_RELEASE=50ab3004
-RELEASE_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/onlink/releases
+LAST_RELEASE=0.4.0
 
-# release_launcher COMMIT: prints the path of that release's bin/onlink, which uses this machine's Java.
+# need_releases VERSION...: builds them now.
+need_releases() {
+  local version
+  for version; do release_launcher "$version" >/dev/null; done
+}
+
+# release_launcher VERSION: prints the path of that release's bin/onlink.
 release_launcher() { release_file "$1" onlink/bin/onlink; }
 
-# release_file COMMIT NAME: prints the path of onlink.tar.gz (the archive without Java), onlink.service or onlink.deb.
+# release_file VERSION NAME: prints the path of onlink.tar.gz (the archive without Java), onlink.service or onlink.deb.
 release_file() {
-  local directory=$RELEASE_CACHE/$1
-  mkdir -p "$RELEASE_CACHE"
-  (flock 9 && { [[ -d $directory ]] || build_release "$1" "$directory"; }) 9>"$directory.lock" >&2 </dev/null || return
+  local commit=${RELEASES[$1]:?is no release}
+  local directory=$CACHE/releases/$commit
+  if [[ ! -d $directory ]]; then
+    mkdir -p "$CACHE/releases"
+    (flock 9 && { [[ -d $directory ]] || build_release "$commit" "$directory"; }) 9>"$directory.lock" >&2 </dev/null || return
+  fi
   [[ -e $directory/$2 ]] || die "the release $1 has no $2"
   say "$directory/$2"
 }
@@ -24,7 +32,7 @@ build_release() {
   need git git
   install_for_build
   git -C "$REPO" cat-file -e "$1^{commit}" || die "the history lacks the release $1; run 'git fetch --unshallow'"
-  say "Building the release $1 into $2; this takes about two minutes, once."
+  say "Building the release $1 into $2; this takes about a minute, once."
   rm -rf "$work"
   if ! { git clone -q --shared --no-checkout "$REPO" "$work" && cd "$work" && git checkout -q --detach "$1" &&
     mkdir -p .mvn result && compile_release &&
@@ -34,12 +42,12 @@ build_release() {
   mv result "$2" && rm -rf "$work"
 }
 
-# Runs the build of the release in this directory. Lint, tests, compression and the image are left out to save time.
+# Runs the build of the release in this directory. It leaves out lint, tests, compression and all packages except the .deb.
 compile_release() {
   if [[ -e deploy/package ]]; then
     say -Pquick >.mvn/maven.config
     find agent/src/test/java -name '*.java' ! -name CommandDocs.java -delete
-    sed -i -E '/^make_(archive|image|sbom)$/d' deploy/package
+    sed -i -E '/^make_(archive|image|sbom)$/d; s/^for part in archive deb rpm image;/for part in deb;/' deploy/package
     DPKG_DEB_COMPRESSOR_TYPE=none deploy/package && mv dist/onlink_*.deb result/onlink.deb
   else
     mvn -B -ntp -q package -Dmaven.test.skip=true
