@@ -1,5 +1,6 @@
 """usage: lab/worlds [--plan] SEED [events=10] [KEY=VALUE...]   a seed picks the world and the events
-       lab/worlds [--plan] KEY=VALUE... EVENT...             both by hand
+       lab/worlds [--plan] KEY=VALUE... EVENT...             both by hand; claims can follow each event
+       lab/worlds [--plan] NAME                              a world of lab/fixed-worlds
 
 Runs real agents in User-Mode Linux, and checks after each event what the documentation promises. Needs root on Debian.
 --plan prints the world and its events, and runs nothing. Exit status: 0 right, 1 fault, 64 wrong arguments.
@@ -17,6 +18,7 @@ from zlib import crc32
 
 from .checks import CHECKS
 from .choice import make_plan
+from .claims import Claim
 from .events import EVENTS
 from .trial import Trial
 from .world import World
@@ -28,7 +30,11 @@ def usage() -> str:
         values = " ".join(dict.fromkeys(one.metadata["values"]))
         lines.append(f"  {f'{one.name}={one.default}':15}{one.metadata['text']} [{values}]")
     lines += ["", "Events; no seed picks those with *:"]
-    lines += [f"  {kind.usage() + ('' if kind.weight else ' *'):20}{kind.__doc__}" for kind in EVENTS.values()]
+    claims = [kind for kind in EVENTS.values() if issubclass(kind, Claim)]
+    events = [kind for kind in EVENTS.values() if kind not in claims]
+    lines += [f"  {kind.usage() + ('' if kind.weight else ' *'):26}{kind.__doc__}" for kind in events]
+    lines += ["", "Claims:"]
+    lines += [f"  {kind.usage():26}{kind.__doc__}" for kind in claims]
     lines += ["", "Checks:"]
     lines += [f"  {check.name:13}{check.find.__doc__}" for check in CHECKS]
     return "\n".join(lines)
@@ -51,7 +57,7 @@ def main(arguments: list[str]) -> int:
         print(plan.command())
     elif "--needs" in arguments:
         seconds = 600 + sum(150 + event.observation() for event in plan.events)
-        print(plan.seed or f"{crc32(plan.command().encode()):08x}", seconds, plan.world.release)
+        print(plan.name or f"{crc32(plan.command().encode()):08x}", seconds, plan.world.release)
     elif "User Mode Linux" in Path("/proc/cpuinfo").read_text():
         return 0 if Trial(plan).run() else 1
     else:

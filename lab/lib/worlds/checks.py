@@ -128,7 +128,7 @@ def routes(mesh: Mesh, step: Step) -> Iterator[str]:
 @check(SETTLE_SECONDS)
 def status(mesh: Mesh, step: Step) -> Iterator[str]:
     """while all packets pass, `status --check` is ok"""
-    if any(host.node.stopped for host in mesh.live()):
+    if any(host.node.stopped or host.node.deaf for host in mesh.live()):
         return
     for host in mesh.judged():
         if not host.is_ok():

@@ -1,24 +1,29 @@
-"""From a seed or from words to a world and its events."""
+"""From a seed, a name or words to a world and its events."""
 
+import re
+import shlex
 from copy import deepcopy
 from dataclasses import dataclass, fields, replace
+from pathlib import Path
 from random import Random
 
 from .events import EVENTS, Event
 from .model import Model
 from .world import World
 
+FIXED = Path(__file__).parents[2] / "fixed-worlds"
+
 
 @dataclass
 class Plan:
-    seed: str
+    name: str
     world: World
     events: list[Event]
 
     def command(self, count: int | None = None) -> str:
         """The command for the first events. Unlike a seed, it keeps its meaning when the tester gets new events."""
         words = self.world.words() or [f"sites={self.world.sites}"]
-        return " ".join(["lab/worlds", *words, *map(str, self.events[:count])])
+        return shlex.join(["lab/worlds", *words, *map(str, self.events[:count])])
 
 
 def objection(world: World) -> str | None:
@@ -56,10 +61,10 @@ def pick_event(dice: Random, model: Model, earlier: list[Event]) -> Event:
 
 
 def parse_event(word: str, model: Model) -> Event:
-    name, *arguments = word.split(":")
+    name = word.partition(":")[0]
     if name not in EVENTS:
         raise ValueError(f"there is no event '{name}'")
-    event = EVENTS[name](*arguments)
+    event = EVENTS[name](*word.split(":", max(1, len(EVENTS[name].form.split())))[1:])
     if not event.well_formed(model):
         raise ValueError(f"'{word}' does not have the form {event.usage()}, with hosts of this world")
     if not possible(event, model):
@@ -67,11 +72,19 @@ def parse_event(word: str, model: Model) -> Event:
     return event
 
 
+def fixed_worlds() -> dict[str, list[str]]:
+    sections = re.split(r"(?m)^\[(.*)\]$", FIXED.read_text())
+    return {name: shlex.split(text, comments=True) for name, text in zip(sections[1::2], sections[2::2], strict=True)}
+
+
 def make_plan(words: list[str]) -> Plan:
     """Raises ValueError with a text for the user."""
+    if len(words) == 1 and words[0] in fixed_worlds():
+        return replace(make_plan(fixed_worlds()[words[0]]), name=words[0])
     seed = words[0] if words[0].isdecimal() else ""
-    given = dict(word.split("=", 1) for word in words if "=" in word)
-    named = [word for word in words[bool(seed) :] if "=" not in word]
+    settings = [word for word in words if re.match(r"\w+=", word)]
+    given = dict(word.split("=", 1) for word in settings)
+    named = [word for word in words[bool(seed) :] if word not in settings]
     count = given.pop("events", "10" if seed and not named else "0")
     if not count.isdecimal() or (int(count) and not seed):
         raise ValueError("events= needs a number, and a seed as the first word")

@@ -4,14 +4,14 @@ import re
 import shutil
 import signal
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from itertools import product
 from string import ascii_lowercase
 
 from . import firewalls
 from .mesh import Mesh
 from .model import Model
-from .system import Stop, within
+from .system import Stop, read, within
 from .traffic import Flow
 from .world import FILTER_FORM, FILTERS
 
@@ -52,9 +52,10 @@ class Event:
 
     def well_formed(self, model: Model) -> bool:
         host = f"[{''.join(model.nodes)}]"
-        forms = {"HOST": host, "BY": host, "FILTER": FILTER_FORM, "SECONDS": r"\d+"}
-        form = " ".join(forms.get(part, r"\S+") for part in self.form.split())
-        return bool(re.fullmatch(form, " ".join(self.arguments))) and not (self.a and self.a == self.b)
+        forms = {"HOST": host, "BY": host, "HOSTS": host + "+", "FILTER": FILTER_FORM, "FAMILY": "[46]"}
+        forms |= {"PAIRS": f"{host}{host}(,{host}{host})*"} | dict.fromkeys(("SECONDS", "MTU", "HERTZ"), r"\d+")
+        form = "\n".join(forms.get(part, ".+") for part in self.form.split())
+        return bool(re.fullmatch(form, "\n".join(self.arguments))) and not (self.a and self.a == self.b)
 
     def fits(self, model: Model) -> bool:
         nodes = [model.nodes[word] for word in self.arguments if word in model.nodes]
@@ -107,6 +108,23 @@ class Wait(Event):
 
     def observation(self) -> int:
         return int(self.a)
+
+
+class Rate(Event):
+    """each flow gets that many pings a second from now on; the default is 5"""
+
+    form, weight, harmless = "HERTZ", 0, True
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.traffic.rate = max(1, int(self.a))
+
+    def observation(self) -> int:
+        return 0
+
+
+def expect(mesh: Mesh, text: str, condition: Callable[[], object], seconds: float = 60) -> None:
+    if not within(seconds, condition):
+        mesh.fault("event", f"not within {seconds} s: {text}")
 
 
 # ---- The network
@@ -173,6 +191,77 @@ class Flap(Event):
         mesh.hosts[self.a].net.ip("link set eth0 down")
         time.sleep(8)
         mesh.hosts[self.a].net.ip(*mesh.network.uplink(self.a))
+
+
+class Netem(Event):
+    """for that time, the packets of all hosts pass netem with these words"""
+
+    form, weight = "SECONDS WORDS", 0
+
+    def run(self, mesh: Mesh) -> None:
+        for host in mesh.live():
+            host.net.run("tc", "qdisc", "add", "dev", "eth0", "root", "netem", *self.b.split())
+        time.sleep(int(self.a))
+        for host in mesh.live():
+            host.net.run("tc", "qdisc", "del", "dev", "eth0", "root")
+
+    def observation(self) -> int:
+        return 5
+
+
+class Mtu(Event):
+    """its uplink has that MTU, until tunl0 has followed"""
+
+    form, weight = "HOST MTU", 0
+
+    def run(self, mesh: Mesh) -> None:
+        host = mesh.hosts[self.a]
+
+        def change(mtu: int) -> None:
+            host.net.ip(f"link set eth0 mtu {mtu}")
+            expect(mesh, f"tunl0 follows the MTU {mtu}", lambda: f" mtu {mtu - 20} " in host.net.ip("link show tunl0"))
+
+        change(int(self.b))
+        change(mesh.world.site_mtu(host.node.site))
+
+
+class Cable(Event):
+    """with direct=1: a second cable connects the two, until they use it; then their routes lead through the router again"""
+
+    form, weight, harmless = "HOST HOST", 0, True
+
+    def run(self, mesh: Mesh) -> None:
+        a, b, address = mesh.hosts[self.a], mesh.hosts[self.b], mesh.network.address
+        ways = [(self.a, self.b), (self.b, self.a)]
+
+        def links() -> set[str]:
+            return {mesh.links()[host + peer][0] for host, peer in ways}
+
+        a.net.ip(f"link add eth2 up type veth peer name eth2 netns {b.net.path}")
+        b.net.ip("link set eth2 up")
+        for host, peer in ways:
+            mesh.hosts[host].net.ip(f"route add {address(peer)} dev eth2 src {address(host)}")
+        expect(mesh, "both use the cable", lambda: links() == {"eth2"})
+        for host, peer in ways:
+            mesh.hosts[host].net.ip(f"route del {address(peer)}")
+        expect(mesh, "both leave the cable", lambda: "eth2" not in links())
+        a.net.ip("link del eth2")
+
+
+class Unplug(Event):
+    """a gateway loses its cable to the LAN, until it says so and a standby has taken over"""
+
+    weight = 0
+
+    def needs(self, model: Model) -> object:
+        return self.a in model.world.lan and len(model.world.lan) > 1 and not model.world.onecard
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.network.lan.ip(f"link set port-{self.a} down")
+        began = time.monotonic()
+        expect(mesh, "its status says why", lambda: "does not offer" in mesh.hosts[self.a].ask("/v1/status")[1])
+        expect(mesh, "a standby takes over", lambda: not mesh.traffic.silent(began))
+        mesh.network.lan.ip(f"link set port-{self.a} up")
 
 
 class Readdress(Event):
@@ -294,6 +383,46 @@ class DelLink(Event):
         mesh.hosts[self.a].net.ip("link set tunl0 down")
 
 
+class Rename(Event):
+    """tunl0 has another name, until its status says that the tunnel is down"""
+
+    weight = 0
+
+    def run(self, mesh: Mesh) -> None:
+        host = mesh.hosts[self.a]
+        # The agent would set the link up at once, and older kernels rename only a link that is down.
+        host.send(signal.SIGSTOP)
+        host.net.ip("link set tunl0 down", "link set tunl0 name old0")
+        host.send(signal.SIGCONT)
+        expect(mesh, "the tunnel counts as down", lambda: re.search(r"(?m)^tunnel +down", host.ask("/v1/status")[1]))
+        host.net.ip("link set old0 name tunl0")
+
+
+class Sysctl(Event):
+    """another program sets this option under /proc/sys/net to 0, and the agent restores it"""
+
+    form, weight = "HOST OPTION", 0
+
+    def run(self, mesh: Mesh) -> None:
+        net = mesh.hosts[self.a].net
+        net.sysctl({self.b: 0})
+        expect(mesh, f"{self.b} is restored", lambda: net.proc(f"sys/net/{self.b}") == "1\n")
+
+
+class Deaf(Event):
+    """its firewall closes the gossip port, or opens it again"""
+
+    weight, harmless = 0, True
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].deaf = not model.nodes[self.a].deaf
+
+    def run(self, mesh: Mesh) -> None:
+        chain = "chain in { type filter hook input priority 0; th dport 5114 drop; th sport 5114 drop; }"
+        closed = mesh.model.nodes[self.a].deaf
+        mesh.hosts[self.a].net.nft(f"table inet deaf {{ {chain}; }}" if closed else "delete table inet deaf")
+
+
 class Ports(Event):
     """five containers come and go, which makes its agent reconcile"""
 
@@ -325,6 +454,27 @@ class Clock(Event):
         return 185
 
 
+class Jump(Event):
+    """all clocks jump an hour forward, two hours back and to the right time; no host is suspected"""
+
+    form, weight, harmless = "", 0, True
+
+    def run(self, mesh: Mesh) -> None:
+        def suspicions() -> list[str]:
+            pages = "".join(host.ask("/metrics")[1] for host in mesh.live())
+            return re.findall(r"(?m)^onlink_gossip_(?:suspicions|lost)_total.*", pages)
+
+        # A slow machine can cause one suspicion by chance.
+        for _ in range(3):
+            before = suspicions()
+            for hours in 1, -2, 1:
+                time.clock_settime(time.CLOCK_REALTIME, time.time() + hours * 3600)
+                time.sleep(3)
+            if before and suspicions() == before:
+                return
+        mesh.fault("event", "hosts were suspected in each of three tries")
+
+
 # ---- Agents
 
 
@@ -347,6 +497,19 @@ class Kill(Event):
         mesh.hosts[self.a].stop(signal.SIGKILL)
         time.sleep(5)
         mesh.hosts[self.a].start()
+
+
+class Freeze(Event):
+    """its agent hangs, until all peers have found it silent"""
+
+    weight, harmless = 0, True
+
+    def run(self, mesh: Mesh) -> None:
+        host, text = mesh.hosts[self.a], f" {self.a}: its agent is silent"
+        before = {peer: read(peer.log).count(text) for peer in mesh.judged() if peer is not host}
+        host.send(signal.SIGSTOP)
+        expect(mesh, "its peers notice", lambda: all(read(peer.log).count(text) > n for peer, n in before.items()))
+        host.send(signal.SIGCONT)
 
 
 class LongStop(Event):
@@ -404,6 +567,22 @@ class Set(Restart):
     def run(self, mesh: Mesh) -> None:
         mesh.hosts[self.a].configure({self.b: self.arguments[2]})
         super().run(mesh)
+
+
+class Switch(Event):
+    """all agents restart in turn with these settings in place of those of the last switch; the checks still follow the dimensions"""
+
+    form, weight, harmless = "KEY=VALUE,...", 0, True
+
+    def run(self, mesh: Mesh) -> None:
+        settings = dict(setting.split("=", 1) for setting in self.a.split(","))
+        for host in mesh.judged():
+            host.configure(dict.fromkeys(mesh.switched, "") | settings)
+            host.stop()
+            host.start()
+            host.attach()
+            expect(mesh, f"{host.name} is ready", host.is_up if host.node.deaf else host.is_ready)
+        mesh.switched = settings
 
 
 class Upgrade(Restart):
@@ -588,6 +767,23 @@ class On(Event):
         mesh.boot(mesh.hosts[self.a])
 
 
+class Stranger(Off):
+    """a host dies, and a machine without an agent takes its address; the routes stay for 30 s, and end after `hold`"""
+
+    weight = 0
+
+    def run(self, mesh: Mesh) -> None:
+        host = mesh.hosts[self.a]
+        mesh.traffic.follow(mesh.flows())
+        host.stop(signal.SIGKILL)
+        host.net.ip("link set tunl0 down", "address flush dev tunl0", "link del mybr0")
+        host.net.nft("flush ruleset")
+        if within(30, lambda: len(mesh.routes_to(host)) < len(mesh.judged())):
+            mesh.fault("event", "a peer has removed the routes within 30 s")
+        expect(mesh, "the routes end", lambda: not mesh.routes_to(host))
+        host.power_off()
+
+
 class Forget(Event):
     """onlink forget"""
 
@@ -677,6 +873,20 @@ class ScaleIn(Off):
 
     def change(self, model: Model) -> None:
         model.nodes[self.a].on, model.nodes[self.a].scrapped = False, True
+
+
+class Heir(ScaleOut):
+    """a host with the next free letter joins with the fixed subnet of this dead one"""
+
+    weight = 0
+
+    def fits(self, model: Model) -> bool:
+        return not model.nodes[self.a].on and model.world.subnets == "fixed"
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].scrapped = True
+        model.add(model.nodes[self.a].site, ephemeral=False)
+        list(model.nodes.values())[-1].heir_of = model.nodes[self.a].number
 
 
 class Replace(ScaleOut):

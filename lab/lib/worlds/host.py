@@ -5,30 +5,26 @@ import re
 import shutil
 import signal
 import socket
+import struct
 import subprocess
 import threading
 import time
 from collections.abc import Mapping
+from contextlib import suppress
 from ipaddress import IPv4Network, IPv6Network, ip_network
 from pathlib import Path
 
 from . import firewalls
 from .model import Node
-from .network import Network
+from .network import SO_RCVBUFFORCE, Network
 from .system import Namespace, Stop, read, within
 
 Subnet = IPv4Network | IPv6Network
 RESTART_SECONDS = 5  # as in the systemd unit
 RTF_REJECT = 0x200
-SYSCTLS = (
-    "ipv4/ip_forward",
-    "ipv4/conf/all/send_redirects",
-    "ipv4/conf/all/rp_filter",
-    "ipv4/conf/eth0/rp_filter",
-    "ipv4/conf/tunl0/rp_filter",
-    "ipv6/conf/all/forwarding",
-    "ipv6/conf/eth0/accept_ra",
-)
+RTMGRP_IPV4_ROUTE, RT_TABLE_MAIN, RTA_DST, RTA_PRIORITY = 0x40, 254, 1, 6  # linux/rtnetlink.h
+TRIAL_METRIC = struct.pack("HHI", 8, RTA_PRIORITY, 2000)
+SYSCTLS = ("ipv4/ip_forward", "ipv6/conf/all/forwarding", "ipv6/conf/eth0/accept_ra")
 
 
 def flags(settings: Mapping[str, object]) -> list[str]:
@@ -37,6 +33,7 @@ def flags(settings: Mapping[str, object]) -> list[str]:
 
 class Host:
     net: Namespace  # a new one at each boot
+    monitor: socket.socket  # gets its changes of routes
 
     def __init__(self, node: Node, network: Network, work: Path, out: Path) -> None:
         self.node, self.name, self.network, self.world, self.out = node, node.name, network, network.world, out
@@ -59,8 +56,12 @@ class Host:
 
     def power_on(self) -> None:
         self.net, self.wiped = Namespace(), False
-        self.net.sysctl({f"ipv4/conf/{link}/rp_filter": self.world.strict or 0 for link in ("all", "default")})
+        strict = {"": [], "1": ["all", "default"], "tunl0": ["tunl0"]}[self.world.strict]
+        self.net.sysctl({f"ipv4/conf/{link}/rp_filter": int(link in strict) for link in ("all", "default", *strict)})
         self.net.sysctl({f"bridge/bridge-nf-call-{ip}tables": self.world.brnetfilter or 0 for ip in ("ip", "ip6")})
+        self.monitor = self.net.open(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE)
+        self.monitor.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 8 << 20)
+        self.monitor.bind((0, RTMGRP_IPV4_ROUTE))
         self.network.plug(self.name, self.net)
         firewalls.load(self.world.firewall, self.net)
         self.disk.mkdir(exist_ok=True)
@@ -83,9 +84,10 @@ class Host:
         return done.stdout
 
     def own_settings(self) -> dict[str, object]:
-        subnet = f"10.50.{self.node.number}.0/24"
+        number = self.node.heir_of or self.node.number
+        subnet = f"10.50.{number}.0/24"
         if self.world.ipv6 and self.node.release != "0.1.0":
-            subnet += f",fd50:0:0:{self.node.number:x}00::/64"
+            subnet += f",fd50:0:0:{number:x}00::/64"
         return {
             "node-name": self.name,
             "key-file": self.disk / "key",
@@ -129,6 +131,10 @@ class Host:
                 agent.kill()
                 raise Stop(f"the agent of {self.name} still runs 30 s after {how.name}")
 
+    def send(self, how: int) -> None:
+        assert self.agent
+        self.agent.send_signal(how)
+
     def ask(self, page: str, method: str = "GET") -> tuple[int, str]:
         """Status and text of a page of the control socket, which is much faster than a command; 0 without an agent."""
         with socket.socket(socket.AF_UNIX) as control:
@@ -145,6 +151,9 @@ class Host:
         """The verdict of `status --check`."""
         return self.ask("/v1/check")[0] == 200
 
+    def is_ready(self) -> bool:
+        return self.ask("/readyz")[0] == 200
+
     def routes(self) -> dict[Subnet, str]:
         """The link of the best route to each prefix, without unreachable routes."""
         found: list[tuple[int, str, str]] = []
@@ -159,6 +168,19 @@ class Host:
                 address = socket.inet_ntop(socket.AF_INET6, bytes.fromhex(base))
                 found.append((int(metric, 16), f"{address}/{int(length, 16)}", "".join(links)))
         return {ip_network(prefix): link for _, prefix, link in sorted(found, reverse=True)}
+
+    def route_changes(self) -> list[str]:
+        """The prefixes of the overlay whose IPv4 routes were added, changed or deleted since the last call.
+
+        A route for the trial of another carrier does not count, because the route in use hides it.
+        """
+        prefixes = []
+        with suppress(BlockingIOError):
+            while message := self.monitor.recv(65536):
+                found = re.search(re.escape(struct.pack("HH", 8, RTA_DST)) + b"(\x0a\x32..)", message, re.DOTALL)
+                if found and message[20] == RT_TABLE_MAIN and TRIAL_METRIC not in message:
+                    prefixes.append(f"{socket.inet_ntoa(found[1])}/{message[17]}")
+        return prefixes
 
     def workload_settings(self) -> dict[str, str]:
         if self.node.release == "0.1.0":  # It writes no subnet.env.
@@ -201,7 +223,10 @@ class Host:
         # Events change the addresses of the cards.
         lines = [line for line in lines if not re.search(r"\beth\d", line) or re.search("proto (onlink|114)", line)]
         lines += self.net.run("nft", "--stateless", "list", "ruleset").splitlines()
-        lines += [f"sysctl {name} {self.net.proc('sys/net/' + name)}" for name in SYSCTLS]
+        lines += re.findall(r"qdisc (?:clsact|ingress) .*", self.net.run("tc", "qdisc", "show"))
+        options = os.listdir("/proc/sys/net/ipv4/conf/all")
+        names = [f"ipv4/conf/{link}/{option}" for link in ("all", "default", "eth0", "tunl0") for option in options]
+        lines += [f"sysctl {name} {self.net.proc('sys/net/' + name)}" for name in (*SYSCTLS, *names)]
         return {" ".join(line.split()) for line in lines} - {"", "}"}
 
     def clean_up(self) -> list[str]:

@@ -29,6 +29,7 @@ class Mesh:
         self.hosts: dict[str, Host] = {}
         self.faults: list[str] = []
         self.step = 0
+        self.switched: dict[str, str] = {}  # the settings of the last event `switch`
         self.rotated_at = float("-inf")
         self.authority = work / "authority"
         self.signed = [f"--authority={self.authority}"] if world.grants else []
@@ -179,6 +180,8 @@ class Mesh:
                 relays = "".join(relay for gateway in gateways for relay in self.model.possible_relays(a.name, gateway))
                 way = (a.mtu, a.name + self.world.lan, relays)
                 flows.append(Flow(f"{a.name}>lan", a.box, self.network.lan, self.network.lan_machine, *way))
+                if every:
+                    flows.append(Flow(f"host-{a.name}>lan", a.net, self.network.lan, self.network.lan_machine, *way))
         return flows
 
     def links(self) -> dict[str, list[str]]:

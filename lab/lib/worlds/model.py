@@ -18,6 +18,8 @@ class Node:
     missed: bool = False  # dead, and not forgotten
     scrapped: bool = False  # never returns
     stopped: bool = False  # its agent
+    deaf: bool = False  # its gossip port is closed
+    heir_of: int = 0  # the number of the dead host whose subnet it has
     follows_public_ip: bool = True
     address_changes: int = 0
     public_changes: int = 0

@@ -15,7 +15,6 @@ from .system import Namespace, within
 MARK = b"overlay-payload."
 PORTS = range(10000, 20000)
 NEXT_PORT = itertools.cycle(PORTS)
-PINGS_PER_SECOND = 5
 BULK_BYTES = 20000
 
 
@@ -163,6 +162,7 @@ class Traffic:
         self.pingers: dict[Flow, Pinger] = {}
         self.streams: dict[Flow, Stream] = {}
         self.lock = threading.Lock()
+        self.rate = 5  # pings a second
         threading.Thread(target=self.run, daemon=True).start()
 
     def run(self) -> None:
@@ -172,10 +172,10 @@ class Traffic:
                 collect(list(self.pingers.values()))
                 for pinger in self.pingers.values():
                     pinger.send(now)
-                if tick % PINGS_PER_SECOND == 0:
+                if tick % self.rate == 0:
                     for stream in self.streams.values():
                         stream.advance(now, MARK)
-            time.sleep(1 / PINGS_PER_SECOND)
+            time.sleep(1 / self.rate)
 
     def follow(self, flows: list[Flow]) -> None:
         """Pings these flows from now on, and ends all others."""

@@ -4,11 +4,13 @@ import os
 import signal
 import tempfile
 import time
+from itertools import takewhile
 from pathlib import Path
 
 from . import checks
 from .checks import CHECKS, Check, Step
 from .choice import Plan
+from .claims import Claim
 from .events import Event, Setup, Wait
 from .mesh import Mesh
 from .system import Stop, hide_programs, say, within
@@ -43,6 +45,16 @@ class Trial:
         if news:
             self.mesh.fault(check.name, "; ".join(news))
 
+    def test(self, claim: Claim, step: Step) -> None:
+        found: list[str] = []
+
+        def holds() -> bool:
+            found[:] = claim.find(self.mesh, step)
+            return not found
+
+        if not within(claim.patience, holds):
+            self.mesh.fault("claim", f"{claim}: {'; '.join(found)}")
+
     def judge(self, step: Step) -> list[str]:
         """Returns the times of the slow checks."""
         times = []
@@ -55,9 +67,9 @@ class Trial:
                 raise Stop("the other checks and events need traffic")
         return times
 
-    def play(self, event: Event) -> None:
+    def play(self, event: Event, claims: list[Claim]) -> None:
         mesh, traffic = self.mesh, self.mesh.traffic
-        say(f"{mesh.step} {event}")
+        say(" ".join(map(str, [mesh.step, event, *claims])))
         faults, began, flows = len(mesh.faults), time.monotonic(), mesh.flows()
         spared = [flow for flow in flows if not event.disturbs(flow)]
         # After an earlier outage, TCP may still be waiting to send again. Such a connection is judged later.
@@ -74,6 +86,8 @@ class Trial:
         traffic.follow(mesh.flows())
         step.acted = time.monotonic()
         time.sleep(event.observation())
+        for claim in claims:
+            self.test(claim, step)
 
         times = [f"event {step.acted - began:.0f} s", *self.judge(step)]
         if not within(checks.SETTLE_SECONDS, traffic.connect, 0.1):
@@ -101,12 +115,16 @@ class Trial:
             mesh.clean_up(host)
 
     def run(self) -> bool:
-        mesh, began = self.mesh, time.monotonic()
+        mesh, began, played = self.mesh, time.monotonic(), 0
         say(self.plan.command())
         try:
-            for number, event in enumerate([Setup(), *self.plan.events]):
-                mesh.step = number
-                self.play(event)
+            events = [Setup(), *self.plan.events]
+            for number, event in enumerate(events):
+                if not isinstance(event, Claim):
+                    following = takewhile(lambda one: isinstance(one, Claim), events[number + 1 :])
+                    claims = [one for one in following if isinstance(one, Claim)]
+                    mesh.step, played = mesh.step + bool(number), number + len(claims)
+                    self.play(event, claims)
             self.finish()
         except Stop as reason:
             mesh.fault("stop", str(reason))
@@ -116,7 +134,7 @@ class Trial:
         took = f"{time.monotonic() - began:.0f} s, with {time.process_time():.0f} s of CPU time for the tester"
         if mesh.faults:
             say(f"FAILED ({', '.join(dict.fromkeys(mesh.faults))}) after {took}. To repeat it:")
-            print(self.plan.command(mesh.step))
+            print(self.plan.command(played))
         else:
             say(f"All is right after {took}.")
         return not mesh.faults

@@ -24,7 +24,7 @@ class World:
     """A seed picks in this order, and leaves out a value that does not fit the earlier ones."""
 
     sites: str = dimension("the network of each host a, b, ...", 0.7, "1123 1223 1122", "1234", "[1-9]{2,6}")
-    release: str = dimension("an earlier release on the hosts in `old`", 0.3, "0.1.0 0.2.0 0.3.0")
+    release: str = dimension("an earlier release on the hosts in `old`", 0.3, "0.1.0 0.2.0 0.3.0 0.4.0")
     old: str = dimension("the hosts with that release", 0.5, "c d", "b", "[b-f]+")
     nat: str = dimension("the networks behind 1:1 NAT", 0.5, "1 2 12 23", form="[1-9]+")
     private: str = dimension("hosts there behind a NAT gateway, with public-ip: none", 0.9, "b c d", form="[b-f]+")
@@ -46,7 +46,7 @@ class World:
     onecard: str = dimension("the LAN is the network of the gateway's only card", 0.5)
     direct: str = dimension("direct: auto", 0.5)
     firewall: str = dimension("the rules on each host; see firewalls.py", 0.75, "iptables nft firewalld stateful")
-    strict: str = dimension("rp_filter 1", 0.4)
+    strict: str = dimension("rp_filter 1 on all links, or only on tunl0", 0.4, form="tunl0")
     brnetfilter: str = dimension("bridged packets pass the firewall, as with Docker and Kubernetes", 0.4)
     grants: str = dimension("the mesh has an authority", 0.2)
     subnets: str = dimension("who chooses the subnets", 0.35, "auto", "fixed")
@@ -89,7 +89,7 @@ class World:
             "a home needs a network of its own, without the first host": set(self.homes) - set(self.sites)
             or set(self.homes) & {*self.nat, self.sites[0]},
             "homes and private hosts may lack a common helper": self.homes and self.private,
-            "homes need current hosts, or public ones with 0.3.0 and require": self.homes
+            "homes need current hosts, or public ones with 0.3.0 or later and require": self.homes
             and self.release
             and (self.release in LEGACY or self.encrypt != "require" or any(sites[n] in self.homes for n in self.old)),
             "accept-lans excludes direct": self.lan and self.direct,

@@ -53,10 +53,18 @@ class PromisesTest {
         for (String test :
                 tests().stream().filter(METHOD.asMatchPredicate().negate()).toList()) {
             String[] parts = test.split(" \\| ", -1);
+            if (parts[0].startsWith("world ")) {
+                String heading = parts[0].substring("world ".length()) + "]";
+                assertThat(Files.readString(REPOSITORY.resolve("lab/fixed-worlds"))
+                                .split("\n\\[", -1))
+                        .as(test)
+                        .anyMatch(world -> world.startsWith(heading) && world.contains(parts[1]));
+                continue;
+            }
             if (parts.length == 2) {
                 assertThat(Files.readAllLines(REPOSITORY.resolve("lab/measure").resolve(parts[0])))
                         .as(test)
-                        .anyMatch(line -> line.matches(".*(die \"|FAILED: ).*") && line.contains(parts[1]));
+                        .anyMatch(line -> line.matches(".*(die \"|claim \"|FAILED: ).*") && line.contains(parts[1]));
                 continue;
             }
             assertThat(parts).as("SCENARIO | STEP | CLAIM").hasSize(3);
@@ -65,7 +73,7 @@ class PromisesTest {
                             .filter(step -> step.startsWith(parts[1]))
                             .flatMap(String::lines))
                     .as(test)
-                    .anyMatch(line -> line.matches(" *(claim|soon).*") && line.contains(parts[2]));
+                    .anyMatch(line -> line.matches(" *(claim|reports).*") && line.contains(parts[2]));
         }
     }
 
