@@ -1,17 +1,23 @@
 # shellcheck shell=bash
-# An arm64 guest in QEMU, with Debian's kernel, systemd and dpkg. All its files are in memory. To be sourced after debian.sh.
+# An arm64 guest in QEMU, with Debian's kernel, systemd and dpkg. All its files are in memory. To be sourced after scenario.sh.
 
 GUEST_PACKAGES=(busybox base-files coreutils dash diffutils dpkg grep init-system-helpers iproute2 kmod libc-bin libstdc++6 perl-base sed
   systemd usr-is-merged)
 
-# make_guest DIRECTORY FILE: writes DIRECTORY/kernel and DIRECTORY/initrd. The guest has the file as /onlink.deb.
-make_guest() {
-  local root=$1/root suite packages kernel directory
+# Downloads the guest's packages unless the cache has them, and prints their directory.
+guest_packages() {
+  local suite packages kernel
   suite=$(debian_codename)+security || die "this needs Debian"
   mapfile -t packages < <(debian_apt "$suite" arm64 apt-get -s --no-install-recommends install "${GUEST_PACKAGES[@]}" | awk '/^Inst / { print $2 }')
-  kernel=$(debian_apt "$suite" arm64 apt-cache depends linux-image-cloud-arm64 | sed -n 's/.*Depends: linux-image-//p')
-  directory=$(current_debian "$suite" arm64 "linux-image-$kernel" "${packages[@]}")
-  cp -a "$directory" "$root"
+  kernel=$(debian_apt "$suite" arm64 apt-cache depends linux-image-cloud-arm64 | sed -n 's/.*Depends: //p')
+  current_debian "$suite" arm64 "$kernel" "${packages[@]}"
+}
+
+# make_guest DIRECTORY FILE: writes DIRECTORY/kernel and DIRECTORY/initrd. The guest has the file as /onlink.deb.
+make_guest() {
+  local root=$1/root kernel
+  cp -a "$(guest_packages)" "$root"
+  kernel=$(ls "$root/lib/modules")
   register_packages "$root"
   mv "$root/boot/vmlinuz-$kernel" "$1/kernel"
   depmod -b "$root" "$kernel"
@@ -36,17 +42,18 @@ register_packages() {
   done >"$1/var/lib/dpkg/status"
 }
 
-# with_guest DIRECTORY NAME ADDRESS ROUTER COMMAND...: for a new network namespace. While the command runs, the guest is on the link "uml".
-with_guest() {
-  local guest status=0
-  printf '%s\n' 'link add lan up type bridge' 'tuntap add '{uml,qemu}' mode tap' 'link set '{uml,qemu}' master lan up' | ip -batch -
-  setpriv --pdeathsig TERM qemu-system-aarch64 -machine virt -cpu cortex-a72 -m 2048 -nodefaults -display none -no-reboot \
-    -kernel "$1/kernel" -initrd "$1/initrd" -append "quiet panic=1 mitigations=off cryptomgr.notests -- $2 $3 $4" -serial "file:$1/console" \
-    -netdev tap,id=lan,ifname=qemu,script=no,downscript=no -device virtio-net-pci,netdev=lan,romfile= &
-  guest=$!
-  "${@:5}" || { status=$? && tail -v -n 20 "$1/console"; }
-  kill "$guest"
-  wait "$guest" || true
-  rm "$1"/{kernel,initrd}
-  return "$status"
+# run_next_to_guest HOST FILE: starts the guest as that host. Then it runs this script in User-Mode Linux, whose card vec0 leads to the
+# guest, and ends with its status.
+run_next_to_guest() {
+  local files=$LAB_RUN/$1
+  mkdir "$files"
+  make_guest "$files" "$2"
+  add_netns guest
+  ip_on guest 'link add lan up type bridge' 'tuntap add '{uml,qemu}' mode tap' 'link set '{uml,qemu}' master lan up'
+  start_on guest qemu-system-aarch64 -machine virt -cpu cortex-a72 -m 2048 -nodefaults -display none -no-reboot -kernel "$files/kernel" \
+    -initrd "$files/initrd" -append "quiet panic=1 mitigations=off cryptomgr.notests -- $1 ${NODE_IP[$1]} ${ROUTER_IP[${LAN[$1]}]}" \
+    -serial "file:$files/console.log" -netdev tap,id=lan,ifname=qemu,script=no,downscript=no -device virtio-net-pci,netdev=lan,romfile=
+  LAB_ARGUMENTS=vec0:transport=tap,ifname=uml claim "the scenario passes" on guest "$LAB/run" --systemd "$0"
+  stop_process "$STARTED"
+  exit
 }

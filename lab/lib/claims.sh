@@ -1,14 +1,13 @@
 # shellcheck shell=bash
-# Output of the scenarios: numbered steps, commands with their output, and a result for each claim.
-# To be sourced after hosts.sh.
+# Claims and waits, and their output: numbered steps, commands with what they print, and a result for each claim. To be sourced after lib.sh.
 
-CLAIMS=0
-FAILED=()
-STEP=0
+CLAIMS=0 STEP=0 FAILED=()
+# In seconds: the limit of waits whose duration is not part of the claim, and the pause between two tries.
+PATIENCE=120 POLL=0.5
 
 step() {
   STEP=$((STEP + 1))
-  printf '\n%d. %s\n\n' "$STEP" "$*"
+  printf '\n%d. %s (%d s)\n\n' "$STEP" "$*" "$SECONDS"
 }
 
 ok() {
@@ -23,26 +22,95 @@ wrong() {
 }
 
 # claim TEXT COMMAND...: TEXT is true if COMMAND succeeds.
-claim() {
-  local text=$1
-  shift
-  if "$@"; then ok "$text"; else wrong "$text"; fi
+claim() { if "${@:2}"; then ok "$1"; else wrong "$1"; fi; }
+
+# must TEXT COMMAND...: a claim without which the script cannot continue.
+must() { if "${@:2}"; then ok "$1"; else wrong "$1" && exit 1; fi; }
+
+# Prints the last line. Ends with status 1 if a claim is false, or if there is none.
+verdict() {
+  ((!${#FAILED[@]})) || die "${#FAILED[@]} of $CLAIMS claims are false:$(printf '\n  %s' "${FAILED[@]}")"
+  ((CLAIMS)) || die "nothing was claimed"
+  printf '\nAll %d claims are true; it took %d s.\n' "$CLAIMS" "$SECONDS"
 }
+
+# ---- conditions
+
+not() { ! "$@"; }
+quiet() { "$@" >/dev/null 2>&1; }
+ended() { ! kill -0 "$1" 2>/dev/null; }
+
+# has PATTERN COMMAND...: whether COMMAND prints a line with that extended regular expression, whatever its exit status is.
+has() { grep -qE -- "$1" <<<"$("${@:2}")"; }
+
+# lacks PATTERN COMMAND...: whether COMMAND succeeds and prints no such line. Prints such lines.
+lacks() {
+  local output status=0
+  output=$("${@:2}") || return
+  grep -E -- "$1" <<<"$output" || status=$?
+  ((status == 1))
+}
+
+# has_lines FILE TEXT NUMBER: whether at least that many lines have the text; sets FOUND. Starts no process (see pause).
+has_lines() {
+  local lines=() line
+  FOUND=0
+  [[ ! -e $1 ]] || mapfile -t lines <"$1"
+  for line in "${lines[@]}"; do [[ $line != *"$2"* ]] || ((++FOUND)); done
+  ((FOUND >= $3))
+}
+
+# each FUNCTION ARGUMENT...: whether the function succeeds for each of the arguments.
+each() {
+  local argument
+  for argument in "${@:2}"; do "$1" "$argument" || return; done
+}
+
+# ---- waits. They try less often than "within", which leaves the CPU to the agents.
+
+# eventually SECONDS COMMAND...: whether COMMAND succeeds within that time.
+eventually() { within "$1" or_pause "${@:2}"; }
+or_pause() { "$@" || ! pause "$POLL"; }
+
+soon() { eventually "$PATIENCE" "$@"; }
+
+# await TEXT COMMAND...: a step of the set-up. It ends the script unless COMMAND succeeds soon.
+await() { soon "${@:2}" || die "not within $PATIENCE s: $1"; }
+
+# stays SECONDS COMMAND...: whether COMMAND succeeds again and again for that time.
+stays() { ! eventually "$1" not "${@:2}"; }
+
+# ---- commands on hosts
 
 indent() { sed 's/^/   /; s/ *$//'; }
 
 # typed HOST COMMAND...: prints the command after a prompt of that host.
-typed() {
-  local host=$1
-  shift
-  printf '   %s# %s\n' "${host^^}" "$*"
+typed() { printf '   %s# %s\n' "${1^^}" "${*:2}"; }
+
+# record COMMAND...: runs it, prints its output, and keeps that for "printed". Returns its status.
+record() {
+  local status=0
+  "$@" >"$LAB_RUN/printed" 2>&1 || status=$?
+  indent <"$LAB_RUN/printed"
+  return "$status"
 }
 
-# show HOST COMMAND...: runs the command and prints it with its output; returns its status.
-show() {
-  local output status=0
-  typed "$@"
-  output=$(on "$@" 2>&1) || status=$?
-  indent <<<"$output"
-  return "$status"
+# show HOST COMMAND...: prints the command, and records it in the host's network namespace.
+show() { typed "$@" && record on "$@"; }
+
+# enter HOST LINE: the same for a line of shell, on a host with files of its own.
+enter() { typed "$@" && record at "$@" </dev/null; }
+
+# printed PATTERN: whether the last recorded output matches as a whole; sets BASH_REMATCH. printed_line looks at each line.
+printed() { [[ $(<"$LAB_RUN/printed") =~ $1 ]]; }
+printed_line() { grep -qE -- "$1" "$LAB_RUN/printed"; }
+
+# prints HOST LINE PATTERN: whether the line succeeds and prints the pattern.
+prints() { enter "$1" "$2" && printed "$3"; }
+
+# ends_with STATUS PATTERN COMMAND...: for a command that records its output.
+ends_with() {
+  local status=0
+  "${@:3}" || status=$?
+  [[ $status == "$1" ]] && printed "$2"
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Hosts A and B of hosts.sh with their own host names, /run and settings, so that commands work as the docs print them. Each can have
 # containers; the main one is the network namespace "box". The router is also a server outside the mesh, without a route into it.
-# To be sourced after hosts.sh and claims.sh.
+# To be sourced after scenario.sh.
 
 OUTSIDE=198.51.100.1 OUTSIDE6=2001:db8::1
 CONFLIST=/etc/cni/net.d/10-onlink.conflist
@@ -9,12 +9,9 @@ declare -A NODE_IP6=([a]=2001:db8:165::33 [b]=2001:db8:165::244)
 # shellcheck source=lab/lib/own-files.sh
 source "$LAB/lib/own-files.sh"
 
-not() { ! "$@"; }
-quiet() { "$@" >/dev/null 2>&1; }
-
 make_machines() {
   local host
-  make_router
+  make_network
   on r ip address add "$OUTSIDE" dev lo
   on r ip address add "$OUTSIDE6" dev lo
   for host in 165 168; do on r ip address add "2001:db8:$host::1/64" dev "lan$host" nodad; done
@@ -27,16 +24,6 @@ make_machines() {
   done
 }
 
-remove_machines() {
-  local host
-  disown -a
-  for host in "${!KEEPER[@]}"; do
-    at "$host" 'ip netns pids box 2>/dev/null | xargs -r kill -9' || true
-  done
-  KEEPER=()
-  remove_hosts 2>/dev/null || true
-}
-
 # settings HOST LINE...: writes the key and onlink.yaml.
 # shellcheck disable=SC2153 # NODE_IP is from hosts.sh
 settings() {
@@ -44,28 +31,11 @@ settings() {
     echo '$(printf '%s\n' "node-ip: ${NODE_IP[$1]}" "seed: ${NODE_IP[a]}" "bridge: mybr0" "${@:2}")' >/etc/onlink/onlink.yaml"
 }
 
-# run_agent HOST [COMMAND]
-run_agent() {
-  start_at "$1" "${2:-onlink agent}" >>"$LAB_RUN/$1/log" 2>&1
-  AGENT_PID[$1]=$STARTED
-}
-
-stop_agent() {
-  kill "${AGENT_PID[$1]}"
-  wait "${AGENT_PID[$1]}" || true
-}
-
-# page HOST PATH: a page of the agent, without the start of a JVM.
-page() { curl -sf -m 20 --unix-socket "/proc/${KEEPER[$1]}/root/run/onlink/onlink.sock" "http://localhost$2"; }
-
-# status_has HOST PATTERN: pauses after a failure, so that a wait leaves CPU time for the agents.
-status_has() { grep -qE "$2" <<<"$(page "$1" /v1/status)" || not pause 1; }
-
 await_mesh() {
   local host
   for host in a b; do
-    within 300 status_has "$host" '^peer' || die "$host has no peer"
-    within 120 quiet page "$host" /readyz || die "$host is not ready"
+    await "${host^^} has a peer" status_has "$host" '^peer'
+    await "${host^^} is ready" ready "$host"
   done
 }
 
@@ -84,8 +54,8 @@ cni_add() {
 # box_address HOST 4|6 [NAME]
 box_address() { at "$1" "ip -n ${3:-box} -$2 -o address show dev eth0 scope global" | awk -F '[ /]+' '{ print $4 }'; }
 
-# reaches HOST ADDRESS [OPTION...]: whether the container of HOST gets an answer to a ping.
-reaches() { quiet at "$1" "ip netns exec box ping -c 1 -W 3 ${*:2}"; }
+# box_reaches HOST ADDRESS [OPTION...]: whether the container of HOST gets an answer to a ping.
+box_reaches() { quiet at "$1" "ip netns exec box ping -c 1 -W 3 ${*:2}"; }
 
 # seen_as HOST SOURCE DESTINATION: whether the router sees a ping of the container of HOST with that source. Prints the packet.
 seen_as() {
@@ -93,10 +63,9 @@ seen_as() {
   : >"$capture"
   start_on r tcpdump -tnl --immediate-mode -i "port-$1" not port 5114 >>"$capture" 2>&1
   within 60 grep -q listening "$capture"
-  within 20 reaches "$1" "$3" && within 10 grep -q "$3 > .*echo reply" "$capture"
+  within 20 box_reaches "$1" "$3" && within 10 grep -q "$3 > .*echo reply" "$capture"
   local status=$?
-  kill "$STARTED"
-  wait "$STARTED" || true
+  stop_process "$STARTED"
   grep -m 1 "> $3: .*echo request" "$capture" | indent
   ((status == 0)) && grep -q " $2 > $3: .*echo request" "$capture"
 }
@@ -111,5 +80,5 @@ claim_traffic() {
   claim "B's container reaches A's with its own address" seen_as b "$b" "$a"
   claim "A's container reaches the outside with the host's address" seen_as a "$host" "$outside"
   claim "it has the MTU $mtu" quiet at a "ip -n box link show eth0 | grep 'mtu $mtu '"
-  claim "a packet of that size passes unfragmented" reaches a "$b" -M 'do' -s $((mtu - headers))
+  claim "a packet of that size passes unfragmented" box_reaches a "$b" -M 'do' -s $((mtu - headers))
 }

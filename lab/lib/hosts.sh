@@ -1,26 +1,29 @@
 # shellcheck shell=bash
-# The seed topology as network namespaces: A and B on 172.16.165.0/24, C and D on 172.16.168.0/24, and a router R
-# between the two. Each host has one link, eth0, and a default route by R. To be sourced after lib.sh.
+# Hosts as network namespaces. By default A and B are on 172.16.165.0/24, C to E on 172.16.168.0/24, and a router R is between the two.
+# Each host has one link, eth0, and a default route by R. A scenario can change the tables. scenario.sh sources this.
 #
 #   A 172.16.165.33   10.42.1.0/24            C 172.16.168.113  10.42.3.0/24
 #   B 172.16.165.244  10.42.2.0/24 --- R ---  D 172.16.168.114  10.42.4.0/24
 
-# shellcheck source=lab/lib/agents.sh
-source "$LAB/lib/agents.sh"
+LAB_PREFIX=${LAB_PREFIX:-onlink$$-}
 
-LAB_PREFIX=${LAB_PREFIX:-onlink-}
-LAB_RUN=${LAB_RUN:-/run/${LAB_PREFIX}lab}
-PATH=$(dirname "$ONLINK"):$PATH
-
-declare -A NODE_IP=([a]=172.16.165.33 [b]=172.16.165.244 [c]=172.16.168.113 [d]=172.16.168.114)
-declare -A LAN=([a]=lan165 [b]=lan165 [c]=lan168 [d]=lan168)
+declare -A NODE_IP=([a]=172.16.165.33 [b]=172.16.165.244 [c]=172.16.168.113 [d]=172.16.168.114 [e]=172.16.168.115)
+declare -A LAN=([a]=lan165 [b]=lan165 [c]=lan168 [d]=lan168 [e]=lan168)
 declare -A ROUTER_IP=([lan165]=172.16.165.1 [lan168]=172.16.168.1)
-declare -A SUBNET=([a]=10.42.1.0/24 [b]=10.42.2.0/24 [c]=10.42.3.0/24 [d]=10.42.4.0/24)
 # shellcheck disable=SC2034 # for the scripts that source this
-declare -A BRIDGE_IP=([a]=10.42.1.1 [b]=10.42.2.1 [c]=10.42.3.1 [d]=10.42.4.1)
-SEEDS=${NODE_IP[a]}:5114,${NODE_IP[b]}:5114
+declare -A SUBNET=([a]=10.42.1.0/24 [b]=10.42.2.0/24 [c]=10.42.3.0/24 [d]=10.42.4.0/24 [e]=10.42.5.0/24)
+declare -A BRIDGE_IP=([a]=10.42.1.1 [b]=10.42.2.1 [c]=10.42.3.1 [d]=10.42.4.1 [e]=10.42.5.1)
+# The namespaces that this script has created.
+declare -A CREATED=()
+# Functions that remove_hosts calls first. They can read FAILING, which says that the scenario has failed.
+BEFORE_REMOVAL=() FAILING=0
 
 netns() { printf '%s%s' "$LAB_PREFIX" "$1"; }
+
+add_netns() {
+  ip netns add "$LAB_PREFIX$1"
+  CREATED[$1]=1
+}
 
 # on HOST COMMAND...: runs COMMAND on the host, as a direct child of this shell.
 on() { nsenter --net="/run/netns/$LAB_PREFIX$1" -- "${@:2}"; }
@@ -31,6 +34,12 @@ start_on() {
   STARTED=$!
 }
 
+# stop_process PID [SIGNAL]: waits for its end.
+stop_process() {
+  kill "-${2:-TERM}" "$1" 2>/dev/null || true
+  wait "$1" 2>/dev/null || true
+}
+
 # ip_on HOST LINE...: runs several commands of ip in one process.
 ip_on() {
   local lines
@@ -38,93 +47,96 @@ ip_on() {
   on "$1" ip -batch - <<<"$lines"
 }
 
-# make_router: creates R, with one bridge for each of the two networks, and the mesh key.
-make_router() {
-  mkdir -p "$LAB_RUN"
-  # As onlink keygen does, without the start of a JVM.
-  (umask 077 && head -c 32 /dev/urandom | base64 >"$LAB_RUN/key")
-  ip netns add "$(netns r)"
-  local lan commands=("link set lo up")
-  for lan in "${!ROUTER_IP[@]}"; do
-    commands+=("link add $lan up type bridge" "addr add ${ROUTER_IP[$lan]}/24 dev $lan")
+# As onlink keygen does, without the start of a JVM.
+new_key() { head -c 32 /dev/urandom | base64; }
+
+# make_network HOST...: removes all hosts. Then it creates R with a bridge for each network, the mesh key, and these hosts.
+make_network() {
+  local name commands=("link set lo up")
+  ((!${#CREATED[@]})) || remove_hosts
+  (umask 077 && new_key >"$LAB_RUN/key")
+  add_netns r
+  for name in "${!ROUTER_IP[@]}"; do
+    commands+=("link add $name up type bridge" "addr add ${ROUTER_IP[$name]}/24 dev $name")
   done
   ip_on r "${commands[@]}"
   on r sysctl -qw net.ipv4.ip_forward=1
+  for name; do make_host "$name"; done
 }
 
 # make_host HOST: creates the host with a link to its network and a default route.
 make_host() {
-  [[ -e /run/netns/$LAB_PREFIX$1 ]] || ip netns add "$(netns "$1")"
+  [[ -n ${CREATED[$1]:-} && -e /run/netns/$LAB_PREFIX$1 ]] || add_netns "$1"
   ip_on r "link add port-$1 type veth peer name eth0 netns $LAB_PREFIX$1" "link set port-$1 master ${LAN[$1]} up"
   ip_on "$1" "link set lo up" "addr add ${NODE_IP[$1]}/24 dev eth0" "link set eth0 up" "route add default via ${ROUTER_IP[${LAN[$1]}]}"
   mkdir -p "$LAB_RUN/$1"
 }
 
-# make_container: creates the namespace box on A's bridge.
+# remove_host HOST: it disappears without a last packet. Its directory stays.
+remove_host() {
+  on r ip link del "port-$1"
+  [[ -z ${AGENT_PID[$1]:-} ]] || kill_agent "$1"
+  ip netns del "$LAB_PREFIX$1"
+}
+
+# make_container HOST [MTU]: creates the namespace box-HOST on the host's bridge. Its address is BRIDGE_IP[box-HOST].
 make_container() {
-  # For remove_hosts.
-  NODE_IP[box]=10.42.1.2
-  ip netns add "$(netns box)"
-  on a ip link add box up master mybr0 type veth peer name eth0 netns "$(netns box)"
-  ip_on box "address add 10.42.1.2/24 dev eth0" "link set eth0 up" "route add default via 10.42.1.1"
+  local box=box-$1 mtu="mtu ${2:-1500}"
+  BRIDGE_IP[$box]=${BRIDGE_IP[$1]%.*}.2
+  add_netns "$box"
+  ip_on "$1" "link add box up $mtu master mybr0 type veth peer name eth0 $mtu netns $LAB_PREFIX$box"
+  ip_on "$box" "link set lo up" "address add ${BRIDGE_IP[$box]}/24 dev eth0" "link set eth0 up" "route add default via ${BRIDGE_IP[$1]}"
+}
+
+# Writes busybox.tar to LAB_RUN: a file system that container runtimes can import without a registry.
+make_busybox_image() {
+  local root=$LAB_RUN/image command
+  mkdir -p "$root/bin"
+  cp "$(command -v busybox)" "$root/bin/"
+  { ldd "$root/bin/busybox" 2>/dev/null | grep -oE '/\S+' || true; } | xargs -r cp -L --parents -t "$root"
+  for command in ip ping sleep; do ln -s busybox "$root/bin/$command"; done
+  tar -C "$root" -cf "$LAB_RUN/busybox.tar" .
 }
 
 # cable HOST up|down: sets the router's end of the host's link.
 cable() { on r ip link set "port-$1" "$2"; }
 
-# agent_command HOST [OPTION...]: puts the command that starts HOST's agent into AGENT_COMMAND. KEY_FILE and HTTP replace those settings.
-AGENT_COMMAND=()
-agent_command() {
-  AGENT_COMMAND=(onlink agent --node-name "$1" --node-ip "${NODE_IP[$1]}" --subnet "${SUBNET[$1]}"
-    --seed "$SEEDS" --overlay-cidr 10.42.0.0/16 --bridge mybr0 --http "${HTTP:-127.0.0.1:5115}"
-    --key-file "${KEY_FILE:-$LAB_RUN/key}"
-    --run-dir "$LAB_RUN/$1/run" --state-dir "$LAB_RUN/$1/state" "${@:2}")
+# router_drops MATCH: R forwards no packet with that match of nftables, until router_passes.
+router_drops() { on r nft "table ip lab { chain path { type filter hook forward priority 0; $1 drop; }; }"; }
+router_passes() { on r nft delete table ip lab; }
+
+# between HOST HOST: prints the match for the packets between the two.
+between() { say "ip saddr { ${NODE_IP[$1]}, ${NODE_IP[$2]} } ip daddr { ${NODE_IP[$1]}, ${NODE_IP[$2]} }"; }
+
+# start_capture HOST ARGUMENT...: tcpdump writes the file wire in LAB_RUN, until "stop_process $CAPTURE".
+start_capture() {
+  : >"$LAB_RUN/tcpdump"
+  start_on "$1" tcpdump -Z root -n -U -B 16384 -w "$LAB_RUN/wire" "${@:2}" 2>>"$LAB_RUN/tcpdump"
+  # shellcheck disable=SC2034 # for the scripts that source this
+  CAPTURE=$STARTED
+  await "tcpdump listens" has_lines "$LAB_RUN/tcpdump" listening 1
 }
 
-# start_agent HOST [OPTION...]: starts the agent in the background; its pid is AGENT_PID[HOST].
-declare -A AGENT_PID=()
-start_agent() {
-  agent_command "$@"
-  start_on "$1" nice -n -5 "${AGENT_COMMAND[@]}" >>"$LAB_RUN/$1/log" 2>&1
-  AGENT_PID[$1]=$STARTED
-}
+# captured FILTER: prints the number of such packets.
+captured() { tcpdump -qnr "$LAB_RUN/wire" "$1" 2>/dev/null | wc -l; }
 
-# kill_agent HOST: sends SIGKILL and waits until the agent has ended.
-kill_agent() {
-  kill -9 "${AGENT_PID[$1]}" 2>/dev/null || true
-  wait "${AGENT_PID[$1]}" 2>/dev/null || true
-  unset "AGENT_PID[$1]"
-}
-
-agent_runs() { [[ -n ${AGENT_PID[$1]:-} ]] && kill -0 "${AGENT_PID[$1]}" 2>/dev/null; }
-
-# has_route HOST PEER: whether HOST, whose agent runs, has a route to PEER's subnet. Starts no process (see pause).
-has_route() {
-  local -a octets routes
-  local hex
-  IFS=./ read -ra octets <<<"${SUBNET[$2]}"
-  printf -v hex '%02X%02X%02X%02X' "${octets[3]}" "${octets[2]}" "${octets[1]}" "${octets[0]}"
-  mapfile -t routes <"/proc/${AGENT_PID[$1]}/net/route"
-  [[ ${routes[*]} == *tunl0$'\t'$hex* ]]
-}
-
-# Kills all processes in the lab's namespaces and removes the namespaces. Ends the script if an agent has logged a stack trace.
+# Kills all processes of the hosts, and removes the hosts and their files. Ends the script if an agent has logged a stack trace.
 remove_hosts() {
-  local host status=0
+  local name log status=0
+  for name in "${BEFORE_REMOVAL[@]}"; do "$name" || status=1; done
+  ((!FAILING)) || tail -v -n 30 "$LAB_RUN"/*/*log 2>/dev/null || true
   disown -a # bash would report each of them as killed
-  for host in "${!NODE_IP[@]}" r; do
-    [[ -e /run/netns/$LAB_PREFIX$host ]] || continue
-    ip netns pids "$(netns "$host")" | xargs -r kill -9 2>/dev/null || true
-    ip netns del "$(netns "$host")"
+  for name in "${!CREATED[@]}"; do
+    [[ -e /run/netns/$LAB_PREFIX$name ]] || continue
+    ip netns pids "$LAB_PREFIX$name" 2>/dev/null | xargs -r kill -9 2>/dev/null || true
+    ip netns del "$LAB_PREFIX$name"
   done
-  keep_logs "$LAB_RUN"
+  CREATED=() AGENT_PID=()
+  for log in "$LAB_RUN"/*/log; do
+    name=${log%/log}
+    [[ ! -e $log || -z ${LAB_OUT:-} ]] || cat "$log" >>"$LAB_OUT/agent-${name##*/}.log"
+  done
   no_stack_traces "$LAB_RUN"/*/log || status=1
-  rm -rf "$LAB_RUN"
+  rm -rf "${LAB_RUN:?}"/* 2>/dev/null || true
   ((status == 0)) || exit 1
 }
-
-# sending_key HOST PEER: prints the SPI of the ESP key for that direction.
-sending_key() { on "$1" ip xfrm policy list dst "${NODE_IP[$2]}/32" proto 4 dir out | grep -o 'spi 0x[0-9a-f]*'; }
-
-# sending_key_is_not HOST PEER SPI: whether there is another one.
-sending_key_is_not() { [[ $(sending_key "$1" "$2") != @("$3"|) ]]; }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Test pods and Services, and the kinds of traffic that Kubernetes expects. To be sourced after kubernetes.sh and claims.sh.
+# Test pods and Services, and the kinds of traffic that Kubernetes expects. To be sourced after kubernetes.sh.
 
 declare -A POD_NODE=() POD_PID=() POD_IP=()
 
@@ -66,9 +66,9 @@ make_workloads() {
 resolves() { kubectl exec "$1" -- nslookup -type=a b.default.svc.cluster.local | grep -qF 10.96.0.20; }
 
 await_services() {
-  await 200 resolves a || true
-  await 60 pod b "$ECHO tcp 10.96.0.22 80" || true
-  await 60 pod a "$ECHO tcp 10.96.0.20 80" || true
+  cluster_has 200 resolves a || true
+  cluster_has 60 pod b "$ECHO tcp 10.96.0.22 80" || true
+  cluster_has 60 pod a "$ECHO tcp 10.96.0.20 80" || true
 }
 
 # answer TEXT PATTERN FROM ARGUMENT...: claims that the answer to net-echo matches. FROM is a pod, or outside.
@@ -129,7 +129,7 @@ claim_traffic() {
 
 # start_ping FROM TO: five pings a second between two pods, until stop_ping.
 start_ping() {
-  await 60 pod "$1" "ping -c 1 -W 1 ${POD_IP[${2}4]}" || true
+  cluster_has 60 pod "$1" "ping -c 1 -W 1 ${POD_IP[${2}4]}" || true
   pod "$1" "sh -c 'echo \$\$ >/run/ping-$1; exec ping -n -i 0.2 ${POD_IP[${2}4]}' &>/run/ping-$1.log &"
 }
 

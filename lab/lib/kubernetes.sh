@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # A Kubernetes cluster on this machine. The control plane runs in a network namespace without a route out, at 192.0.2.1 and 2001:db8::1.
-# Node N is called nN, ends with 1N in both networks, and is a guest of lab/run. No image is pulled. To be sourced after lib.sh.
+# Node N is called nN, ends with 1N in both networks, and is a guest of lab/run. No image is pulled. To be sourced after claims.sh.
 
 TOOLS=$CACHE/kubernetes-1.34
 NAMESPACE=kube$$
+AGENTS=(-l app.kubernetes.io/name=onlink)
 # Addresses of that namespace that stand for the internet.
 declare -A INTERNET=([4]=198.51.100.1 [6]=2001:db8:ffff::1) PID=()
 
@@ -30,14 +31,8 @@ download_kubernetes() {
 outside() { nsenter --net="/run/netns/$NAMESPACE" "$@"; }
 sys() { kubectl -n kube-system "$@"; }
 
-# await SECONDS COMMAND...: like within, without output, and slowly: each question costs the cluster time.
-await() {
-  local deadline=$((SECONDS + $1))
-  until "${@:2}" &>/dev/null; do
-    ((SECONDS < deadline)) || return 1
-    pause 2
-  done
-}
+# cluster_has SECONDS COMMAND...: like eventually, without output, and with long pauses: each question costs the cluster time.
+cluster_has() { POLL=2 eventually "$1" quiet "${@:2}"; }
 
 # start NAME COMMAND...
 start() {
@@ -47,8 +42,7 @@ start() {
 
 # stop NAME [SIGNAL]
 stop() {
-  kill "-${2:-TERM}" "${PID[$1]}" 2>/dev/null || true
-  wait "${PID[$1]}" 2>/dev/null || true
+  stop_process "${PID[$1]}" "${2:-TERM}"
   unset "PID[$1]"
 }
 
@@ -89,6 +83,7 @@ make_cluster() {
   mkdir -p "$STATE"/{bin,images}
   make_test_image
   ip netns add "$NAMESPACE"
+  BEFORE_REMOVAL+=(remove_cluster)
   printf '%s\n' 'link set lo up' 'link add lan address 02:00:00:00:01:00 up type bridge mcast_snooping 0' 'address add 192.0.2.1/24 dev lan' \
     'address add 2001:db8::1/64 dev lan nodad' "address add ${INTERNET[4]} dev lo" "address add ${INTERNET[6]} dev lo" | ip -n "$NAMESPACE" -batch -
   make_credentials
@@ -129,7 +124,7 @@ start_api() {
     --service-account-key-file "$STATE/api.key" --service-account-signing-key-file "$STATE/api.key" --service-account-issuer lab \
     --service-cluster-ip-range "$SERVICE_NETWORK" --kubelet-preferred-address-types InternalIP,ExternalIP \
     --audit-policy-file "$STATE/audit.yaml" --audit-log-path "$LOGS/audit.json"
-  await 180 kubectl get --raw /readyz || die "the API server has not started; see $LOGS/api.log"
+  cluster_has 180 kubectl get --raw /readyz || die "the API server has not started; see $LOGS/api.log"
 }
 
 # boot N...: returns when their Nodes exist.
@@ -137,21 +132,26 @@ boot() {
   local n
   for n; do
     printf '%s\n' "tuntap add tap$n mode tap" "link set tap$n master lan up" | ip -n "$NAMESPACE" -batch -
-    start "n$n" env -u LAB_OUT LAB_TIMEOUT=7200 LAB_MEMORY=2048 LAB_ARGUMENTS="eth0=tuntap,tap$n,02:00:00:00:00:0$n" \
+    start "n$n" env -u LAB_OUT -u LAB_CPU LAB_TIMEOUT=7200 LAB_MEMORY=2048 LAB_ARGUMENTS="vec0:transport=tap,ifname=tap$n,mac=02:00:00:00:00:0$n" \
       "$LAB/run" --systemd "$LAB/lib/kubernetes-node" "$n" "$TOOLS" "$STATE"
   done
-  await 400 kubectl get node "${@/#/n}" || die "the nodes $* have not registered; see $LOGS"
+  cluster_has 400 kubectl get node "${@/#/n}" || die "the nodes $* have not registered; see $LOGS"
 }
 
 power_off() { stop "n$1"; }
 
+# Saves the agents' logs first.
 remove_cluster() {
   local name
+  if [[ -n ${PID[api]:-} ]]; then
+    sys logs "${AGENTS[@]}" --all-containers --prefix --tail 300 --ignore-errors --request-timeout 20s >"$LOGS/agents.log" 2>&1 || true
+    ((!FAILING)) || { sys get pods -o wide && tail -n 40 "$LOGS/agents.log"; } || true
+  fi
   [[ -z ${PID[echo]:-} ]] || kill -- "-${PID[echo]}" || true
   for name in "${!PID[@]}"; do
     if [[ $name == n[0-9] ]]; then power_off "${name#n}"; else stop "$name" KILL; fi
   done
-  [[ ! -e /run/netns/$NAMESPACE ]] || ip netns delete "$NAMESPACE"
+  ip netns delete "$NAMESPACE"
 }
 
 # set_proxy N MODE

@@ -1,100 +1,60 @@
 # shellcheck shell=bash
-# A mesh of agents in network namespaces for long measurements: hosts on one bridge, each with eth0 172.31.7.N/24 and a veth named
-# tunl0, which accepts the same routes as an ipip tunnel. To be sourced after lib.sh. The caller sets HOSTS (at most 200), PREFIX (of
-# the names of the namespaces) and RUN, a directory with the key file, and calls remove_hosts at the end.
+# Up to 200 hosts that need no kernel with tunnels. They are called 1, 2 and so on, and their nodes h1, h2. Host N has 172.31.7.N on R's
+# bridge br0, and a veth named tunl0, which accepts the same routes as an ipip tunnel. To be sourced after scenario.sh.
 
-# shellcheck source=lab/lib/agents.sh
-source "$LAB/lib/agents.sh"
+# shellcheck disable=SC2034 # for hosts.sh and agents.sh
+NAME_PREFIX=h AGENT_OPTIONS=() NICE=0 ROUTER_IP=() SEEDS=172.31.7.1
 
-declare -a AGENTS=() MONITORS=()
-
-# on HOST COMMAND...: HOST is 1 to HOSTS, or u for the underlay's switch.
-on() { nsenter --net="/run/netns/$PREFIX$1" -- "${@:2}"; }
-
-make_hosts() {
+# make_mesh COUNT: removes all hosts, creates these, and sets HOSTS to their names.
+# shellcheck disable=SC2034,SC2004 # the tables of hosts.sh
+make_mesh() {
   local host
-  ip netns add "${PREFIX}u"
-  on u ip link add br0 type bridge
-  on u ip link set br0 up
-  for ((host = 1; host <= HOSTS; host++)); do
-    ip netns add "$PREFIX$host"
-    on "$host" ip link set lo up
-    on u ip link add "p$host" type veth peer name eth0 netns "$PREFIX$host"
-    on u ip link set "p$host" master br0 up
-    on "$host" ip addr add "172.31.7.$host/24" dev eth0
-    on "$host" ip link set eth0 up
+  make_network
+  on r ip link add br0 up type bridge
+  mapfile -t HOSTS < <(seq "$1")
+  for host in "${HOSTS[@]}"; do
+    NODE_IP[$host]=172.31.7.$host SUBNET[$host]=10.42.$host.0/24
+    add_netns "$host"
+    on r ip link add "port-$host" up master br0 type veth peer name eth0 netns "$(netns "$host")"
     # The ipip module puts a tunl0 into every namespace.
-    on "$host" ip link set tunl0 name real0 2>/dev/null || true
-    on "$host" ip link add tunl0 type veth peer name tunl0-far
-    on "$host" ip link set tunl0-far up
-    mkdir "$RUN/$host"
+    quiet on "$host" ip link set tunl0 name real0 || true
+    ip_on "$host" 'link set lo up' "addr add 172.31.7.$host/24 dev eth0" 'link set eth0 up' \
+      'link add tunl0 type veth peer name tunl0-far' 'link set tunl0-far up'
+    mkdir "$LAB_RUN/$host"
   done
 }
 
-# Connects the tunnels of all hosts by a second bridge, so that packets pass as through IPIP. Its ports are t1, t2 and so on.
+# Connects the tunnels of all hosts by a second bridge, so that packets pass as through IPIP.
 plug_tunnels() {
   local host
-  on u ip link add br1 up type bridge
-  for ((host = 1; host <= HOSTS; host++)); do
-    on "$host" ip link set tunl0-far netns "${PREFIX}u" name "t$host"
-    on u ip link set "t$host" master br1 up
+  on r ip link add br1 up type bridge
+  for host in "${HOSTS[@]}"; do
+    on "$host" ip link set tunl0-far netns "$(netns r)" name "tunnel-$host"
+    on r ip link set "tunnel-$host" master br1 up
   done
 }
 
-# Ends the script if an agent has logged a stack trace; RUN then stays.
-remove_hosts() {
-  local host
-  ((!${#AGENTS[@]})) || kill -9 "${AGENTS[@]}" 2>/dev/null || true
-  ((!${#MONITORS[@]})) || kill "${MONITORS[@]}" 2>/dev/null || true
-  wait "${AGENTS[@]}" "${MONITORS[@]}" 2>/dev/null || true
-  AGENTS=() MONITORS=()
-  for host in $(seq "$HOSTS") u; do
-    [[ ! -e /run/netns/$PREFIX$host ]] || ip netns del "$PREFIX$host"
-  done
-  keep_logs "$RUN"
-  no_stack_traces "$RUN"/*/log || exit 1
+# crash HOST: no packet reaches or leaves the host, and its agent is killed.
+crash() {
+  on r ip link set "port-$1" nomaster
+  quiet on r ip link set "tunnel-$1" nomaster || true
+  kill_agent "$1"
 }
 
-# start_agent HOST [OPTION...]: hosts 1 to SEEDS are the seeds; default: all hosts.
-start_agent() {
-  local host=$1
-  nsenter --net="/run/netns/$PREFIX$host" -- "$ONLINK" agent --node-name "h$host" --node-ip "172.31.7.$host" \
-    --subnet "10.42.$host.0/24" --seed "$(seq -s, -f "172.31.7.%g:5114" "${SEEDS:-$HOSTS}")" --key-file "$RUN/key" \
-    --http 127.0.0.1:5115 --run-dir "$RUN/$host/run" --state-dir "$RUN/$host/state" "${@:2}" \
-    >>"$RUN/$host/log" 2>&1 </dev/null &
-  AGENTS[host]=$!
-}
-
-start_agents() {
-  local host
-  for ((host = 1; host <= HOSTS; host++)); do start_agent "$host"; done
-}
+# has_routes HOST NUMBER
+has_routes() { [[ $(on "$1" ip -N route show proto 114 | grep -c '^10\.42\.') == "$2" ]]; }
 
 # Whether every host has a route to each other host.
 whole() {
   local host
-  for ((host = 1; host <= HOSTS; host++)); do
-    [[ $(on "$host" ip -N route show proto 114 | grep -c '^10\.42\.') == $((HOSTS - 1)) ]] || return 1
-  done
+  for host in "${HOSTS[@]}"; do has_routes "$host" $((${#HOSTS[@]} - 1)) || return; done
 }
 
-# The files are opened for appending, so they can be emptied while the monitors run.
-start_monitors() {
-  local host
-  for ((host = 1; host <= HOSTS; host++)); do
-    nsenter --net="/run/netns/$PREFIX$host" -- ip -ts -4 -N monitor route nexthop \
-      >>"$RUN/$host/monitor" 2>>"$RUN/$host/monitor-errors" </dev/null &
-    MONITORS[host]=$!
-  done
-}
-
-# scrape COUNT: saves the metrics of the first COUNT hosts.
+# scrape HOST...: saves their metrics.
 scrape() {
   local host
-  for ((host = 1; host <= $1; host++)); do
-    on "$host" curl -sS -m 10 http://127.0.0.1:5115/metrics >"$RUN/$host/metrics" || die "no metrics from h$host"
-  done
+  for host; do page "$host" metrics >"$LAB_RUN/$host/metrics" || die "no metrics from h$host"; done
 }
 
 # total SERIES: the sum over all hosts at the last scrape.
-total() { cat "$RUN"/*/metrics | awk -v series="$1" '$1 == series { sum += $2 } END { printf "%d", sum }'; }
+total() { cat "$LAB_RUN"/*/metrics | awk -v series="$1" '$1 == series { sum += $2; n++ } END { print n ? sum + 0 : "unknown" }'; }

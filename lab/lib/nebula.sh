@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# nebula on the hosts A, B and C, for comparisons. To be sourced after hosts.sh.
+# nebula on the hosts A, B and C, for comparisons. To be sourced after scenario.sh.
 
 declare -A NEBULA_IP=([a]=10.43.0.1 [b]=10.43.0.2 [c]=10.43.0.3)
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Gives a host of hosts.sh its own name and files. To be sourced after hosts.sh and claims.sh.
+# Gives a host of hosts.sh its own name and files. To be sourced after scenario.sh.
 
 # A process that keeps the namespaces of each host.
 declare -A KEEPER=()
@@ -12,18 +12,6 @@ start_at() {
   nsenter -t "${KEEPER[$1]}" -m -u -n -r -w bash -c "exec $2" </dev/null &
   STARTED=$!
 }
-
-# enter HOST LINE: also prints the line and its output, and sets ANSWER to that.
-enter() {
-  local status=0
-  typed "$@"
-  at "$@" >"$LAB_RUN/answer" 2>&1 || status=$?
-  ANSWER=$(<"$LAB_RUN/answer")
-  [[ -z $ANSWER ]] || indent <<<"$ANSWER"
-  return "$status"
-}
-
-answered() { grep -qE -- "$1" <<<"$ANSWER"; }
 
 # own_files HOST: gives the host its own name, /run, /etc and /var/lib, for at and enter.
 own_files() {
@@ -41,3 +29,19 @@ own_files() {
       mount -t tmpfs -o mode=755 none \$directory
     done"
 }
+
+# run_agent HOST [COMMAND]: starts an agent that uses these files.
+run_agent() {
+  start_at "$1" "${2:-onlink agent}" >>"$LAB_RUN/$1/log" 2>&1
+  # shellcheck disable=SC2034 # for agents.sh
+  AGENT_PID[$1]=$STARTED RUN_DIR[$1]=/proc/${KEEPER[$1]}/root/run/onlink
+}
+
+# The container "box" has a namespace that only its host sees.
+end_containers() {
+  local host
+  for host in "${!KEEPER[@]}"; do at "$host" 'ip netns pids box 2>/dev/null | xargs -r kill -9' || true; done
+  # shellcheck disable=SC2034 # for agents.sh
+  KEEPER=() RUN_DIR=()
+}
+BEFORE_REMOVAL+=(end_containers)

@@ -125,7 +125,7 @@ install_for_demo() {
 install_for_lab() {
   need iptables-legacy iptables
   need perl perl-base
-  need python3 python3
+  need_file /usr/bin/python3 python3
   need mkfs.ext4 e2fsprogs
   install_for_demo
 }
@@ -141,7 +141,7 @@ fetch_prometheus() {
     need promtool prometheus
     install_missing
   elif ! installed prometheus || ! installed promtool; then
-    PROMETHEUS_HOME=$REPO/agent/target/prometheus
+    PROMETHEUS_HOME=$CACHE/prometheus-$(os_release VERSION_CODENAME)
     unpack_program prometheus "$PROMETHEUS_HOME"
     # A package of its own since Debian 13.
     unpack_program promtool "$PROMETHEUS_HOME"

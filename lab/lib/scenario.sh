@@ -1,58 +1,79 @@
 # shellcheck shell=bash
-# The frame of a scenario with the hosts of hosts.sh. A scenario sources this file first, defines a function part_NAME for each part, and
-# ends with: run_parts "$@"
+# The frame of every scenario: preparation, kernel, parts, clean-up and verdict. lab/README.md has an example.
 
 set -euo pipefail
 # shellcheck source=lab/lib/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-LAB_RUN=$(mktemp -d)
-# shellcheck source=lab/lib/hosts.sh
-source "$LAB/lib/hosts.sh"
+# shellcheck source=lab/lib/kernel.sh
+source "$LAB/lib/kernel.sh"
 # shellcheck source=lab/lib/claims.sh
 source "$LAB/lib/claims.sh"
-# shellcheck source=lab/lib/waits.sh
-source "$LAB/lib/waits.sh"
+# shellcheck source=lab/lib/hosts.sh
+source "$LAB/lib/hosts.sh"
+# shellcheck source=lab/lib/agents.sh
+source "$LAB/lib/agents.sh"
+# shellcheck source=lab/lib/pings.sh
+source "$LAB/lib/pings.sh"
 
-not() { ! "$@"; }
-
-# reaches HOST PEER: whether the bridge of PEER answers a ping.
-reaches() { quiet on "$1" ping -n -c 1 -W 1 "${BRIDGE_IP[$2]}"; }
-
-# eventually SECONDS COMMAND...: whether COMMAND succeeds within that time.
-eventually() { within "$1" slowly "${@:2}"; }
-
-# stays SECONDS COMMAND...: whether COMMAND succeeds again and again for that time.
-stays() { ! eventually "$1" not "${@:2}"; }
-
-# lacks PATTERN COMMAND...: whether COMMAND succeeds and prints no line with that extended regular expression. Prints such lines.
-lacks() {
-  local output status=0
-  output=$("${@:2}") || return
-  grep -E -- "$1" <<<"$output" || status=$?
-  ((status == 1))
-}
-
-end_scenario() {
-  (($? == 0)) || tail -n 40 "$LAB_RUN"/*/log || true
-  remove_hosts || true
-}
-
-# run_parts NAME[=ARGUMENT]...: each part starts without hosts. The first part with a false claim ends the scenario with status 1.
-run_parts() {
-  local part
+# run_on host|tunnels|systemd ARGUMENT...: the rest of the script runs on this machine's kernel, on one with tunnels, or in User-Mode Linux
+# with systemd. Before that, the function "prepare" installs and builds what the script needs, if there is such a function.
+# lab/all prepares all rows first: LAB_PHASE is then "prepare", and later "run". lab/run sets it to "inside".
+run_on() {
+  local options=()
+  if [[ ${2:-} == @(-h|--help) ]]; then usage && exit; fi
   need_root
-  (($#)) || die "name a part; see the top of $0"
-  for part; do [[ $(type -t "part_${part%%=*}") == function ]] || die "there is no part '$part'; see the top of $0"; done
+  if [[ -z ${LAB_PHASE:-} ]]; then install_for_lab && build_agent_if_stale; fi >&2
+  if [[ ${LAB_PHASE:-prepare} == prepare && $(type -t prepare) == function ]]; then
+    prepare
+    install_missing
+  fi >&2
+  end_preparation
+  if [[ $1 != host && ${LAB_PHASE:-} != inside ]]; then
+    [[ $1 != systemd ]] || options=(--systemd)
+    exec "$LAB/run" "${options[@]}" "$0" "${@:2}"
+  fi
+  [[ -x $ONLINK ]] || die "$ONLINK is missing; build it with: mvn package -DskipTests"
+  LAB_RUN=${LAB_RUN:-$(mktemp -d)}
+  mkdir -p "$LAB_RUN"
   trap end_scenario EXIT
   trap 'exit 130' INT TERM HUP
-  for part; do
-    step "${part%%=*}, at $SECONDS s"
-    if [[ $part == *=* ]]; then "part_${part%%=*}" "${part#*=}"; else "part_$part"; fi
-    ((${#FAILED[@]} == 0)) || die "${FAILED[0]}"
+}
+
+# Prepares a scenario with the hosts of systemd.sh.
+need_systemd() {
+  need systemctl systemd
+  need ssh openssh-client
+  install_missing
+  need_dist
+}
+
+# A measurement sets this, because it need not claim anything.
+MEASURES=0
+# The hosts stay after the end if this is set.
+KEEP_HOSTS=0
+
+end_scenario() {
+  local status=$?
+  trap - EXIT
+  if ((status || ${#FAILED[@]})); then FAILING=1; fi
+  if ((!KEEP_HOSTS)); then
     remove_hosts
-    AGENT_PID=()
+    rm -rf "$LAB_RUN" 2>/dev/null || true
+  fi
+  ((!status || ${#FAILED[@]})) || die "a command has ended with status $status after $CLAIMS claims"
+  ((MEASURES && !CLAIMS)) || verdict
+}
+
+# run_parts NAME[=ARGUMENT]...: calls the functions part_NAME, or else those of the array PARTS. A part with a false claim is the last one.
+run_parts() {
+  local part
+  (($#)) || set -- "${PARTS[@]}"
+  for part; do [[ $(type -t "part_${part%%=*}") == function ]] || die "there is no part '$part'; see $0 --help"; done
+  for part; do
+    step "$part"
+    if [[ $part == *=* ]]; then "part_${part%%=*}" "${part#*=}"; else "part_$part"; fi
+    ((!${#FAILED[@]})) || exit 1
   done
-  printf '\nAll %d claims are true; it took %d s.\n' "$CLAIMS" "$SECONDS"
 }
 
 # A name means the same in every scenario: one that defines any of these functions again ends with an error.

@@ -1,53 +1,31 @@
 # shellcheck shell=bash
 # The hosts of hosts.sh, each with its own files, processes and systemd, so that packages and services work as the docs describe them.
-# Only for use inside "lab/run --systemd", whose changes to the root are thrown away. To be sourced after lib.sh.
+# To be sourced after "run_on systemd", whose changes to the root are thrown away.
 
 [[ $HOSTNAME == onlink-lab && -d /run/systemd/system ]] || die "this must run inside 'lab/run --systemd'"
 LAB_RUN=/run/hosts
-# shellcheck source=lab/lib/hosts.sh
-source "$LAB/lib/hosts.sh"
-# shellcheck source=lab/lib/claims.sh
-source "$LAB/lib/claims.sh"
 PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin # without the build of this checkout
 export DEBIAN_FRONTEND=noninteractive
+# shellcheck disable=SC2034 # for claims.sh and pings.sh; all hosts share one CPU
+PATIENCE=180 POLL=1 PING_RATE=5 PING_WAIT=5
 
-# The limit in seconds for waits whose duration is not part of the claim.
-PATIENCE=180
-# The process id of each running host's systemd.
-declare -A INIT=()
-# Of the hosts behind NAT; see cloud.sh.
-declare -A PUBLIC_IP=()
+# The process id of each running host's systemd, and the public address of each host behind 1:1 NAT.
+declare -A INIT=() PUBLIC_IP=()
 
-# at HOST LINE: runs a line of shell on the host, in the directory with the files of LAB_OUT.
-at() { nsenter -t "${INIT[$1]}" -m -u -i -n -p -r sh -ec "cd /run/lab; $2"; }
+# at HOST LINE: runs a line of shell on the host. All hosts share its working directory, FILES, which has the packages.
+FILES=/run/lab/files
+at() { nsenter -t "${INIT[$1]}" -m -u -i -n -p -r sh -ec "cd $FILES; $2"; }
 
-# enter HOST LINE: also prints the line and its output.
-enter() {
-  typed "$@"
-  at "$@" </dev/null 2>&1 | indent
-}
-
-# prints HOST LINE PATTERN: enters the line; whether it succeeds and prints the pattern. "printed PATTERN" searches that output again.
-prints() { enter "$1" "$2" | tee "$LAB_RUN/printed" && printed "$3"; }
-printed() { [[ $(<"$LAB_RUN/printed") =~ $1 ]]; }
-
-# must TEXT COMMAND...: a claim without which the scenario cannot continue.
-must() {
-  local failed=${#FAILED[@]}
-  claim "$@"
-  ((${#FAILED[@]} == failed)) || exit 1
-}
-
-# soon COMMAND...: waits for COMMAND to succeed. It tries once a second, because all hosts share one CPU.
-soon() { within "$PATIENCE" or_pause "$@"; }
-or_pause() { "$@" || { pause 1 && false; }; }
-
-# Creates the router and prepares the files that all hosts start with. At its end, the script checks the logs and reports.
+# Creates the router and prepares the files that all hosts start with.
 begin() {
-  trap finish EXIT
-  mkdir -p "$LAB_RUN"
-  mount -t tmpfs -o size=80% hosts "$LAB_RUN"
-  make_router
+  mount --mkdir -t tmpfs -o size=80% hosts "$LAB_RUN"
+  mount --mkdir -t tmpfs files "$FILES"
+  ln -s "$REPO"/dist/onlink_*_amd64.deb "$FILES/onlink.deb"
+  ln -s "$REPO"/dist/onlink-*.x86_64.rpm "$FILES/onlink.rpm"
+  ln -s "$REPO"/dist/onlink-*-linux-amd64.tar.gz "$FILES/onlink.tar.gz"
+  ln -s "$REPO"/dist/onlink-*-image-amd64.tar "$FILES/image.tar"
+  BEFORE_REMOVAL+=(read_journals)
+  make_network
   # An index of man pages takes minutes. Container images forbid packages to start services. The hosts have no package server.
   rm -rf /var/lib/man-db/auto-update /usr/sbin/policy-rc.d /etc/apt/{sources.list,sources.list.d,apt.conf.d}/* /etc/apt/sources.list
   say 'APT::Get::Assume-Yes 1; Dpkg::Use-Pty 0; APT::Cmd::Disable-Script-Warning 1; APT::Sandbox::User root;' >/etc/apt/apt.conf.d/lab
@@ -69,6 +47,8 @@ boot() {
   disown "$STARTED"
   soon pgrep -x -P "$STARTED" systemd >"$directory/pid" || die "host $1 does not boot: $(<"$directory/console")"
   INIT[$1]=$(<"$directory/pid")
+  # shellcheck disable=SC2034 # for agents.sh
+  RUN_DIR[$1]=/proc/${INIT[$1]}/root/run/onlink
   soon at "$1" 'systemctl -q is-active multi-user.target' 2>/dev/null || die "systemd does not start on host $1"
 }
 
@@ -78,7 +58,7 @@ power_off() {
   POWERED_OFF=$(now)
   on r ip link del "port-$1"
   kill -9 "${INIT[$1]}"
-  soon test ! -e "/proc/${INIT[$1]}"
+  await "host $1 is off" test ! -e "/proc/${INIT[$1]}"
   ip netns del "$(netns "$1")"
   unset "INIT[$1]"
 }
@@ -89,8 +69,7 @@ shut_down() {
   # The shutdown may kill this command.
   enter "$1" 'systemctl --no-block start poweroff.target' || true
   soon test ! -e "/proc/${INIT[$1]}" || die "host $1 does not shut down"
-  on r ip link del "port-$1"
-  ip netns del "$(netns "$1")"
+  remove_host "$1"
   unset "INIT[$1]"
 }
 
@@ -99,38 +78,21 @@ save_log() {
   at "$1" 'journalctl --sync; journalctl -q -o cat --cursor-file /run/cursor _SYSTEMD_UNIT=onlink.service' >>"$LAB_RUN/$1/log"
 }
 
-# An agent that gets a signal logs nothing. Only systemd and the kernel know why it has ended.
-show_logs() {
-  local host
-  tail -n 30 "$LAB_RUN"/*/log
+read_journals() {
+  local host log
   for host in "${!INIT[@]}"; do
-    say "==> systemd of ${host^^} <=="
-    at "$host" 'journalctl -q -n 10 _PID=1 UNIT=onlink.service' || true
+    save_log "$host" || wrong "the journal of ${host^^} can be read"
+    # An agent that gets a signal logs nothing. Only systemd and the kernel know why it has ended.
+    ((!FAILING)) || at "$host" 'journalctl -q -n 10 _PID=1 UNIT=onlink.service' || true
   done
-  say "==> kernel <=="
-  dmesg | sed -E '/: port [0-9]+\(|promiscuous mode|ADDRCONF/d' | tail -n 40
-}
-
-finish() {
-  local status=$? host log
-  trap - EXIT
-  step "Read the logs."
-  for host in "${!INIT[@]}"; do save_log "$host" || wrong "the journal of ${host^^} has lines of an agent"; done
-  for log in "$LAB_RUN"/*/log; do
-    grep -q ' INFO ' "$log" || wrong "$log has lines of an agent"
-  done
-  claim "no agent has logged a stack trace" no_stack_traces "$LAB_RUN"/*/log
-  keep_logs "$LAB_RUN"
-  ((!status && !${#FAILED[@]})) || show_logs
-  ((!${#FAILED[@]})) || die "${#FAILED[@]} of $CLAIMS claims are false"
-  ((!status)) || die "a command failed after $CLAIMS claims"
-  printf '\nAll %d claims are true.\n' "$CLAIMS"
+  ((!FAILING)) || dmesg | sed -E '/: port [0-9]+\(|promiscuous mode|allmulticast|ADDRCONF/d' | tail -n 40
+  for log in "$LAB_RUN"/*/log; do grep -q ' INFO ' "$log" || wrong "$log has lines of an agent"; done
 }
 
 # --- Onlink on these hosts ---
 
 # install_in_image PACKAGE: all hosts then have it, as from a machine image. Before the first boot.
-install_in_image() { dpkg -i "$LAB_OUT/$1" >"$LAB_RUN/dpkg" 2>&1 || die "$1 cannot be installed: $(<"$LAB_RUN/dpkg")"; }
+install_in_image() { dpkg -i "$FILES/$1" >"$LAB_RUN/dpkg" 2>&1 || die "$1 cannot be installed: $(<"$LAB_RUN/dpkg")"; }
 
 # install_archive HOST ARCHIVE UNIT: by hand, as the first release needs it.
 install_archive() {
@@ -140,30 +102,31 @@ install_archive() {
   enter "$1" 'systemctl daemon-reload'
 }
 
-# invite HOST NEW_HOST [LINE]: LINE reads the invitation; default: onlink join.
+# invite HOST NEW_HOST [LINE]: LINE reads the invitation; default: onlink join. INVITE_FLAGS are for the invitation.
 invite() {
   typed "$1" "onlink invite | ssh root@${2^^} ${3:-onlink join}"
-  at "$1" 'onlink invite' </dev/null | at "$2" "${3:-onlink join}" 2>&1 | indent
+  at "$1" "onlink invite ${INVITE_FLAGS:-}" </dev/null | record at "$2" "${3:-onlink join}"
 }
 
-# find_subnet HOST: sets the host's SUBNET and BRIDGE_IP to what its agent has chosen.
-find_subnet() {
-  [[ $(on "$1" ip route show dev mybr0 proto kernel 2>&1) =~ ^([0-9./]+).*src\ ([0-9.]+) ]] || return 1
-  SUBNET[$1]=${BASH_REMATCH[1]} BRIDGE_IP[$1]=${BASH_REMATCH[2]}
+# connects HOST PEER: whether a ping takes a route by the peer's address, and is answered.
+connects() { find_subnet "$2" && routes_to "$1" "$2" "${PUBLIC_IP[$2]:-${NODE_IP[$2]}}" && reaches "$1" "$2"; }
+
+# workload_setting HOST NAME: a value of subnet.env.
+workload_setting() { at "$1" "sed -n s/^MESH_$2=//p /run/onlink/subnet.env"; }
+
+# add_ipv6 HOST: gives its container the address BRIDGE_IP[box6-HOST].
+add_ipv6() {
+  local gateway
+  gateway=$(workload_setting "$1" IPV6_GATEWAY)
+  # shellcheck disable=SC2034 # for pings.sh
+  BRIDGE_IP["box6-$1"]=${gateway%1}2
+  ip_on "box-$1" "address add ${gateway%1}2/64 dev eth0 nodad" "route add default via $gateway"
 }
 
-routes_to() { [[ $(on "$1" ip route show "${SUBNET[$2]}") == *" via ${PUBLIC_IP[$2]:-${NODE_IP[$2]}} "* ]]; }
-lacks_route() { ! routes_to "$@"; }
-reaches() { find_subnet "$2" && routes_to "$@" && on "$1" ping -q -c 1 -W 5 "${BRIDGE_IP[$2]}" >/dev/null; }
-ready() { on "$1" curl -sfm 10 http://127.0.0.1:5115/readyz >/dev/null || on "$1" curl -sfm 10 "http://${NODE_IP[$1]}:5115/readyz" >/dev/null; }
-status_has() { at "$1" 'onlink status || true' 2>&1 | grep -E -- "$2" | indent; }
+# runs_version HOST PACKAGE
+runs_version() { [[ $(metric_label "$1" onlink_build_info version) == "$(dpkg-deb -f "$FILES/$2" Version)" ]]; }
 service_state() { at "$1" "systemctl show -P $2 onlink"; }
 service_has() { [[ $(service_state "$1" "$2") == "$3" ]]; }
-
-# metric_label HOST METRIC LABEL: prints the label's value in each series.
-metric_label() {
-  at "$1" 'curl -sfm 60 --unix-socket /run/onlink/onlink.sock http://localhost/metrics' | sed -n "/^$2{/s/.*[{,]$3=\"\([^\"]*\)\".*/\1/p"
-}
 
 # rotated_by LINE HOST...: whether LINE on the first host gives a new mesh key to exactly these hosts, and they keep no other one.
 rotated_by() {
@@ -182,7 +145,7 @@ reaches_by_ipip() {
   # The inner header starts at bit 160, and its protocol is 72 bits further.
   on "$1" nft "table ip lab { chain answers { type filter hook prerouting priority -500;
     ip saddr ${NODE_IP[$2]} ip protocol 4 @nh,232,8 1 counter; }; }" || return
-  reaches "$@" || status=1
+  connects "$@" || status=1
   seen=$(on "$1" nft list table ip lab)
   on "$1" nft delete table ip lab
   [[ $status == 0 && $seen == *packets\ [1-9]* ]]
@@ -202,37 +165,21 @@ for_others() {
   local other
   for other in "${!INIT[@]}"; do [[ $other == "$2" ]] || soon "$1" "$other" "$2" || return; done
 }
-claim_reached() { must "all reach ${1^^}" for_others reaches "$1"; }
+claim_reached() { must "all reach ${1^^}" for_others connects "$1"; }
 claim_gone() { must "all remove their route to ${1^^}" for_others lacks_route "$1"; }
 
-# claim_death HOST SURVIVOR...: cuts the host's power. The limit is a third of the time for which a stopped agent's routes are held.
+# claim_death HOST SURVIVOR...: cuts the host's power. The default of LIMIT is a third of the time for which routes can be held.
 claim_death() {
-  local host limit=20
+  local host limit=${LIMIT:-20}
   for host in "${@:2}"; do must "${host^^} has a route to ${1^^}" routes_to "$host" "$1"; done
   power_off "$1"
   for host in "${@:2}"; do
-    if within $((${POWERED_OFF%.*} + limit - EPOCHSECONDS)) or_pause lacks_route "$host" "$1"; then
+    if eventually $((${POWERED_OFF%.*} + limit - EPOCHSECONDS)) lacks_route "$host" "$1"; then
       ok "${host^^} has removed it after $(elapsed "$POWERED_OFF") s"
     else
       wrong "${host^^} removes it within $limit s"
     fi
   done
-}
-
-# claim_no_loss HOST PEER COMMAND...: HOST pings PEER five times a second, from before COMMAND until after it.
-claim_no_loss() {
-  local pings=$LAB_RUN/pings-$1-$2 ping sent answered
-  : >"$pings"
-  start_on "$1" ping -n -O -i 0.2 "${BRIDGE_IP[$2]}" >>"$pings" 2>&1
-  ping=$STARTED
-  must "the pings have begun" soon grep -q 'bytes from' "$pings"
-  "${@:3}"
-  # Each ping prints at least one line, so this one is sent after COMMAND.
-  sent=$(($(wc -l <"$pings") + 10))
-  soon grep -q "bytes from.* icmp_seq=$sent " "$pings" || true
-  kill "$ping"
-  answered=$(awk -F icmp_seq= -v sent="$sent" '/bytes from/ && $2 + 0 <= sent && !seen[$2 + 0]++ { n++ } END { print n + 0 }' "$pings")
-  claim "$answered of $sent pings were answered" test "$answered" = "$sent"
 }
 
 # restarted_by HOST LINE: whether LINE succeeds and a new agent becomes ready.

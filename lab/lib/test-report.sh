@@ -12,7 +12,6 @@ show_progress() {
         test) phase='unit tests' ;;
         jar) phase='packaging' ;;
         integration-test) phase='tests of the packaged agent' ;;
-        check) phase='checking the format' ;;
         *) continue ;;
       esac
       progress "$phase"

@@ -1,20 +1,18 @@
 # shellcheck shell=bash
 # The join token of docs/autoscaling.md, with that page's commands and a real sshd on C and D. cloud-init itself does not run.
-# To be sourced after lib.sh. The functions for the token need cloud.sh.
+# To be sourced after scenario.sh.
 
 # The packages are not installed on this machine, so that no service starts.
-fetch_sshd() {
+SSHD=$CACHE/sshd-$(os_release VERSION_CODENAME)
+need_sshd() {
   need ssh openssh-client
-  install_missing
-  ((LISTS_FRESH)) || flock /var/lib/apt/lists apt-get -qq update
-  mkdir -p "$LAB_OUT/sshd"
-  (cd "$LAB_OUT/sshd" && apt-get -qq -o APT::Sandbox::User=root download openssh-server libwrap0) || die "sshd cannot be downloaded"
+  unpack_debian "$(debian_codename)+security" "$(dpkg --print-architecture)" "$SSHD" openssh-server libwrap0
 }
 
 # start_sshd HOST PERMIT_ROOT_LOGIN: the host sees no SSH keys of this machine. Its host key is added to known_hosts in LAB_RUN.
 start_sshd() {
   # shellcheck disable=SC2016 # expanded on the host
-  at "$1" 'for package in sshd/*.deb; do dpkg-deb --fsys-tarfile "$package" | tar -C / --keep-directory-symlink -x; done
+  at "$1" 'for package in '"${SSHD@Q}"'/*.deb; do dpkg-deb --fsys-tarfile "$package" | tar -C / --keep-directory-symlink -x; done
     for directory in /etc/ssh ~root/.ssh /run/sshd; do mount --mkdir -t tmpfs -o mode=700 ssh $directory; done
     id sshd >/dev/null 2>&1 || useradd --system sshd
     usermod -p "*" root

@@ -1,6 +1,6 @@
 """Test traffic between the lab's network namespaces, from one process: processes are expensive in User-Mode Linux.
 
-traffic.py ping NAMESPACE,ADDRESS...               pings at 100 Hz until SIGTERM; prints LOST/SENT for each argument
+traffic.py ping HERTZ NAMESPACE,ADDRESS...         pings until SIGTERM; prints SENT SECONDS, and a line with LOST for each path
 traffic.py reach BYTES NAMESPACE,ADDRESS...        one ping of that size each, without fragments; fails if one has no answer in 5 s
 traffic.py transfer FROM TO ADDRESS MEGABYTES      sends a known text over TCP; prints Mbit/s
 traffic.py stream FROM TO ADDRESS                  the same slowly, on one connection until SIGTERM; prints the bytes
@@ -8,6 +8,8 @@ traffic.py inject FROM TO CARRIER NODE_IP SRC DST  sends 10 unencrypted tunnel p
 """
 
 import ctypes
+import math
+import os
 import select
 import signal
 import socket
@@ -41,13 +43,14 @@ def with_checksum(data: bytes, offset: int, pseudo_header: bytes = b"") -> bytes
     return data[:offset] + struct.pack("!H", 0xFFFF - total) + data[offset + 2 :]
 
 
-def ping(*paths: str) -> None:
+def ping(hertz: str, *paths: str) -> None:
     sockets = []
     for namespace, address in (path.split(",") for path in paths):
         sockets.append((socket_in(namespace, socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP), address))
         # A busy kernel delivers replies in bursts.
         sockets[-1][0].setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
     answered: dict[str, set[bytes]] = {address + str(one.fileno()): set() for one, address in sockets}
+    identifier = struct.pack("!H", os.getpid() & 0xFFFF)
     stop: list[bool] = []
     signal.signal(signal.SIGTERM, lambda *_: stop.append(True))
 
@@ -55,26 +58,26 @@ def ping(*paths: str) -> None:
         while ready := select.select([one for one, _ in sockets], [], [], max(0, until - time.monotonic()))[0]:
             for one in ready:
                 packet, (source, _) = one.recvfrom(100)
-                if packet[20] == 0 and len(packet) == 32:  # an echo reply, and not for ping(8)
+                if packet[20] == 0 and packet[24:26] == identifier:  # an echo reply for this process
                     answered.get(source + str(one.fileno()), set()).add(packet[28:32])
 
     print("started", flush=True)
     sent = 0
     start = time.monotonic()
-    while not stop:
+    while not (stop and sent):
         sent += 1
         for one, address in sockets:
             try:
-                one.sendto(
-                    with_checksum(struct.pack("!BBHHHI", 8, 0, 0, 1, 0, sent), 2), socket.MSG_DONTWAIT, (address, 0)
-                )
+                request = struct.pack("!BBH2sHI", 8, 0, 0, identifier, 0, sent)
+                one.sendto(with_checksum(request, 2), socket.MSG_DONTWAIT, (address, 0))
             except OSError:
                 pass  # counts as lost
         # On a busy machine the rate falls. Catching up would leave no CPU to the agents.
-        receive(max(start + sent / 100, time.monotonic() + 0.008))
+        receive(max(start + sent / int(hertz), time.monotonic() + 0.8 / int(hertz)))
     seconds = time.monotonic() - start
     receive(time.monotonic() + 1)
-    print(*(f"{sent - len(replies)}/{sent}" for replies in answered.values()), f"in {seconds:.0f} s")
+    print(sent, math.ceil(seconds))
+    print(*(sent - len(replies) for replies in answered.values()))
 
 
 def reach(size: str, *paths: str) -> None:

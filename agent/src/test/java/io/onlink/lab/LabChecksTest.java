@@ -36,24 +36,48 @@ class LabChecksTest {
         assertThat(Path.of("/run/netns", net.ns(1))).doesNotExist();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"hosts.sh", "mesh.sh"})
-    void stackTraceFailsTheScenario(String library) {
-        assertThat(scenario(library, "INFO  node a at 172.31.7.1 (seed)")).isEqualTo("0: ");
-        assertThat(scenario(library, entry("surprise"))).startsWith("1: ").contains("surprise");
+    @Test
+    void trueClaimsPassTheScenario() {
+        assertThat(scenario("claim it true", "INFO  node a at 172.31.7.1 (seed)"))
+                .startsWith("0: ")
+                .contains("All 1 claims are true");
     }
 
-    private String scenario(String library, String log) {
+    @Test
+    void stackTraceFailsTheScenario() {
+        assertThat(scenario("claim it true", entry("surprise")))
+                .startsWith("1: ")
+                .contains("surprise");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "true",
+                "claim it false; claim it true",
+                "claim it true; false",
+                "must it false; exit 0",
+                "claim it lacks text false",
+                "claim it ends_with 1 text record false",
+                "claim it stays 1 false",
+                "claim it eventually 0 false",
+                "PATIENCE=0 await it false; claim it true",
+                "part_one() { claim it true; }; run_parts one two"
+            })
+    void everyKindOfFailureFailsTheScenario(String commands) {
+        assertThat(scenario(commands, "")).startsWith("1: ").contains("failed: ");
+    }
+
+    private String scenario(String commands, String log) {
         String script = """
-                set -euo pipefail
-                LAB_RUN=$0/run RUN=$0/run LAB_PREFIX=none$$- PREFIX=none$$- HOSTS=1 LAB_OUT=
-                source ../lab/lib/lib.sh
-                source "../lab/lib/$1"
-                trap remove_hosts EXIT
-                mkdir -p "$RUN/1"
-                echo "$2" >"$RUN/1/log"
+                LAB_RUN=$0/run LAB_OUT=
+                source ../lab/lib/scenario.sh
+                trap end_scenario EXIT
+                mkdir -p "$LAB_RUN/a"
+                echo "$2" >"$LAB_RUN/a/log"
+                eval "$1"
                 """;
-        return Netns.ended("bash", "-c", script, work.toString(), library, log);
+        return Netns.ended("bash", "-c", script, work.toString(), commands, log);
     }
 
     @Test

@@ -1,8 +1,27 @@
 # shellcheck shell=bash
-# Home routers for the hosts of hosts.sh. They choose random ports, pass only TCP, UDP and ICMP, admit nothing unasked, and forget a
-# mapping after 30 s. To be sourced after hosts.sh.
+# Hosts behind NAT. To be sourced after scenario.sh.
+
+# Replaces the networks of hosts.sh: A to E and S1 to S3 have public addresses, and N is in a cloud.
+# shellcheck disable=SC2034 # for hosts.sh
+use_public_network() {
+  ROUTER_IP=([public]=198.51.100.1 [cloud]=172.31.1.1)
+  LAN=([a]=public [b]=public [c]=public [d]=public [e]=public [s1]=public [s2]=public [s3]=public [n]=cloud)
+  NODE_IP=([a]=198.51.100.11 [b]=198.51.100.12 [c]=198.51.100.13 [d]=198.51.100.14 [e]=198.51.100.15
+    [s1]=198.51.100.21 [s2]=198.51.100.22 [s3]=198.51.100.23 [n]=172.31.1.2)
+}
+
+# translate HOST ADDRESS: 1:1 NAT without state. The address is of 203.0.113.0/24, and the only one at which others reach the host.
+translate() {
+  # shellcheck disable=SC2034 # for systemd.sh
+  PUBLIC_IP[$1]=$2
+  on r ip route replace blackhole 203.0.113.0/24
+  on r nft "table ip nat-$1; delete table ip nat-$1; table ip nat-$1 {
+    chain in { type filter hook prerouting priority 0; ip daddr ${NODE_IP[$1]} drop; ip daddr $2 ip daddr set ${NODE_IP[$1]}; }
+    chain out { type filter hook postrouting priority 0; ip saddr ${NODE_IP[$1]} ip saddr set $2; }; }"
+}
 
 # make_home NAME OUTER_LAN ADDRESS [INNER_ADDRESS]: a router, and the LAN of the same name behind it. R only switches that LAN.
+# The router chooses random ports, passes only TCP, UDP and ICMP, admits nothing unasked, and forgets a mapping after 30 s.
 # shellcheck disable=SC2034 # hosts.sh reads NODE_IP
 make_home() {
   LAN[$1]=$2 NODE_IP[$1]=$3 ROUTER_IP[$1]=${4:-192.168.1.1}
@@ -31,10 +50,4 @@ watch_placeholders() {
     chain in { type filter hook prerouting priority -400; ip daddr 198.19.0.0/16 add @seen { ip saddr . ip daddr . ip protocol } drop; }; }'
 }
 
-none_for_placeholders() {
-  local seen
-  seen=$(on r nft list set ip leak seen) && ! grep 198.19 <<<"$seen"
-}
-
-# goes_by HOST PEER LINK
-goes_by() { [[ $(on "$1" ip route get "${BRIDGE_IP[$2]}" 2>&1) == *" dev $3 "* ]]; }
+none_for_placeholders() { lacks '198\.19' on r nft list set ip leak seen; }
