@@ -91,9 +91,11 @@ public final class Namespace {
         return feed(command, "");
     }
 
-    /** Runs a command with the given input. */
+    /** Runs a command with the given input. {@code ip} names Onlink's protocol only if the package is installed, so this gives its number. */
     public static String feed(String command, String input) throws IOException, InterruptedException {
         String output = Commands.output(input, command.split(" ", -1));
-        return output.replaceAll("[ \t]+\n", "\n").strip();
+        return output.replace("proto onlink", "proto 114")
+                .replaceAll("[ \t]+\n", "\n")
+                .strip();
     }
 }
