@@ -9,8 +9,13 @@ jobs:
   test:
     uses: ./.github/workflows/test.yml
 
+  lab:
+    uses: ./.github/workflows/lab.yml
+    with:
+      command: lab/all release
+
   release:
-    needs: test
+    needs: [test, lab]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:

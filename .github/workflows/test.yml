@@ -8,15 +8,16 @@ permissions:
   contents: read
 
 jobs:
-  debian:
-    strategy:
-      fail-fast: false
-      matrix:
-        release: [12, 13]
+  commit:
+    uses: ./.github/workflows/lab.yml
+    with:
+      command: .ci/run
+
+  debian-13:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     container:
-      image: debian:${{ matrix.release }}
+      image: debian:13
       options: --privileged --init --tmpfs /dev/shm:exec
     steps:
       - uses: actions/checkout@v5

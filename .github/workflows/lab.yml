@@ -1,0 +1,38 @@
+name: Lab
+on:
+  workflow_call:
+    inputs:
+      command:
+        type: string
+        required: true
+permissions:
+  contents: read
+
+jobs:
+  lab:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      # Debian 12 with git, curl and bzip2. The lab builds earlier releases from the history.
+      image: buildpack-deps:bookworm
+      options: --privileged --init --tmpfs /dev/shm:exec
+    env:
+      # The runner's kernel changes without notice.
+      LAB_KERNEL: uml
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      # The checkout belongs to the runner's user.
+      - run: git config --global --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: ${{ inputs.command }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: logs-${{ github.run_attempt }}-${{ inputs.command == '.ci/run' && 'commit' || 'release' }}
+          path: target/lab/**/*.log
