@@ -81,6 +81,7 @@ class DatagramFloodIT {
     }
 
     @Test
+    @Tag("slow")
     void datagramFloodChangesNothing() throws Exception {
         try (AttackedMesh mesh = new AttackedMesh(work)) {
             mesh.watch();

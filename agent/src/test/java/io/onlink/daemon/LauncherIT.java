@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +151,7 @@ class LauncherIT {
     }
 
     @Test
+    @Tag("slow")
     void aClassArchiveCanBeWritten() throws Exception {
         Path archive = directory.resolve("own.jsa");
 

@@ -148,6 +148,7 @@ class ForeignIT {
     }
 
     @Test
+    @Tag("slow")
     void hundredThousandForeignRoutesStay() throws Exception {
         hosts(2);
         StringBuilder batch = new StringBuilder();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verdicts of real agents on the paths between them. The tunnels are connected through a bridge. */
@@ -28,6 +29,7 @@ class PathsIT extends OnHosts {
     }
 
     @Test
+    @Tag("slow")
     void brokenPathsAreReported() throws Exception {
         net.joinTunnels();
         net.agent(1, "--mtu", "1480");

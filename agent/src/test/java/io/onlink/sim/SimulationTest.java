@@ -11,6 +11,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulationTest {
     private static final int SHORT_RUNS = 90;
 
+    /** Two for each last digit, which selects the carriers. */
+    private static final int FIRST_RUNS = 20;
+
     private static void assertInvariantsHold(Plan plan, int hosts) {
         World.Result result = Simulation.run(plan);
         assertThat(result.passed()).as(Simulation.report(result, hosts)).isTrue();
@@ -27,7 +30,15 @@ class SimulationTest {
 
     @Test
     void invariantsHoldInShortRuns() {
-        for (long seed = 0; seed < SHORT_RUNS; seed++) {
+        for (long seed = 0; seed < FIRST_RUNS; seed++) {
+            assertInvariantsHold(Plan.brief(seed), 0);
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void invariantsHoldInMoreShortRuns() {
+        for (long seed = FIRST_RUNS; seed < SHORT_RUNS; seed++) {
             assertInvariantsHold(Plan.brief(seed), 0);
         }
     }
