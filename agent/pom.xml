@@ -525,6 +525,10 @@
             <onlink.home>${layout}</onlink.home>
             <onlink.archive>${project.build.directory}/onlink-${project.version}.tar.gz</onlink.archive>
           </systemPropertyVariables>
+          <!-- This machine may have a settings file of its own. -->
+          <environmentVariables>
+            <ONLINK_CONFIG>/dev/null</ONLINK_CONFIG>
+          </environmentVariables>
           <!-- Agents run on the bundled Java. -->
           <excludedEnvironmentVariables>JAVA_HOME</excludedEnvironmentVariables>
         </configuration>

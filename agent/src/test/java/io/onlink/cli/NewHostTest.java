@@ -2,7 +2,7 @@ package io.onlink.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.ExitException;
@@ -323,9 +323,9 @@ class NewHostTest {
     @ValueSource(strings = {"key-file=/other", "insecure=true", "run-dir=/run/other", "state-dir=/srv/other"})
     void serviceRefusesWhatItCannotRun(String flag) throws Exception {
         List<String> flags = new ArrayList<>(List.of("--config=/dev/null", "--node-name=a", "--subnet=10.50.1.0/24"));
-        assertThat(Service.objection(new ConfigReader().read(flags, Map.of()))).isEmpty();
+        assertThat(Service.objection(FreshHost.reader().read(flags, Map.of()))).isEmpty();
         flags.add("--" + flag);
-        assertThat(Service.objection(new ConfigReader().read(flags, Map.of())).orElseThrow())
+        assertThat(Service.objection(FreshHost.reader().read(flags, Map.of())).orElseThrow())
                 .startsWith(flag.replaceFirst("=.*", ": "));
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
 import io.onlink.base.config.Version;
 import io.onlink.cli.call.Command;
@@ -549,7 +549,7 @@ class OnlinkCommandTest {
                 };
             case "doctor" ->
                 call -> {
-                    Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
+                    Config config = FreshHost.reader().readWithAnySubnet(call.flags(), call.environment());
                     call.out().println(config.subnets() + " " + call.has(Options.FIX) + " " + call.wantsJson());
                     return 1;
                 };

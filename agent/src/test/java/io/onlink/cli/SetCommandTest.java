@@ -3,7 +3,7 @@ package io.onlink.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
 import io.onlink.cli.call.Command;
 import io.onlink.cli.call.Invocation;
@@ -127,7 +127,7 @@ class SetCommandTest {
 
     @Test
     void lineForOthersHasOnlyTheirAddresses() throws Exception {
-        Config config = new ConfigReader().read(List.of("--encrypt=prefer", "--http=192.0.2.1:5115"), environment);
+        Config config = FreshHost.reader().read(List.of("--encrypt=prefer", "--http=192.0.2.1:5115"), environment);
         Rollout rollout = new Rollout(
                 Invocation.parse(
                         root.subcommand("set").orElseThrow(), List.of(), Map.of("SUDO_USER", "admin"), streams),

@@ -3,7 +3,7 @@ package io.onlink.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Version;
 import io.onlink.base.http.Response;
 import io.onlink.base.thread.Resources;
@@ -29,7 +29,7 @@ class ControlApiTest {
 
     @Test
     void aHangingLoopFailsBothHealthPages() throws Exception {
-        Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
+        Config config = FreshHost.reader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
         AgentMetrics metrics = new AgentMetrics("0", "0", 0);
         Subsystems subsystems = new Subsystems(new Resources(), metrics);
         Subsystem loop = subsystems.add(Statuses.loop(Status.STARTING, null));

@@ -3,7 +3,7 @@ package io.onlink.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
@@ -55,7 +55,7 @@ class ExplanationTest {
 
     @BeforeEach
     void joinMesh() throws Exception {
-        Config config = new ConfigReader()
+        Config config = FreshHost.reader()
                 .read(List.of("--subnet", "10.42.1.0/24", "--overlay-cidr", "10.42.0.0/16,fd42::/16"), Map.of());
         LocalConstraints here = new LocalConstraints(
                 Claims.one("a 172.16.165.33 10.42.1.0/24 @1"),
@@ -116,7 +116,7 @@ class ExplanationTest {
 
     @Test
     void anIpv6AddressHasItsOwnCarrier() throws Exception {
-        Config config = new ConfigReader().read(List.of("--subnet=fd42:1::/64", "--overlay-cidr=fd42::/16"), Map.of());
+        Config config = FreshHost.reader().read(List.of("--subnet=fd42:1::/64", "--overlay-cidr=fd42::/16"), Map.of());
         TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("172.16.165.33"), 0, "", true);
         Carrier carrier = Selection.of(new LocalHost(config, links, false, Optional.empty(), Neighbours.NONE))
                 .list()

@@ -2,7 +2,7 @@ package io.onlink.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.Status;
@@ -123,7 +123,7 @@ class InvitationPageTest {
         NodeStatus.Builder node = new NodeStatus.Builder(new NodeStatus.Self("a", SELF, List.of(), "", "off"), false);
         Statuses.loop(status, null).describe(node);
         return InvitationPage.text(
-                new ConfigReader().read(flags, environment),
+                FreshHost.reader().read(flags, environment),
                 node.build(),
                 Map.of(Ipv4.parse("172.16.0.8"), Ipv4.parse("203.0.113.8")));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -239,7 +239,7 @@ class MeshPagesTest {
 
     private static Map<String, String> meshWide(String overlay) throws ConfigException {
         Config config =
-                new ConfigReader().read(List.of("--subnet=10.42.1.0/24", "--overlay-cidr=" + overlay), Map.of());
+                FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--overlay-cidr=" + overlay), Map.of());
         return MeshWide.of(config, Keyring.INSECURE, Optional.empty());
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.Seeded;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.log.LogLines;
@@ -71,7 +71,7 @@ class BadAdvertisementsTest {
     void goodPeerKeepsItsRoute(String flags) throws Exception {
         String all = "--node-name a --subnet 10.42.1.0/24 --config /dev/null --tunnel " + Namespace.TUNNEL
                 + " --state-dir " + state + " " + flags;
-        Config config = new ConfigReader().read(List.of(all.split(" ", -1)), Map.of());
+        Config config = FreshHost.reader().read(List.of(all.split(" ", -1)), Map.of());
         long faults = InputFaults.GOSSIP.count();
         try (LogLines log = new LogLines("io.onlink")) {
             Namespace.inside(() -> {

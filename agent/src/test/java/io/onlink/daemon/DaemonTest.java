@@ -3,7 +3,7 @@ package io.onlink.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Version;
 import io.onlink.base.http.Response;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class DaemonTest {
     @Test
     void leaveIsRefusedWhileStopping() throws Exception {
-        Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
+        Config config = FreshHost.reader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
         Daemon daemon = new Daemon(config, new Version("0", "0"), Platform.HOST, false);
         CompletionStage<Response> asked = daemon.requestLeave();
         daemon.refuseLeave();

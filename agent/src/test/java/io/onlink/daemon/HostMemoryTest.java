@@ -3,7 +3,7 @@ package io.onlink.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.inet.Ipv4;
@@ -30,7 +30,7 @@ class HostMemoryTest {
     Path state;
 
     private HostMemory run(String seeds, String machineId) throws Exception {
-        Config config = new ConfigReader()
+        Config config = FreshHost.reader()
                 .read(
                         List.of(
                                 "--config=/dev/null",

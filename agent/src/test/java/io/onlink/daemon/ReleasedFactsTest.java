@@ -3,7 +3,7 @@ package io.onlink.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Seed;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.crypto.MeshKey;
@@ -47,7 +47,7 @@ class ReleasedFactsTest {
     }
 
     private HostMemory memory(Path state) throws Exception {
-        Config config = new ConfigReader()
+        Config config = FreshHost.reader()
                 .read(List.of("--config=/dev/null", "--subnet=10.42.1.0/24", "--seed=198.51.100.1"), Map.of());
         Path machineId = Files.writeString(directory.resolve("machine-id"), "0123456789abcdef0123456789abcdef\n");
         return new HostMemory(config, StateDirectory.of(state), machineId);

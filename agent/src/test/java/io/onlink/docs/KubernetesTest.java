@@ -15,7 +15,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Version;
 import io.onlink.feature.kubernetes.Preparation;
 import java.io.IOException;
@@ -100,7 +100,7 @@ class KubernetesTest {
         List<String> arguments = agent.getArgs();
         assertThat(arguments).startsWith("agent");
         assertThat(environment().keySet()).allMatch(name -> name.startsWith("ONLINK_"));
-        Config config = new ConfigReader().read(arguments.subList(1, arguments.size()), environment());
+        Config config = FreshHost.reader().read(arguments.subList(1, arguments.size()), environment());
         assertThat(agent.getEnv())
                 .map(EnvVar::getValue)
                 .contains(config.stateDir().resolve(Preparation.FILE).toString());
@@ -128,11 +128,11 @@ class KubernetesTest {
     void onlyAPodMayLackItsAddress() throws Exception {
         Map<String, String> variables = environment();
         variables.replaceAll((name, value) -> value.replaceFirst("^192.0.2.11(?!,)", ""));
-        Config config = new ConfigReader().read(List.of(), variables);
+        Config config = FreshHost.reader().read(List.of(), variables);
         assertThat(config.nodeIp()).isEmpty();
         assertThat(config.http().orElseThrow()).hasToString("127.0.0.1:5115");
 
-        assertThatThrownBy(() -> new ConfigReader().read(List.of("--kubernetes=false"), variables))
+        assertThatThrownBy(() -> FreshHost.reader().read(List.of("--kubernetes=false"), variables))
                 .hasMessageContainingAll("has an empty value", "has no address");
     }
 

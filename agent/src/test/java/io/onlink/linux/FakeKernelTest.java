@@ -107,7 +107,7 @@ class FakeKernelTest {
     private static List<String> lines(String text) {
         return text.lines()
                 .filter(line -> !line.contains("proto kernel"))
-                .map(String::strip)
+                .map(line -> line.replace("proto onlink", "proto 114").strip())
                 .sorted()
                 .toList();
     }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.cli.OnlinkCommand;
@@ -180,10 +180,9 @@ class ReleasedNamesTest {
     }
 
     private static Stream<String> givenKeys(List<String> flags, Map<String, String> variables) throws ConfigException {
-        return new ConfigReader()
-                .read(flags, variables).effective().stream()
-                        .filter(one -> !one.isDefault())
-                        .map(one -> one.setting().key());
+        return FreshHost.reader().read(flags, variables).effective().stream()
+                .filter(one -> !one.isDefault())
+                .map(one -> one.setting().key());
     }
 
     @Test

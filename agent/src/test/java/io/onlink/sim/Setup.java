@@ -8,7 +8,7 @@ import io.onlink.base.config.CarrierSettings.Udp;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Config.Encrypt;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.core.mesh.Feature;
 import io.onlink.feature.path.fallback.Relay;
 import java.util.HashSet;
@@ -102,7 +102,7 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
                                 carriers.relay(),
                                 encrypt);
         try {
-            return new ConfigReader()
+            return FreshHost.reader()
                     .read(
                             List.of(flags.toLowerCase(Locale.ROOT)
                                     .replace('_', '-')

@@ -40,7 +40,7 @@ class DeployedFilesTest {
         List<String> lines = Files.readAllLines(DEPLOY.resolve("onlink.yaml")).stream()
                 .filter(line -> line.matches("(?!seed)[a-z].*"))
                 .toList();
-        assertThatThrownBy(() -> new ConfigReader().read(List.of("--config=/dev/null", "--seed=172.16.0.1"), Map.of()))
+        assertThatThrownBy(() -> FreshHost.reader().read(List.of("--config=/dev/null", "--seed=172.16.0.1"), Map.of()))
                 .isInstanceOfSatisfying(
                         ConfigException.class,
                         e -> assertThat(e.advice().lines().skip(1))

@@ -22,7 +22,7 @@ class LanSettingsTest {
     void contradictionIsNamed(String flags, String problem) {
         List<String> all = List.of(
                 ("--config=/dev/null --node-name=a --subnet=auto --overlay-cidr=10.42.0.0/16 " + flags).split(" "));
-        assertThatThrownBy(() -> new ConfigReader().read(all, Map.of()))
+        assertThatThrownBy(() -> FreshHost.reader().read(all, Map.of()))
                 .isInstanceOfSatisfying(
                         ConfigException.class,
                         e -> assertThat(e.problems().toString()).contains(problem));

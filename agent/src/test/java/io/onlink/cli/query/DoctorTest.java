@@ -4,7 +4,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.HttpServer;
 import io.onlink.base.http.Response;
@@ -59,7 +59,7 @@ class DoctorTest {
         List<String> all = new ArrayList<>(List.of(flags));
         all.addAll(List.of(
                 "--node-name=a", "--subnet=10.42.1.0/24", "--run-dir=" + directory, "--state-dir=" + directory));
-        Config config = new ConfigReader().read(all, Map.of("ONLINK_CONFIG", "/dev/null"));
+        Config config = FreshHost.reader().read(all, Map.of("ONLINK_CONFIG", "/dev/null"));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         int status =
                 Doctor.run(config, fix, inTheWay -> false, json, new PrintStream(out, true, StandardCharsets.UTF_8));

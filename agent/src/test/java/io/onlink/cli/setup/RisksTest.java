@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RisksTest {
     private static Config config(String flags) throws ConfigException {
-        return new ConfigReader()
+        return FreshHost.reader()
                 .read(
                         Stream.of(flags.split(" ")).map(flag -> "--" + flag).toList(),
                         Map.of(

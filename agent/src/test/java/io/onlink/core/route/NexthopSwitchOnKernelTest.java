@@ -48,7 +48,7 @@ class NexthopSwitchOnKernelTest {
             run("ip nexthop add id 114000002 via 172.16.168.113 dev tunl1 onlink proto 114");
             run("ip route add 10.42.2.0/24 nhid 114000001 proto 114");
             run("ip route add 10.42.3.0/24 nhid 114000002 proto 114");
-            Process monitor = new ProcessBuilder("ip", "-4", "monitor", "route", "nexthop").start();
+            Process monitor = new ProcessBuilder("ip", "-4", "-N", "monitor", "route", "nexthop").start();
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL);
                     BufferedReader events = monitor.inputReader()) {
                 await().pollInSameThread().until(() -> {

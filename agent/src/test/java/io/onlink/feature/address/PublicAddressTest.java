@@ -3,7 +3,7 @@ package io.onlink.feature.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
@@ -24,7 +24,7 @@ class PublicAddressTest {
     private Optional<Ipv4> found = Optional.empty();
 
     private String status(String setting, Optional<Grant> grant, boolean reached) throws Exception {
-        Config config = new ConfigReader()
+        Config config = FreshHost.reader()
                 .read(
                         List.of(
                                 "--config=/dev/null",

@@ -3,7 +3,7 @@ package io.onlink.feature.carrier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -59,7 +59,7 @@ class CarrierReportTest implements PathFacts {
 
     private List<String> problems(String flag) throws Exception {
         Config config =
-                new ConfigReader().read(List.of("--node-name=a", "--subnet=10.42.1.0/24,fd42:1::/64", flag), Map.of());
+                FreshHost.reader().read(List.of("--node-name=a", "--subnet=10.42.1.0/24,fd42:1::/64", flag), Map.of());
         TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("192.0.2.1"), 0, "", false);
         Carriers carriers = Selection.of(new LocalHost(
                 config,

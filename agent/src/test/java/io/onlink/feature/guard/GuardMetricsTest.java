@@ -2,7 +2,7 @@ package io.onlink.feature.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
@@ -35,7 +35,7 @@ class GuardMetricsTest {
 
     GuardMetricsTest() throws Exception {
         packetGuard = PacketGuard.choose(
-                new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of()),
+                FreshHost.reader().read(List.of("--subnet", "10.42.1.0/24"), Map.of()),
                 List.of(Prefix.parse("10.42.1.0/24")),
                 List.of(new GuardBackend("nftables", tunnel -> guard)),
                 new History(InstantSource.system()));

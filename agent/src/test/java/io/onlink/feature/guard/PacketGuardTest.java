@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
@@ -47,7 +47,7 @@ class PacketGuardTest {
 
     private static Config config(String guard) throws Exception {
         List<String> flags = List.of("--subnet", "10.42.1.0/24", "--insecure", "true", "--guard", guard);
-        return new ConfigReader().read(flags, Map.of());
+        return FreshHost.reader().read(flags, Map.of());
     }
 
     private void pass(PacketGuard guard) throws KernelException {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -90,7 +90,7 @@ class HostWatchTest {
     @ParameterizedTest
     @CsvSource({"PASSES, 0", "FAILS, 1"})
     void portOfTheFallbackCountsWhenAPathFails(Trial probes, int problems) throws Exception {
-        Config config = new ConfigReader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
+        Config config = FreshHost.reader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
         Carriers carriers = Selection.of(new LocalHost(config, LINKS, true, Optional.empty(), Neighbours.NONE));
         Peer b = new Peer(
                 new NodeName("b"),
@@ -153,7 +153,7 @@ class HostWatchTest {
     @ParameterizedTest
     @CsvSource({"ip filter, FORWARD", "inet fw, forward"})
     void directRoutesWaitForThePrintedRule(String table, String chain) throws Exception {
-        Config config = new ConfigReader()
+        Config config = FreshHost.reader()
                 .read(List.of("--subnet=10.42.1.0/24", "--overlay-cidr=10.42.0.0/16", "--direct=auto"), Map.of());
         Carriers carriers =
                 Selection.of(new LocalHost(config, WITH_BRIDGE, false, Optional.empty(), nodeIp -> Optional.of("far")));
@@ -277,7 +277,7 @@ class HostWatchTest {
 
     private static Config config() {
         try {
-            return new ConfigReader()
+            return FreshHost.reader()
                     .read(List.of("--config=/dev/null", "--node-name=a", "--subnet=10.42.1.0/24"), Map.of());
         } catch (ConfigException e) {
             throw new AssertionError(e);

@@ -3,7 +3,7 @@ package io.onlink.feature.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.control.Statuses;
@@ -107,7 +107,7 @@ class ClusterTest {
     }
 
     private void startAgent(String nodeIp, String subnet) throws Exception {
-        Config config = new ConfigReader()
+        Config config = FreshHost.reader()
                 .read(
                         List.of(
                                 "--node-name=a",

@@ -3,7 +3,7 @@ package io.onlink.feature.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.inet.Prefix;
@@ -68,7 +68,7 @@ class PreparationTest {
     /** As the agent reads them. */
     private String settings(String node) throws Exception {
         assertThat(prepare(node)).as(printed()).isTrue();
-        Config config = new ConfigReader()
+        Config config = FreshHost.reader()
                 .read(
                         List.of(
                                 "--node-name=" + node,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Seed;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.log.LogLines;
@@ -77,7 +77,7 @@ class SeedReportTest {
     }
 
     private SeedReport report(String... seeds) throws ConfigException {
-        Config config = new ConfigReader()
+        Config config = FreshHost.reader()
                 .read(List.of("--config=/dev/null", "--node-name=a", "--subnet=10.42.1.0/24"), Map.of());
         SeedReport report = new SeedReport(
                 config,

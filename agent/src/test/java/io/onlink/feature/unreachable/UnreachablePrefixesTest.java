@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -43,7 +43,7 @@ class UnreachablePrefixesTest {
     private UnreachablePrefixes prefixes(String flags) throws Exception {
         String all = "--config=/dev/null --node-name=a --tunnel=tunl1 --subnet=10.42.1.0/24 --state-dir=" + state + " "
                 + flags;
-        Config config = new ConfigReader().read(List.of(all.split(" ", -1)), Map.of());
+        Config config = FreshHost.reader().read(List.of(all.split(" ", -1)), Map.of());
         TunnelSettings own = new TunnelSettings("tunl0", config.subnets(), NODE_IP, 0, "", true);
         UnreachablePrefixes prefixes = new UnreachablePrefixes(
                 config, own, StateDirectory.of(config.stateDir()), () -> List.of(Ip.parse("10.53.0.53")));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.feature.workload.NetworkSetup.Stage;
@@ -51,7 +51,7 @@ class NetworkSetupTest {
                 "--run-dir=" + directory,
                 "--state-dir=" + directory));
         Config config =
-                new ConfigReader().read(all, Map.of("ONLINK_CONFIG", "/dev/null", "ONLINK_CNI", cni.toString()));
+                FreshHost.reader().read(all, Map.of("ONLINK_CONFIG", "/dev/null", "ONLINK_CNI", cni.toString()));
         TunnelSettings links =
                 new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true);
         try (NetworkSetup setup =

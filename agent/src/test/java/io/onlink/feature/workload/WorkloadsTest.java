@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
@@ -41,7 +41,7 @@ class WorkloadsTest {
     private Path directory;
 
     private Config config() throws Exception {
-        return new ConfigReader()
+        return FreshHost.reader()
                 .read(
                         List.of(
                                 "--node-name=a",

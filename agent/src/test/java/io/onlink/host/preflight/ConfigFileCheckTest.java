@@ -3,7 +3,7 @@ package io.onlink.host.preflight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -52,7 +52,7 @@ class ConfigFileCheckTest {
             flags.add("--" + file.replace("=", "=" + directory + "/"));
         }
         flags.addAll(List.of(more));
-        Config config = new ConfigReader().read(flags, Map.of());
+        Config config = FreshHost.reader().read(flags, Map.of());
         return ConfigFileCheck.problems(config).stream()
                 .map(problem -> problem.replace(directory + "/", ""))
                 .toList();

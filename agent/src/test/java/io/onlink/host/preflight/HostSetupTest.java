@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
@@ -241,7 +241,7 @@ class HostSetupTest {
                 if (ours) {
                     before.noteMade("onl0", linux.index("onl0").orElseThrow());
                 }
-                HostSetup host = new HostSetup(new ConfigReader().read(flags, Map.of()), kernel, linux, before);
+                HostSetup host = new HostSetup(FreshHost.reader().read(flags, Map.of()), kernel, linux, before);
                 TunnelSettings links = host.links(NOW, List.of(Prefix.parse("10.42.1.0/24")));
                 host.setUp(new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of()), links);
             }
@@ -303,7 +303,7 @@ class HostSetupTest {
             Namespace.run("ip address add 172.31.2.3/24 dev eth0");
             Namespace.run("ip address add 192.168.9.2/24 dev mgmt");
             Namespace.run("ip route add default via 192.168.9.1 metric 500");
-            Config config = new ConfigReader()
+            Config config = FreshHost.reader()
                     .read(List.of("--subnet=10.42.1.0/24", "--seed=172.31.1.2", "--config=/dev/null"), Map.of());
             FactsFile facts = new FactsFile(StateDirectory.of(directory));
             try (LinuxKernel linux = LinuxKernel.open("tunl0")) {

@@ -219,7 +219,7 @@ class LinuxKernelTest {
     @Test
     void routeIsNeverMissingDuringReplacement() throws Exception {
         inside(() -> {
-            Process monitor = new ProcessBuilder("ip", "monitor", "route").start();
+            Process monitor = new ProcessBuilder("ip", "-N", "monitor", "route").start();
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL);
                     var output = monitor.inputReader()) {
                 // Change a route until the monitor prints something: then it is listening.

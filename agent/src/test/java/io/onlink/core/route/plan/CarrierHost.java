@@ -4,7 +4,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -54,7 +54,7 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
 
     /** As a new run of the agent with these flags. */
     public CarrierHost start(String flags) throws Exception {
-        Config config = new ConfigReader()
+        Config config = FreshHost.reader()
                 .read(
                         List.of(("--node-name a --subnet 10.42.1.0/24 " + flags)
                                 .strip()

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -63,7 +63,7 @@ class WireGuardCarriersTest implements PathFacts {
         List<String> all = new ArrayList<>(List.of("--node-name=a", "--subnet=10.42.1.0/24"));
         all.addAll(List.of(flags));
         try {
-            Config config = new ConfigReader().read(all, Map.of());
+            Config config = FreshHost.reader().read(all, Map.of());
             TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("192.0.2.1"), 0, "", true);
             Optional<WireGuardKeyPair> keys =
                     Optional.of(NodeKeyPair.generate(new Random(1)).wireGuard());
