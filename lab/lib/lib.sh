@@ -84,11 +84,14 @@ end_preparation() { [[ ${LAB_PHASE:-} != prepare ]] || exit 0; }
 
 BUILD_STAMP=$REPO/agent/target/onlink.built
 
-# Builds the agent and the test classes, unless the last build is newer than every source file.
-build_if_stale() { build_with agent/target/test-classes/io -DskipTests; }
+# Maven's options for a build without ErrorProne, which takes longer than the compiler, and without the format check.
+NO_LINT=('-Derrorprone.checks=-XepExcludedPaths:.*' -Dspotless.check.skip)
 
-# The same without lint and test classes, which is much faster. It builds nothing if ONLINK names another launcher.
-build_agent_if_stale() { [[ $ONLINK != "$BUILT_LAUNCHER" ]] || build_with "$ONLINK" -Pquick -Dmaven.test.skip; }
+# Builds the agent and the test classes, unless the last build is newer than every source file.
+build_if_stale() { build_with agent/target/test-classes/io -DskipTests "${NO_LINT[@]}"; }
+
+# The same without the test classes. It builds nothing if ONLINK names another launcher.
+build_agent_if_stale() { [[ $ONLINK != "$BUILT_LAUNCHER" ]] || build_with "$ONLINK" -Dmaven.test.skip "${NO_LINT[@]}"; }
 
 # Builds the packages in dist/, unless they are newer than all that they contain. WITH_ARM64 adds those for that processor.
 need_dist() {
@@ -109,7 +112,7 @@ build_with() {
   [[ ${LAB_PHASE:-} != run ]] || return 0
   cd "$REPO" || return
   if [[ -x $BUILT_LAUNCHER && -e $result && -e $BUILD_STAMP ]] && unchanged_since "$BUILD_STAMP"; then return; fi
-  say "Building (mvn package ${options[*]}); the first build fetches its libraries."
+  say "Building (mvn package); the first build fetches its libraries."
   start=$(now)
   log=$(mktemp)
   touch "$log.start"

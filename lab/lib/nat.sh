@@ -4,9 +4,9 @@
 # Replaces the networks of hosts.sh: A to E and S1 to S3 have public addresses, and N is in a cloud.
 # shellcheck disable=SC2034 # for hosts.sh
 use_public_network() {
-  ROUTER_IP=([public]=198.51.100.1 [cloud]=172.31.1.1)
-  LAN=([a]=public [b]=public [c]=public [d]=public [e]=public [s1]=public [s2]=public [s3]=public [n]=cloud)
-  NODE_IP=([a]=198.51.100.11 [b]=198.51.100.12 [c]=198.51.100.13 [d]=198.51.100.14 [e]=198.51.100.15
+  declare -gA ROUTER_IP=([public]=198.51.100.1 [cloud]=172.31.1.1)
+  declare -gA LAN=([a]=public [b]=public [c]=public [d]=public [e]=public [s1]=public [s2]=public [s3]=public [n]=cloud)
+  declare -gA NODE_IP=([a]=198.51.100.11 [b]=198.51.100.12 [c]=198.51.100.13 [d]=198.51.100.14 [e]=198.51.100.15
     [s1]=198.51.100.21 [s2]=198.51.100.22 [s3]=198.51.100.23 [n]=172.31.1.2)
 }
 
