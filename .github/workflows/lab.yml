@@ -30,9 +30,20 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: ${{ inputs.command }}
+      # For the row second-jdk. The build keeps Debian's JDK.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: |
+          mkdir -p /usr/lib/jvm && ln -s "$JAVA_HOME" /usr/lib/jvm/second
+          PATH=${PATH//$JAVA_HOME\/bin:/} && unset JAVA_HOME
+          ${{ inputs.command }}
+        shell: bash
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: logs-${{ github.run_attempt }}-${{ inputs.command == '.ci/run' && 'commit' || 'release' }}
-          path: target/lab/**/*.log
+          path: |
+            target/**/*.log
+            target/lab/*/*.txt

@@ -53,7 +53,7 @@ run_next_to_guest() {
   start_on guest qemu-system-aarch64 -machine virt -cpu cortex-a72 -m 2048 -nodefaults -display none -no-reboot -kernel "$files/kernel" \
     -initrd "$files/initrd" -append "quiet panic=1 mitigations=off cryptomgr.notests -- $1 ${NODE_IP[$1]} ${ROUTER_IP[${LAN[$1]}]}" \
     -serial "file:$files/console.log" -netdev tap,id=lan,ifname=qemu,script=no,downscript=no -device virtio-net-pci,netdev=lan,romfile=
-  LAB_ARGUMENTS=vec0:transport=tap,ifname=uml claim "the scenario passes" on guest "$LAB/run" --systemd "$0"
+  LAB_ARGUMENTS=vec0:transport=tap,ifname=uml claim "the scenario passes" on guest "$LAB/run" --systemd "$SCRIPT"
   stop_process "$STARTED"
   exit
 }

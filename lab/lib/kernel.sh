@@ -35,7 +35,12 @@ uml_kernel() {
     [[ -f $LAB_KERNEL && -x $LAB_KERNEL ]] || die "LAB_KERNEL=$LAB_KERNEL is not an executable file"
     realpath "$LAB_KERNEL"
   elif [[ ${LAB_KERNEL:-} == oldest ]]; then
+    if has_amx; then die "Linux 6.1 cannot boot as User-Mode Linux on a processor with AMX; use another machine"; fi
     "$LAB/build-kernel" --oldest
+  elif [[ ${LAB_KERNEL:-} == debian ]] && ! has_amx; then
+    need_file /usr/bin/linux.uml user-mode-linux
+    install_missing >&2
+    say /usr/bin/linux.uml
   else
     "$LAB/build-kernel"
   fi
@@ -45,9 +50,9 @@ uml_kernel() {
 kernel_kind() {
   case ${LAB_KERNEL:-} in
     native) say native ;;
-    uml | oldest | */*) say uml ;;
+    uml | oldest | debian | */*) say uml ;;
     '') if "$1"; then say native; else say uml; fi ;;
-    *) die "LAB_KERNEL=$LAB_KERNEL: use native, uml, oldest, or the path of a User-Mode Linux kernel" ;;
+    *) die "LAB_KERNEL=$LAB_KERNEL: use native, uml, oldest, debian, or the path of a User-Mode Linux kernel" ;;
   esac
 }
 
@@ -76,13 +81,7 @@ check_kernel() {
 # Prints the path of a User-Mode Linux kernel with IPIP, and compiles none: the cached one, or else that of the distribution.
 # A processor with AMX is the exception, because Debian's kernel cannot boot on it.
 ready_uml_kernel() {
-  if [[ -n ${LAB_KERNEL:-} ]] || has_amx; then
-    uml_kernel
-  elif ! "$LAB/build-kernel" --cached; then
-    need_file /usr/bin/linux.uml user-mode-linux
-    install_missing >&2
-    say /usr/bin/linux.uml
-  fi
+  if [[ -n ${LAB_KERNEL:-} ]]; then uml_kernel; else "$LAB/build-kernel" --cached || LAB_KERNEL=debian uml_kernel; fi
 }
 
 # provide_kernel PROBE [CHOICE]: exports LAB_KERNEL as native, or as the path that the command CHOICE prints; default: uml_kernel. No

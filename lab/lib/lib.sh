@@ -88,7 +88,10 @@ BUILD_STAMP=$REPO/agent/target/onlink.built
 NO_LINT=('-Derrorprone.checks=-XepExcludedPaths:.*' -Dspotless.check.skip)
 
 # Builds the agent and the test classes, unless the last build is newer than every source file.
-build_if_stale() { build_with agent/target/test-classes/io -DskipTests "${NO_LINT[@]}"; }
+build_if_stale() {
+  if [[ ${LAB_PHASE:-} != run && -e $BUILD_STAMP && -n $(find "$REPO/agent/src/test" -newer "$BUILD_STAMP" -print -quit) ]]; then rm "$BUILD_STAMP"; fi
+  build_with agent/target/test-classes/io -DskipTests "${NO_LINT[@]}"
+}
 
 # The same without the test classes. It builds nothing if ONLINK names another launcher.
 build_agent_if_stale() { [[ $ONLINK != "$BUILT_LAUNCHER" ]] || build_with "$ONLINK" -Dmaven.test.skip "${NO_LINT[@]}"; }

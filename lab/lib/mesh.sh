@@ -4,6 +4,8 @@
 
 # shellcheck disable=SC2034 # for hosts.sh and agents.sh
 NAME_PREFIX=h AGENT_OPTIONS=() NICE=0 ROUTER_IP=() SEEDS=172.31.7.1
+# This machine may have settings of its own.
+export ONLINK_CONFIG=/dev/null
 
 # make_mesh COUNT: removes all hosts, creates these, and sets HOSTS to their names.
 # shellcheck disable=SC2034,SC2004 # the tables of hosts.sh

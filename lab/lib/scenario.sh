@@ -15,6 +15,9 @@ source "$LAB/lib/agents.sh"
 # shellcheck source=lab/lib/pings.sh
 source "$LAB/lib/pings.sh"
 
+# Builds change the working directory.
+SCRIPT=$(realpath "$0")
+
 # run_on host|tunnels|systemd ARGUMENT...: the rest of the script runs on this machine's kernel, on one with tunnels, or in User-Mode Linux
 # with systemd. Before that, the function "prepare" installs and builds what the script needs, if there is such a function.
 # lab/all prepares all rows first: LAB_PHASE is then "prepare", and later "run". lab/run sets it to "inside".
@@ -30,7 +33,7 @@ run_on() {
   end_preparation
   if [[ $1 != host && ${LAB_PHASE:-} != inside ]]; then
     [[ $1 != systemd ]] || options=(--systemd)
-    exec "$LAB/run" "${options[@]}" "$0" "${@:2}"
+    exec "$LAB/run" "${options[@]}" "$SCRIPT" "${@:2}"
   fi
   [[ -x $ONLINK ]] || die "$ONLINK is missing; build it with: mvn package -DskipTests"
   LAB_RUN=${LAB_RUN:-$(mktemp -d)}
@@ -56,7 +59,9 @@ end_scenario() {
   local status=$?
   trap - EXIT
   if ((status || ${#FAILED[@]})); then FAILING=1; fi
-  if ((!KEEP_HOSTS)); then
+  if ((KEEP_HOSTS)); then
+    no_stack_traces "$LAB_RUN"/*/log || exit 1
+  else
     remove_hosts
     rm -rf "$LAB_RUN" 2>/dev/null || true
   fi

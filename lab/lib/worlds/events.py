@@ -544,6 +544,13 @@ class Down(Event):
         mesh.hosts[self.a].stop()
 
 
+class Crash(Down):
+    """the same with SIGKILL"""
+
+    def run(self, mesh: Mesh) -> None:
+        mesh.hosts[self.a].stop(signal.SIGKILL)
+
+
 class Up(Event):
     """its stopped agent starts"""
 
@@ -570,7 +577,7 @@ class Set(Restart):
 
 
 class Switch(Event):
-    """all agents restart in turn with these settings in place of those of the last switch; the checks still follow the dimensions"""
+    """all agents restart in turn with these settings in place of the last switch's; b, d and f get SIGKILL"""
 
     form, weight, harmless = "KEY=VALUE,...", 0, True
 
@@ -578,7 +585,7 @@ class Switch(Event):
         settings = dict(setting.split("=", 1) for setting in self.a.split(","))
         for host in mesh.judged():
             host.configure(dict.fromkeys(mesh.switched, "") | settings)
-            host.stop()
+            host.stop(signal.SIGKILL if host.name in "bdf" else signal.SIGTERM)
             host.start()
             host.attach()
             expect(mesh, f"{host.name} is ready", host.is_up if host.node.deaf else host.is_ready)
