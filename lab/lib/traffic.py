@@ -18,6 +18,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from datetime import UTC, datetime
 
 PORT = 7777
 FOU_PORT = 5117
@@ -63,9 +64,11 @@ def ping(hertz: str, *paths: str) -> None:
 
     print("started", flush=True)
     sent = 0
+    times = []
     start = time.monotonic()
     while not (stop and sent):
         sent += 1
+        times.append(time.time())
         for one, address in sockets:
             try:
                 request = struct.pack("!BBH2sHI", 8, 0, 0, identifier, 0, sent)
@@ -78,6 +81,10 @@ def ping(hertz: str, *paths: str) -> None:
     receive(time.monotonic() + 1)
     print(sent, math.ceil(seconds))
     print(*(sent - len(replies) for replies in answered.values()))
+    for path, replies in zip(paths, answered.values(), strict=True):
+        if lost := [number for number in range(1, sent + 1) if struct.pack("!I", number) not in replies]:
+            when = datetime.fromtimestamp(times[lost[0] - 1], UTC).isoformat(timespec="milliseconds")
+            print(f"   {path}: the first lost ping is number {lost[0]}, sent at {when}", file=sys.stderr)
 
 
 def reach(size: str, *paths: str) -> None:
