@@ -36,6 +36,7 @@ public final class FakeKernel implements Kernel, Links {
     private final Map<String, Integer> indexes = new HashMap<>();
     private final Map<String, String> alternativeNames = new HashMap<>();
     private final Set<Prefix> refused = new HashSet<>();
+    private final Set<Change> refusedChanges = new HashSet<>();
     private final Set<Long> usedByOldRoutes = new HashSet<>();
     private final Set<Prefix> unreachable = new HashSet<>();
     private final Set<Integer> udpPorts = new HashSet<>();
@@ -234,9 +235,15 @@ public final class FakeKernel implements Kernel, Links {
         refused.add(Prefix.parse(dst));
     }
 
+    /** Answers this change with EBUSY. */
+    public void refuse(Change change) {
+        refusedChanges.add(change);
+    }
+
     /** Ends {@link #refuse}. */
     public void refuseNone() {
         refused.clear();
+        refusedChanges.clear();
     }
 
     /** The next dumps fail. */
@@ -289,7 +296,7 @@ public final class FakeKernel implements Kernel, Links {
         usedByOldRoutes.clear();
         for (Change change : changes) {
             boolean busy = change instanceof Change.DeleteAddress delete && foreignDependsOn(delete);
-            String errno = busy ? "EBUSY" : make(change);
+            String errno = busy || refusedChanges.contains(change) ? "EBUSY" : make(change);
             log.add(change + (errno.isEmpty() ? "" : " " + errno));
             if (!errno.isEmpty()) {
                 failures.add(new Failure(change, errno, "refused"));

@@ -9,7 +9,11 @@ import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.FakeKernel;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.linux.Namespace;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Device;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -18,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -211,6 +216,20 @@ class CleanupTest {
         host.hand("ip link set tunl0 name foo");
         assertThat(cleanup()).endsWith("note: foo" + OPEN + "foo down'\n");
         assertThat(host.link("foo")).isEqualTo("foo UP mtu 1480 []");
+    }
+
+    @Test
+    @Tag("netns")
+    void ownWireGuardLinkThatStaysDoesNotKeepRedirectsOff() throws Exception {
+        Namespace.inside(() -> {
+            OriginalState.in(directory).noteSysctl(RecordingKernel.SEND_REDIRECTS, 1);
+            ProcFiles.write(RecordingKernel.SEND_REDIRECTS, 0);
+            host.apply(List.of(new Change.WriteDevice(Device.wireGuard("ol-wg"), false), new Change.SetUp("ol-wg")));
+            host.refuse(new Change.DeleteLink("ol-wg"));
+            cleanup();
+            assertThat(host.link("ol-wg")).startsWith("ol-wg UP");
+            assertThat(ProcFiles.read(RecordingKernel.SEND_REDIRECTS)).hasValue(1);
+        });
     }
 
     @Test
