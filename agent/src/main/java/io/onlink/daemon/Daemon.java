@@ -388,7 +388,7 @@ public final class Daemon implements ControlApi.Agent {
                 () -> MeshWide.of(
                         given, startup.keys().keyring(), startup.grants().authority()),
                 rotations::gone,
-                driver::send));
+                driver.delivery()::send));
         subsystems.add(new HostNames(
                 given,
                 new Peer(self.name(), nodeIp, subnets, 0, self.features()),

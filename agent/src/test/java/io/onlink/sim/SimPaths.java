@@ -68,7 +68,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
                 self.boot(),
                 address,
                 relay,
-                (to, payload, attempt) -> gossip.send(to, FrameType.FALLBACK, payload, attempt));
+                (to, payload, attempt) -> gossip.delivery().send(to, FrameType.FALLBACK, payload, attempt));
         paths.forwarding(Forwarding.ASSUMED);
     }
 
@@ -198,7 +198,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
 
     @Override
     public void tell(Advertisement peer, FrameType news) {
-        gossip.sendDirectly(peer, news, new byte[0]);
+        gossip.delivery().sendDirectly(peer, news, new byte[0]);
     }
 
     /** The simulation has one mesh key. */

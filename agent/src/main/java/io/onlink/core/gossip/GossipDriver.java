@@ -2,7 +2,6 @@ package io.onlink.core.gossip;
 
 import io.atomix.cluster.ClusterMembershipEvent;
 import io.onlink.base.inet.Ipv4;
-import io.onlink.base.message.Attempt;
 import io.onlink.core.gossip.swim.Bytes;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Counts;
@@ -13,14 +12,10 @@ import io.onlink.core.gossip.swim.SuspicionStats;
 import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.gossip.wire.FrameType;
-import io.onlink.core.gossip.wire.GossipCodec;
-import io.onlink.core.gossip.wire.MalformedGossipException;
 import io.onlink.core.gossip.wire.SubnetAckCodec;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.MembershipSnapshot;
-import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.SubnetAcks;
 import java.net.InetAddress;
 import java.util.HexFormat;
@@ -34,7 +29,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the membership protocol {@link Swim} on a {@link GossipIo}, and tells the agent which nodes are alive.
+ * Runs the membership protocol {@link Swim} on a {@link GossipIo}, and tells the agent which nodes are alive. {@link Delivery} carries
+ * the messages.
  *
  * <p>Production and simulation use this class. Atomix's membership service sits on top of it and publishes the changes as events. Public
  * methods may be called on any thread; the rest runs on the driver's.
@@ -71,11 +66,7 @@ public final class GossipDriver implements Membership {
     private final AtomixService atomix;
     private final Hearing hearing;
     private final Confirmations confirmations;
-    private final PrivateAddresses near;
-    private final NatMappings mappings;
-
-    /** Null unless this node advertises {@link Feature#DETOURS}. */
-    private final @Nullable Detours detours;
+    private final Delivery delivery;
 
     /** By boot id. */
     private final Map<Long, Integer> unansweredPings = new ConcurrentHashMap<>();
@@ -116,16 +107,13 @@ public final class GossipDriver implements Membership {
         Bytes token = settings.keys().map(RunKeys::leaveToken).orElseGet(() -> RunKeys.newToken(random));
         this.advertised = settings.self();
         this.swim = new Swim(io.now(), self, signed(advertised), token, random);
-        this.near = new PrivateAddresses(settings.site());
-        this.mappings = new NatMappings(advertised, near, this::runOf, io::now);
-        this.rejoinPlaces = new RejoinPlaces(swim, rejoinStore, mappings);
-        this.confirmations = new Confirmations(io, settings.site(), mappings::source, random, listener::confirmed);
-        this.search = new MeshSearch(io, swim, seeds, rejoinPlaces, near, this::step, this::report);
-        this.random = random;
         this.hearing = new Hearing(io::now, swim::responseTimeout);
-        this.detours = advertised.features().contains(Feature.DETOURS)
-                ? new Detours(io::now, new DetourMembers(), random)
-                : null;
+        this.delivery = new Delivery(settings, io, new ForDelivery(), hearing, random);
+        this.rejoinPlaces = new RejoinPlaces(swim, rejoinStore, delivery.mappings());
+        this.confirmations =
+                new Confirmations(io, settings.site(), delivery.mappings()::source, random, listener::confirmed);
+        this.search = new MeshSearch(io, swim, seeds, rejoinPlaces, delivery.near(), this::step, this::report);
+        this.random = random;
         this.atomix = new AtomixService(self, this::changed);
         this.reportedVersion = swim.version();
         this.eventAt = io.now();
@@ -134,41 +122,32 @@ public final class GossipDriver implements Membership {
 
     @Override
     public void start() throws MembershipException {
-        io.open(new Inbox());
-        io.execute(() -> {
-            io.callsBack(mappings::callsBack);
-            settings.remembered().forEach(mappings::learn);
-            search.start(settings.remembered(), random);
-            if (advertised.isBehindSharedNat()) {
-                keepMappings();
-            }
-        });
+        delivery.start(() -> search.start(settings.remembered(), random));
     }
 
-    private void keepMappings() {
-        mappings.nextRound().forEach(this::keepAlive);
-        var unused = io.schedule(this::keepMappings, mappings.untilNextRound(overloadDelay));
-    }
-
-    private void keepAlive(Advertisement member) {
-        tell(member, new Message.Ping(0, List.of()));
-    }
-
-    /** The advertisement of a present member. A path through shared NAT cannot wait for the next {@link #update}. */
-    private Optional<Advertisement> runOf(long boot) {
-        return atomix.advertisement(boot)
-                .or(() -> Optional.ofNullable(swim.member(boot))
-                        .filter(member -> advertised.isBehindSharedNat()
-                                || Placeholder.RANGE.contains(member.contact().ip()))
-                        .map(member -> GossipMember.of(member, null, mappings::learn).advertisement));
-    }
-
-    /** What comes straight from other members. */
-    private final class Inbox implements GossipIo.Receiver {
+    private final class ForDelivery implements Delivery.Gossip {
         @Override
-        public void message(Contact from, Message message) {
-            heard(from);
-            hearing.heard(from);
+        public @Nullable Member member(long boot) {
+            return swim.member(boot);
+        }
+
+        @Override
+        public Optional<Advertisement> reported(long boot) {
+            return atomix.advertisement(boot);
+        }
+
+        @Override
+        public List<Advertisement> alive() {
+            return last.alive();
+        }
+
+        @Override
+        public long overloadDelay() {
+            return overloadDelay;
+        }
+
+        @Override
+        public void direct(Contact from, Message message) {
             unansweredPings.remove(from.boot());
             listener.heard(from.ip(), from.boot());
             if (message instanceof Message.Ack ack) {
@@ -178,65 +157,14 @@ public final class GossipDriver implements Membership {
         }
 
         @Override
-        public boolean detour(Contact from, byte[] payload) {
-            hearing.heard(from);
-            return detours == null || detours.receive(from, payload);
-        }
-
-        @Override
-        public void heard(Contact from) {
-            mappings.heard(from);
-            if (detours != null) {
-                detours.heard(from);
-            }
+        public void forwarded(Contact from, Message message) {
+            receive(from, message);
         }
     }
 
     private void receive(Contact from, Message message) {
         swim.counts().received(message.kind());
         step(now -> swim.receive(now, from, message));
-    }
-
-    /** A message that a helper has passed on proves nothing about its sender's address or mesh key, so only SWIM gets it. */
-    private final class DetourMembers implements Detours.Members {
-        private final GossipCodec codec =
-                new GossipCodec(settings.endpoint().ip().isLoopback());
-
-        @Override
-        public @Nullable Contact helper(long boot) {
-            return runOf(boot)
-                    .filter(run -> run.features().contains(Feature.DETOURS))
-                    .flatMap(run -> addressOf(boot))
-                    .flatMap(mappings::of)
-                    .orElse(null);
-        }
-
-        @Override
-        public long any(RandomGenerator draw) {
-            List<Advertisement> alive = last.alive();
-            return alive.isEmpty() ? 0 : alive.get(draw.nextInt(alive.size())).boot();
-        }
-
-        @Override
-        public void send(Contact to, byte[] frame) {
-            io.send(to, FrameType.DETOUR, frame);
-        }
-
-        @Override
-        public boolean deliver(Contact from, FrameType type, byte[] payload) {
-            if (!from.ip().isUnicast() && !settings.endpoint().ip().isLoopback()) {
-                return false;
-            }
-            if (type != FrameType.MEMBERSHIP) {
-                return io.deliver(from, type, payload);
-            }
-            try {
-                receive(from, codec.decode(payload));
-                return true;
-            } catch (MalformedGossipException e) {
-                return false;
-            }
-        }
     }
 
     private void step(LongConsumer input) {
@@ -246,34 +174,12 @@ public final class GossipDriver implements Membership {
             io.overloaded(overloadDelay);
             for (Send send : swim.drain()) {
                 if (!hearing.hearsNobody() || !isAboutOthers(send.message())) {
-                    sendGossip(send.to(), send.message());
+                    swim.counts().sent(send.message().kind(), delivery.gossip(send.to(), send.message()));
                 }
             }
         } finally {
             // The protocol continues after a message that it failed to handle.
             afterStep();
-        }
-    }
-
-    private void sendGossip(Contact to, Message message) {
-        Optional<Contact> place = mappings.of(to);
-        swim.counts()
-                .sent(
-                        message.kind(),
-                        place.map(direct -> io.send(direct, message)).orElse(0));
-        detour(
-                to,
-                place.isPresent(),
-                FrameType.MEMBERSHIP,
-                () -> GossipCodec.encode(message),
-                message instanceof Message.Ping ? Attempt.FIRST : Attempt.REPLY);
-    }
-
-    private void detour(Contact to, boolean sentDirectly, FrameType type, Supplier<byte[]> payload, Attempt attempt) {
-        if (detours != null && sentDirectly) {
-            detours.sent(to, type, payload, attempt);
-        } else if (detours != null) {
-            detours.sendWithoutPath(to, type, payload, attempt, mappings.helpers());
         }
     }
 
@@ -331,7 +237,7 @@ public final class GossipDriver implements Membership {
         reporting = false;
         reportedVersion = swim.version();
         reportedComplete = swim.complete();
-        atomix.update(swim.members(), mappings::learn);
+        atomix.update(swim.members(), delivery::learn);
         unansweredPings.keySet().removeIf(boot -> swim.member(boot) == null);
         full = swim.isFull();
         report();
@@ -351,7 +257,7 @@ public final class GossipDriver implements Membership {
                 && event.subject() instanceof GossipMember member
                 && member.advertisement != null) {
             if (member.isReachable()) {
-                suspects.refuted(near.of(member.held.contact()));
+                suspects.refuted(delivery.near().of(member.held.contact()));
             } else if (swim.overloadDelay() == 0) {
                 suspects.suspected(member.advertisement);
             }
@@ -372,7 +278,7 @@ public final class GossipDriver implements Membership {
                 last.alive());
         if (!now.equals(last)) {
             last = now;
-            mappings.update(now.alive()).forEach(this::keepAlive);
+            delivery.members(now.alive());
             listener.gossip(now, eventAt);
         }
     }
@@ -407,13 +313,13 @@ public final class GossipDriver implements Membership {
     @Override
     public void acknowledge(Advertisement chooser) {
         byte[] subnet = SubnetAckCodec.encode(chooser.reservations().wanted().orElseThrow());
-        sendDirectly(chooser, FrameType.SUBNET_ACK, subnet);
+        delivery.sendDirectly(chooser, FrameType.SUBNET_ACK, subnet);
     }
 
     @Override
     public void object(SubnetAcks.Conflict conflict) {
         io.execute(() -> Optional.ofNullable(swim.member(conflict.winner().boot()))
-                .ifPresent(winner -> tell(conflict.chooser(), new Message.News(List.of(winner)))));
+                .ifPresent(winner -> delivery.tell(conflict.chooser(), new Message.News(List.of(winner)))));
     }
 
     /** Sets who learns of suspects. Call it before {@link #start}. */
@@ -428,51 +334,17 @@ public final class GossipDriver implements Membership {
     @Override
     public void ping(Advertisement peer) {
         unansweredPings.merge(peer.boot(), 1, Integer::sum);
-        io.execute(() -> mappings.signed(peer).ifPresent(place -> io.send(place, new Message.Ping(0, List.of()))));
+        io.execute(() -> delivery.ping(peer));
     }
 
-    /** See {@code Messenger.send}. */
-    public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
-        io.execute(() -> addressOf(boot).ifPresent(to -> {
-            Optional<Contact> place = mappings.of(to);
-            place.ifPresent(direct -> io.send(direct, type, payload));
-            detour(to, place.isPresent(), type, () -> payload, attempt);
-        }));
-    }
-
-    /** See {@code Messenger.sendDirectly}. */
-    public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
-        io.execute(() -> mappings.signed(peer)
-                .ifPresentOrElse(
-                        place -> io.send(place, type, payload),
-                        () -> detour(signedAddress(peer), false, type, () -> payload, Attempt.REPLY)));
-    }
-
-    private void tell(Advertisement peer, Message message) {
-        mappings.signed(peer)
-                .ifPresentOrElse(
-                        place -> io.send(place, message),
-                        () -> detour(
-                                signedAddress(peer),
-                                false,
-                                FrameType.MEMBERSHIP,
-                                () -> GossipCodec.encode(message),
-                                Attempt.REPLY));
+    /** Carries the messages of subsystems too. */
+    public Delivery delivery() {
+        return delivery;
     }
 
     @Override
     public Optional<Ipv4> sourceOf(long boot) {
-        return mappings.source(boot).map(Contact::ip);
-    }
-
-    /** The gossip address in a member's advertisement, which no other member can change. */
-    private static Contact signedAddress(Advertisement peer) {
-        return new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot());
-    }
-
-    /** The public gossip address in a member's record. Records have no signature, so another member can change this address. */
-    private Optional<Contact> addressOf(long boot) {
-        return Optional.ofNullable(swim.member(boot)).map(Member::contact);
+        return delivery.sourceOf(boot);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.onlink.core.gossip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Message;
+import io.onlink.core.gossip.wire.FrameType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,10 @@ import java.util.function.LongConsumer;
 /** Records what gossip sends. Its clock stands still, and timers run when the test says so. */
 final class ManualIo implements GossipIo {
     final List<Sent> sent = new ArrayList<>();
+
+    /** The destinations of all frames, those of other types too. */
+    final List<String> destinations = new ArrayList<>();
+
     Receiver receiver;
 
     private final List<Runnable> timers = new ArrayList<>();
@@ -48,7 +53,13 @@ final class ManualIo implements GossipIo {
     @Override
     public int send(Contact to, Message message) {
         sent.add(new Sent(to, message));
+        destinations.add(to.ip().toString());
         return 0;
+    }
+
+    @Override
+    public void send(Contact to, FrameType type, byte[] payload) {
+        destinations.add(to.ip().toString());
     }
 
     @Override

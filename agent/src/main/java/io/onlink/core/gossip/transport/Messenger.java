@@ -2,6 +2,7 @@ package io.onlink.core.gossip.transport;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.message.Attempt;
+import io.onlink.core.gossip.Delivery;
 import io.onlink.core.gossip.GossipDriver;
 import io.onlink.core.gossip.RunKeys;
 import io.onlink.core.gossip.wire.FrameType;
@@ -23,7 +24,7 @@ public final class Messenger {
     private static final int MAX_WAITING_SHORT = 1000;
 
     private final GossipSockets sockets;
-    private final GossipDriver driver;
+    private final Delivery delivery;
 
     /** Takes the messages of one type. */
     public interface Receiver {
@@ -38,7 +39,7 @@ public final class Messenger {
 
     public Messenger(GossipSockets sockets, GossipDriver driver) {
         this.sockets = sockets;
-        this.driver = driver;
+        this.delivery = driver.delivery();
     }
 
     /** The secrets with which this run signs its messages. */
@@ -48,7 +49,7 @@ public final class Messenger {
 
     /** Sends a message to the run with this boot id, if that run is a member. Other members may forward it. The message can be lost. */
     public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
-        driver.send(boot, type, payload, attempt);
+        delivery.send(boot, type, payload, attempt);
     }
 
     /**
@@ -56,7 +57,7 @@ public final class Messenger {
      * can be lost. Shared NAT is the exception: see {@code NatMappings}.
      */
     public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
-        driver.sendDirectly(peer, type, payload);
+        delivery.sendDirectly(peer, type, payload);
     }
 
     /** Sets a receiver that runs on the thread of gossip. It must not wait. */

@@ -1,0 +1,261 @@
+package io.onlink.core.gossip;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.message.Attempt;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.swim.Member;
+import io.onlink.core.gossip.swim.Message;
+import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.gossip.wire.GossipCodec;
+import io.onlink.core.gossip.wire.MalformedGossipException;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Placeholder;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets messages to other members, and takes theirs. It chooses between the direct path and a {@link Detours detour}, and keeps the
+ * mappings of a shared NAT open.
+ *
+ * <p>A member has two addresses. The address in its <i>record</i> has no signature, so another member can change it. Nobody else can
+ * change the address that the member has <i>signed</i> in its advertisement. Public methods may be called on any thread; the rest runs on the
+ * driver's.
+ */
+public final class Delivery {
+    private final GossipIo io;
+    private final GossipSettings settings;
+    private final Gossip gossip;
+    private final Hearing hearing;
+    private final PrivateAddresses near;
+    private final NatMappings mappings;
+
+    /** Null unless this node advertises {@link Feature#DETOURS}. */
+    private final @Nullable Detours detours;
+
+    /** What the driver knows, and takes. */
+    interface Gossip {
+        /** The record of a present member. */
+        @Nullable
+        Member member(long boot);
+
+        /** The advertisement of a member, as it was last reported. */
+        Optional<Advertisement> reported(long boot);
+
+        List<Advertisement> alive();
+
+        /** See {@link Membership#overloadDelay}. */
+        long overloadDelay();
+
+        /** Takes a message that has come straight from its sender. */
+        void direct(Contact from, Message message);
+
+        /** Takes a message that a helper has passed on. Such a message proves nothing about its sender's address or mesh key. */
+        void forwarded(Contact from, Message message);
+    }
+
+    /**
+     * The receiver of a message.
+     *
+     * @param direct where packets for it go; empty if there is no direct path
+     * @param copies whether helpers may get copies of a message that goes directly
+     */
+    private record To(Contact member, Optional<Contact> direct, boolean copies) {}
+
+    Delivery(GossipSettings settings, GossipIo io, Gossip gossip, Hearing hearing, RandomGenerator random) {
+        this.io = io;
+        this.settings = settings;
+        this.gossip = gossip;
+        this.hearing = hearing;
+        this.near = new PrivateAddresses(settings.site());
+        this.mappings = new NatMappings(settings.self(), near, this::runOf, io::now);
+        this.detours = settings.self().features().contains(Feature.DETOURS)
+                ? new Detours(io::now, new Helpers(), random)
+                : null;
+    }
+
+    /** Opens the sockets. Then runs {@code join} on the driver's thread. */
+    void start(Runnable join) throws MembershipException {
+        io.open(new Inbox());
+        io.execute(() -> {
+            io.callsBack(mappings::callsBack);
+            settings.remembered().forEach(mappings::learn);
+            join.run();
+            if (settings.self().isBehindSharedNat()) {
+                keepMappings();
+            }
+        });
+    }
+
+    /** Takes each new advertisement, and returns it with the node IP that counts on this host. */
+    Advertisement learn(Advertisement claim) {
+        return mappings.learn(claim);
+    }
+
+    /** Takes the live members after each change. */
+    void members(List<Advertisement> alive) {
+        mappings.update(alive).forEach(this::keepAlive);
+    }
+
+    NatMappings mappings() {
+        return mappings;
+    }
+
+    PrivateAddresses near() {
+        return near;
+    }
+
+    /** See {@link Membership#sourceOf}. Any thread. */
+    Optional<Ipv4> sourceOf(long boot) {
+        return mappings.source(boot).map(Contact::ip);
+    }
+
+    /** Sends a message of the membership protocol to the address in a record. Returns the bytes that went directly. */
+    int gossip(Contact member, Message message) {
+        return send(recorded(member), message, message instanceof Message.Ping ? Attempt.FIRST : Attempt.REPLY);
+    }
+
+    /** Sends such a message to the signed address. */
+    void tell(Advertisement peer, Message message) {
+        send(signed(peer), message, Attempt.REPLY);
+    }
+
+    /** Sends a ping to the signed address, and never through a helper. */
+    void ping(Advertisement peer) {
+        mappings.signed(peer).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
+    }
+
+    /** See {@code Messenger.send}. */
+    public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
+        io.execute(() -> addressOf(boot).ifPresent(member -> send(recorded(member), type, payload, attempt)));
+    }
+
+    /** See {@code Messenger.sendDirectly}. */
+    public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
+        io.execute(() -> send(signed(peer), type, payload, Attempt.REPLY));
+    }
+
+    private To recorded(Contact member) {
+        return new To(member, mappings.of(member), true);
+    }
+
+    private To signed(Advertisement peer) {
+        return new To(new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot()), mappings.signed(peer), false);
+    }
+
+    private int send(To to, Message message, Attempt attempt) {
+        return choose(
+                to, FrameType.MEMBERSHIP, () -> GossipCodec.encode(message), attempt, place -> io.send(place, message));
+    }
+
+    private void send(To to, FrameType type, byte[] payload, Attempt attempt) {
+        choose(to, type, () -> payload, attempt, place -> {
+            io.send(place, type, payload);
+            return payload.length;
+        });
+    }
+
+    /** Sends directly, by a detour, or both. Returns the bytes that went directly. */
+    private int choose(
+            To to, FrameType type, Supplier<byte[]> payload, Attempt attempt, ToIntFunction<Contact> directly) {
+        int bytes = to.direct.map(directly::applyAsInt).orElse(0);
+        if (detours != null && to.direct.isEmpty()) {
+            detours.sendWithoutPath(to.member, type, payload, attempt, mappings.helpers());
+        } else if (detours != null && to.copies) {
+            detours.sent(to.member, type, payload, attempt);
+        }
+        return bytes;
+    }
+
+    private void keepMappings() {
+        mappings.nextRound().forEach(this::keepAlive);
+        var unused = io.schedule(this::keepMappings, mappings.untilNextRound(gossip.overloadDelay()));
+    }
+
+    private void keepAlive(Advertisement member) {
+        tell(member, new Message.Ping(0, List.of()));
+    }
+
+    /** The public gossip address in a member's record. */
+    private Optional<Contact> addressOf(long boot) {
+        return Optional.ofNullable(gossip.member(boot)).map(Member::contact);
+    }
+
+    /** The advertisement of a present member. A path through shared NAT cannot wait for the driver's next report. */
+    private Optional<Advertisement> runOf(long boot) {
+        return gossip.reported(boot)
+                .or(() -> Optional.ofNullable(gossip.member(boot))
+                        .filter(member -> settings.self().isBehindSharedNat()
+                                || Placeholder.RANGE.contains(member.contact().ip()))
+                        .map(member -> GossipMember.of(member, null, mappings::learn).advertisement));
+    }
+
+    /** What comes straight from other members. */
+    private final class Inbox implements GossipIo.Receiver {
+        @Override
+        public void message(Contact from, Message message) {
+            heard(from);
+            hearing.heard(from);
+            gossip.direct(from, message);
+        }
+
+        @Override
+        public boolean detour(Contact from, byte[] payload) {
+            hearing.heard(from);
+            return detours == null || detours.receive(from, payload);
+        }
+
+        @Override
+        public void heard(Contact from) {
+            mappings.heard(from);
+            if (detours != null) {
+                detours.heard(from);
+            }
+        }
+    }
+
+    private final class Helpers implements Detours.Members {
+        private final GossipCodec codec =
+                new GossipCodec(settings.endpoint().ip().isLoopback());
+
+        @Override
+        public @Nullable Contact helper(long boot) {
+            return runOf(boot)
+                    .filter(run -> run.features().contains(Feature.DETOURS))
+                    .flatMap(run -> addressOf(boot))
+                    .flatMap(mappings::of)
+                    .orElse(null);
+        }
+
+        @Override
+        public long any(RandomGenerator draw) {
+            List<Advertisement> alive = gossip.alive();
+            return alive.isEmpty() ? 0 : alive.get(draw.nextInt(alive.size())).boot();
+        }
+
+        @Override
+        public void send(Contact to, byte[] frame) {
+            io.send(to, FrameType.DETOUR, frame);
+        }
+
+        @Override
+        public boolean deliver(Contact from, FrameType type, byte[] payload) {
+            if (!from.ip().isUnicast() && !settings.endpoint().ip().isLoopback()) {
+                return false;
+            }
+            if (type != FrameType.MEMBERSHIP) {
+                return io.deliver(from, type, payload);
+            }
+            try {
+                gossip.forwarded(from, codec.decode(payload));
+                return true;
+            } catch (MalformedGossipException e) {
+                return false;
+            }
+        }
+    }
+}
