@@ -4,19 +4,16 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.swim.Lag;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.LocalClaim;
 import io.onlink.core.mesh.claim.LocalConstraints;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.claim.RecentDuplicates;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.claim.SubnetAcks;
 import io.onlink.core.mesh.claim.SubnetChoice;
 import io.onlink.core.mesh.claim.ViewHash;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.MemberTable;
-import io.onlink.core.mesh.member.NodeKeyCheck;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.PeerIndex;
@@ -34,7 +31,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,8 +58,7 @@ public final class Agent {
     private final AgentContext context;
     private final MemberTable members;
     private final LocalClaim claim;
-    private final NodeKeyCheck keyCheck;
-    private final RecentDuplicates duplicates;
+    private final Admission admission;
     private final PassSchedule schedule;
     private final Drift drift;
     private final Adoption adoption = new Adoption();
@@ -73,15 +68,6 @@ public final class Agent {
     private final LoopProblems problems = new LoopProblems();
     private final Lag lag = new Lag();
     private final long startedAt;
-
-    /** What gossip has reported last. */
-    private MembershipSnapshot unchecked = MembershipSnapshot.NONE;
-
-    /** The part of it that passes the {@link NodeKeyCheck}. */
-    private MembershipSnapshot authentic = MembershipSnapshot.NONE;
-
-    /** The same without this node's own runs, and without newcomers that use a known name. */
-    private MembershipSnapshot others = MembershipSnapshot.NONE;
 
     /** When the first gossip that led to this pass arrived. */
     private OptionalLong gossipAt = OptionalLong.empty();
@@ -100,6 +86,19 @@ public final class Agent {
     /** Most passes have the same claims as the one before. */
     private record Decided(LocalConstraints here, List<Advertisement> claims, PeerView view) {}
 
+    /** Why the loop has woken up. */
+    private enum Wake {
+        /** A peer or a path has changed. */
+        CHANGE,
+        /** A large mesh has news that changes no claim. */
+        MINOR_NEWS,
+        /** The kernel has reported a change. */
+        KERNEL,
+        /** A question to a host is due, or an answer or a check has changed nothing. */
+        NO_NEWS,
+        TIMER
+    }
+
     /** Starts with the advertisement {@code self}. A seeded random generator makes a run repeatable. */
     public Agent(NodeSettings settings, Advertisement self, AgentContext context, RandomGenerator random) {
         this.settings = settings;
@@ -108,12 +107,11 @@ public final class Agent {
         long now = context.clock.getAsLong();
         this.startedAt = now;
         this.claim = new LocalClaim(self, settings.rules());
-        this.duplicates = new RecentDuplicates(self);
         this.members = new MemberTable(
                 new MemberTable.Policy(
                         settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible),
                 context.keyProofs);
-        this.keyCheck = new NodeKeyCheck(members, settings.rules(), context.exclusions, context.membership::confirm);
+        this.admission = new Admission(self, settings, context, members, claim, problems);
         List<Advertisement> cached = context.cachedPeers.stream()
                 .filter(peer ->
                         !peer.name().equals(self.name()) && isCredible(peer) && !context.exclusions.isRemoved(peer))
@@ -183,34 +181,43 @@ public final class Agent {
     void handle(EventQueue.Batch batch) {
         gossipAt = batch.times().gossipAt();
         long now = context.clock.getAsLong();
-        boolean judge = batch.gossip() != null || !batch.confirmed().isEmpty() || untilUpdate(now) <= 0;
-        boolean news = judge && judgeGossip(batch, now);
-        news |= takeAnswers(batch, now);
-        if (news && !batch.pathsChanged() && !batch.fromKernel() && changesNoClaim(now)) {
-            schedule.passLater(now);
-            passOnlyIfDue(Trigger.EVENT, now);
-        } else if (news || batch.pathsChanged()) {
-            pass(Trigger.EVENT, batch.overrun());
-        } else if (batch.fromKernel()) {
-            pass(Trigger.NETLINK, batch.overrun());
-        } else if (judge || !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0) {
-            passOnlyIfDue(Trigger.TIMER, now);
-        } else {
-            pass(Trigger.TIMER, false);
+        switch (takeIn(batch, now)) {
+            case CHANGE -> pass(Trigger.EVENT, batch.overrun());
+            case MINOR_NEWS -> {
+                schedule.passLater(now);
+                passOnlyIfDue(Trigger.EVENT, now);
+            }
+            case KERNEL -> pass(Trigger.NETLINK, batch.overrun());
+            case NO_NEWS -> passOnlyIfDue(Trigger.TIMER, now);
+            case TIMER -> pass(Trigger.TIMER, false);
         }
     }
 
-    /** Decides which of the runs that gossip hears count. Returns whether there is news. */
-    private boolean judgeGossip(EventQueue.Batch batch, long now) {
-        unchecked = batch.gossip() != null ? batch.gossip() : unchecked;
-        MembershipSnapshot before = others;
-        List<Rejection> doubted = keyCheck.rejections();
-        update(keyCheck.filter(unchecked, batch.confirmed(), now));
-        return problems.unconfirmed(keyCheck.unconfirmed())
-                || batch.gossip() != null
-                || !batch.confirmed().isEmpty()
-                || !others.equals(before)
-                || !doubted.equals(keyCheck.rejections());
+    private Wake takeIn(EventQueue.Batch batch, long now) {
+        boolean judged = admission.isDue(batch, now);
+        boolean news = judged && takeGossip(batch, now);
+        news |= takeAnswers(batch, now);
+        if (batch.pathsChanged()) {
+            return Wake.CHANGE;
+        }
+        if (batch.fromKernel()) {
+            return news ? Wake.CHANGE : Wake.KERNEL;
+        }
+        if (news) {
+            return changesNoClaim(now) ? Wake.MINOR_NEWS : Wake.CHANGE;
+        }
+        boolean asking = !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0;
+        return judged || asking ? Wake.NO_NEWS : Wake.TIMER;
+    }
+
+    /** Returns whether gossip has news. */
+    private boolean takeGossip(EventQueue.Batch batch, long now) {
+        boolean wasComplete = admission.isComplete();
+        boolean news = admission.judge(batch, now);
+        if (admission.isComplete() && !wasComplete) {
+            adoption.endAfter(settings.hold(), now);
+        }
+        return news;
     }
 
     /** Takes what is known about the hosts of silent peers. Returns whether the state of a peer has changed. */
@@ -237,45 +244,16 @@ public final class Agent {
 
     private boolean changesNoClaim(long now) {
         return view.peers().size() > LARGE_MESH
-                && status.viewComplete() == others.complete()
+                && status.viewComplete() == admission.isComplete()
                 && decided != null
                 && decided.claims.equals(members.claims(now));
-    }
-
-    private void update(MembershipSnapshot snapshot) {
-        long now = context.clock.getAsLong();
-        authentic = snapshot;
-        duplicates.waitLonger(context.membership.agreementDelay());
-        boolean wasComplete = others.complete();
-        others = claim.others(snapshot, duplicates.among(snapshot.alive(), now));
-        if (others.complete() && !wasComplete) {
-            adoption.endAfter(settings.hold(), now);
-            // Gossip may still list the run in which a host chose its subnet.
-            long count = others.alive().stream()
-                    .map(Advertisement::name)
-                    .filter(name -> !name.equals(claim.now().name()))
-                    .distinct()
-                    .count();
-            LOG.info(
-                    "connected to the mesh; {}", count == 0 ? "no other host has joined yet" : "other hosts: " + count);
-        }
-
-        members.gossip(others, now);
     }
 
     /** How long the loop may wait for events, in nanoseconds. The clock may start anywhere, also below 0. */
     long idle(long now) {
         return Math.min(
-                Math.min(untilPass(now), untilUpdate(now)),
+                Math.min(untilPass(now), admission.untilDue(now)),
                 members.untilDue(now).orElse(Long.MAX_VALUE));
-    }
-
-    /** Nanoseconds until the last snapshot of gossip has to be judged again. */
-    private long untilUpdate(long now) {
-        return LongStream.concat(duplicates.until().stream(), keyCheck.dueAt(now).stream())
-                .map(at -> at - now)
-                .min()
-                .orElse(Long.MAX_VALUE);
     }
 
     /** Nanoseconds until a pass is due without any event. */
@@ -296,7 +274,7 @@ public final class Agent {
         members.expire(start);
         Map<NodeName, Departure> departures = members.departures();
         boolean adoptionEnds = adoption.endIfDue(
-                context.keyProofs.isPending(), hosts -> others.complete() || members.expelsUnknown(hosts), start);
+                context.keyProofs.isPending(), hosts -> admission.isComplete() || members.expelsUnknown(hosts), start);
         List<Advertisement> claims = updateMembers(departures, start);
 
         ReconcileResult result = null;
@@ -305,7 +283,7 @@ public final class Agent {
         List<Rejection> rejections = List.of();
         try {
             result = context.reconciler.reconcile(
-                    dump -> admit(dump, claims), this::mayDelete, context.paths.get(), OptionalLong.of(start));
+                    dump -> decide(dump, claims), this::mayDelete, context.paths.get(), OptionalLong.of(start));
             newMtu = drift.newMtu(result);
             repairs = adoptionEnds
                             || !result.view().equals(view)
@@ -324,7 +302,7 @@ public final class Agent {
             status = status(null, e.text());
         }
 
-        index = index.updated(hops, authentic.alive());
+        index = index.updated(hops, admission.authentic().alive());
         long end = context.clock.getAsLong();
         schedule.passed(result, context.reconciler.dueAt(), view.peers().size(), end);
         slowDownRepairs(trigger, result, end - start, end);
@@ -338,7 +316,12 @@ public final class Agent {
                 repairs,
                 newMtu,
                 new PassReport.News(
-                        authentic.alive(), members.peers(), authentic.left(), gossipAt, departures, rejections),
+                        admission.authentic().alive(),
+                        members.peers(),
+                        admission.authentic().left(),
+                        gossipAt,
+                        departures,
+                        rejections),
                 index,
                 context.probes);
         drift.passed(report);
@@ -356,7 +339,7 @@ public final class Agent {
         if (now - startedAt > LocalClaim.TRIAL.toNanos()) {
             claim.keepName();
         }
-        boolean changed = claim.reconsider(members.peers(), others.complete());
+        boolean changed = claim.reconsider(members.peers(), admission.isComplete());
         subnetAcks.conflicts(claim.local(), claims).forEach(context.membership::object);
         if (knowsAllHosts(now)) {
             subnetAcks.due(claim.local(), claims, members::hadAnotherSubnet).forEach(context.membership::acknowledge);
@@ -372,14 +355,14 @@ public final class Agent {
 
     /** The only seed of an existing mesh has nobody to ask. The members need some time to find it. */
     private boolean knowsAllHosts(long now) {
-        return others.complete()
+        return admission.isComplete()
                 && (context.newMesh
                         || !context.membership.isOnlySeed()
                         || now - startedAt >= SubnetChoice.SETTLE_ALONE.toNanos());
     }
 
     /** Decides which claims get routes, given the addresses and links that this host has now. */
-    private PeerView admit(Dump dump, List<Advertisement> claims) {
+    private PeerView decide(Dump dump, List<Advertisement> claims) {
         if (claim.attach(settings.attachment(dump))) {
             context.membership.advertise(claim.now());
         }
@@ -395,12 +378,14 @@ public final class Agent {
         if (decided == null || !decided.here.equals(here) || !decided.claims.equals(claims)) {
             decided = new Decided(here, claims, PeerView.of(here, claims, members::advertised));
         }
-        PeerView admitted = others.complete() ? decided.view : adoption.withoutConflicts(decided.view, dump);
+        PeerView admitted = admission.isComplete() ? decided.view : adoption.withoutConflicts(decided.view, dump);
 
         List<Rejection> rejections = new ArrayList<>();
         admitted.rejections().forEach(rejection -> rejections.add(withAdvice(rejection)));
-        rejections.addAll(keyCheck.rejections());
-        others.malformed()
+        rejections.addAll(admission.rejections());
+        admission
+                .others()
+                .malformed()
                 .forEach(m -> rejections.add(new Rejection(m.member(), Rejection.Reason.MALFORMED, m.reason())));
         return new PeerView(admitted.peers(), rejections, admitted.lans());
     }
@@ -472,7 +457,7 @@ public final class Agent {
      */
     private void storePeers() {
         boolean keyDeleted = context.keyProofs.isPending();
-        if (!others.complete() && !keyDeleted) {
+        if (!admission.isComplete() && !keyDeleted) {
             return;
         }
         List<Advertisement> peers = view.peers().stream()
@@ -491,7 +476,7 @@ public final class Agent {
         int before = up ? status.routesInstalled() : 0;
         return new Status(
                 up,
-                others.complete(),
+                admission.isComplete(),
                 result == null
                         ? status.routesDesired()
                         : result.desired().routes().size(),

@@ -1,0 +1,112 @@
+package io.onlink.core.loop;
+
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.claim.LocalClaim;
+import io.onlink.core.mesh.claim.RecentDuplicates;
+import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.mesh.member.MemberTable;
+import io.onlink.core.mesh.member.NodeKeyCheck;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which of the runs that gossip hears count, and gives those to the {@link MemberTable}. A run must pass the {@link NodeKeyCheck}.
+ * It must not be an earlier run of this node, or a newcomer with a name that is in use. Of the loop's thread.
+ */
+final class Admission {
+    private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+    private final MemberTable members;
+    private final LocalClaim claim;
+    private final Membership membership;
+    private final LoopProblems problems;
+    private final NodeKeyCheck keyCheck;
+    private final RecentDuplicates duplicates;
+
+    /** What gossip has reported last. */
+    private MembershipSnapshot unchecked = MembershipSnapshot.NONE;
+
+    private MembershipSnapshot authentic = MembershipSnapshot.NONE;
+    private MembershipSnapshot others = MembershipSnapshot.NONE;
+
+    Admission(
+            Advertisement self,
+            NodeSettings settings,
+            AgentContext context,
+            MemberTable members,
+            LocalClaim claim,
+            LoopProblems problems) {
+        this.members = members;
+        this.claim = claim;
+        this.membership = context.membership;
+        this.problems = problems;
+        this.keyCheck = new NodeKeyCheck(members, settings.rules(), context.exclusions, membership::confirm);
+        this.duplicates = new RecentDuplicates(self);
+    }
+
+    /** Whether {@link #judge} has work: gossip has reported something, or a wait has ended. */
+    boolean isDue(EventQueue.Batch batch, long now) {
+        return batch.gossip() != null || !batch.confirmed().isEmpty() || untilDue(now) <= 0;
+    }
+
+    /** Nanoseconds until the last snapshot of gossip has to be judged again. */
+    long untilDue(long now) {
+        return LongStream.concat(duplicates.until().stream(), keyCheck.dueAt(now).stream())
+                .map(at -> at - now)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Judges the newest snapshot. Returns whether there is news. */
+    boolean judge(EventQueue.Batch batch, long now) {
+        unchecked = batch.gossip() != null ? batch.gossip() : unchecked;
+        MembershipSnapshot before = others;
+        List<Rejection> doubted = keyCheck.rejections();
+        authentic = keyCheck.filter(unchecked, batch.confirmed(), now);
+        duplicates.waitLonger(membership.agreementDelay());
+        others = claim.others(authentic, duplicates.among(authentic.alive(), now));
+        if (others.complete() && !before.complete()) {
+            logConnected();
+        }
+        members.gossip(others, now);
+        return problems.unconfirmed(keyCheck.unconfirmed())
+                || batch.gossip() != null
+                || !batch.confirmed().isEmpty()
+                || !others.equals(before)
+                || !doubted.equals(keyCheck.rejections());
+    }
+
+    private void logConnected() {
+        // Gossip may still list the run in which a host chose its subnet.
+        long count = others.alive().stream()
+                .map(Advertisement::name)
+                .filter(name -> !name.equals(claim.now().name()))
+                .distinct()
+                .count();
+        LOG.info("connected to the mesh; {}", count == 0 ? "no other host has joined yet" : "other hosts: " + count);
+    }
+
+    /** The runs that pass the {@link NodeKeyCheck}. */
+    MembershipSnapshot authentic() {
+        return authentic;
+    }
+
+    /** The runs that count. */
+    MembershipSnapshot others() {
+        return others;
+    }
+
+    /** Whether gossip has learned all members, or knows that there are none. */
+    boolean isComplete() {
+        return others.complete();
+    }
+
+    /** Why the {@link NodeKeyCheck} refuses runs. */
+    List<Rejection> rejections() {
+        return keyCheck.rejections();
+    }
+}
