@@ -6,7 +6,6 @@ import io.onlink.base.http.Response;
 import io.onlink.base.thread.FatalErrors;
 import io.onlink.control.Survey.Host;
 import io.onlink.core.gossip.Membership;
-import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.gossip.transport.Requests;
 import io.onlink.core.gossip.transport.Requests.Answer;
@@ -57,23 +56,25 @@ public final class MeshApi implements Subsystem {
     private final Requests requests;
     private boolean joined;
 
-    /** The addresses of members that have sent packets with an unknown key in the last hour. */
-    private volatile Supplier<Set<String>> otherKeys = Set::of;
+    private final Supplier<Set<String>> otherKeys;
 
     /**
      * Asks nothing yet.
      *
      * @param status this host's
+     * @param otherKeys the addresses from which gossip with an unknown key has come in the last hour
      * @param settings see {@link MeshWide}
      */
     public MeshApi(
             Supplier<NodeStatus> status,
+            Supplier<Set<String>> otherKeys,
             Roster roster,
             Supplier<Map<String, String>> settings,
             Supplier<List<NodeName>> gone,
             Requests.Sender sender) {
         this.gone = gone;
         this.status = status;
+        this.otherKeys = otherKeys;
         this.roster = roster;
         this.settings = settings;
         this.requests = new Requests(sender, this::page);
@@ -124,11 +125,6 @@ public final class MeshApi implements Subsystem {
     @Override
     public void start(Messenger messenger, Membership membership) {
         requests.listen(messenger);
-    }
-
-    @Override
-    public void useSockets(GossipSockets sockets, Membership membership) {
-        otherKeys = () -> sockets.counters().unknownKeys().keySet();
     }
 
     /** Peers of the previous run that are not heard now may have left meanwhile. Only other agents know that. */

@@ -344,7 +344,7 @@ public final class Daemon implements ControlApi.Agent {
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
 
         Advertisement self = host.node.self();
-        addMemberSubsystems(startup, self, driver, api);
+        addMemberSubsystems(startup, self, sockets, driver, api);
 
         SignOfLife hosts = Node.signOfLife(sockets, driver, host.routing.tunnel());
         AgentContext context = host.node
@@ -374,16 +374,18 @@ public final class Daemon implements ControlApi.Agent {
     }
 
     /** The subsystems that need this node's advertisement. */
-    private void addMemberSubsystems(Startup startup, Advertisement self, GossipDriver driver, ControlApi api) {
+    private void addMemberSubsystems(
+            Startup startup, Advertisement self, GossipSockets sockets, GossipDriver driver, ControlApi api) {
         StateDirectory disk = startup.memory().directory();
         subsystems.add(new StaleSeeds(given.seeds(), self, driver::namedSeeds));
 
-        subsystems.add(new NatHosts(self, given.tunnel(), driver, history));
+        sockets.adviseBy(subsystems.add(new NatHosts(self, given.tunnel(), driver, history))::advise);
         subsystems.add(new SizeReport(driver::isFull, history));
         Roster roster = subsystems.add(new Roster(self, ListFile.dead(disk), InstantSource.system()));
         Rotations rotations = subsystems.add(rotations(startup, self, roster));
         subsystems.add(new MeshApi(
                 api::status,
+                () -> sockets.counters().unknownKeys().keySet(),
                 roster,
                 () -> MeshWide.of(
                         given, startup.keys().keyring(), startup.grants().authority()),
@@ -464,9 +466,12 @@ public final class Daemon implements ControlApi.Agent {
             driver.awaitDiscovery();
         }
         driver.start();
+        startup.keys().supply(sockets);
+        if (startup.publicAddress().needsCheck()) {
+            sockets.checkAddress(driver, startup.publicAddress()::found);
+        }
         Messenger messenger = new Messenger(sockets, driver);
         for (Subsystem subsystem : subsystems.all()) {
-            subsystem.useSockets(sockets, driver);
             subsystem.start(messenger, driver);
         }
     }

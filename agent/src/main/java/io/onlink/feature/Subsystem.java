@@ -2,7 +2,6 @@ package io.onlink.feature;
 
 import io.onlink.base.crypto.Keyring;
 import io.onlink.core.gossip.Membership;
-import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.status.NodeStatus;
@@ -18,9 +17,6 @@ import java.io.IOException;
 public interface Subsystem extends Source, AutoCloseable {
     /** Gossip runs, and the loop is about to. With {@code subnet: auto}, subsystems that exist by then get it twice. */
     default void start(Messenger messenger, Membership membership) throws KernelException {}
-
-    /** Called before each {@link #start}, for the subsystems that configure or watch the sockets of gossip. */
-    default void useSockets(GossipSockets sockets, Membership membership) {}
 
     /** On the loop's thread; never waits. */
     default void afterPass(PassReport report) {}

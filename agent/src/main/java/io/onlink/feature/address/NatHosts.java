@@ -3,8 +3,6 @@ package io.onlink.feature.address;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.swim.Contact;
-import io.onlink.core.gossip.transport.GossipSockets;
-import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.gossip.wire.NatAdvice;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
@@ -52,15 +50,13 @@ public final class NatHosts implements Subsystem {
         this.problems = new ProblemLog(history);
     }
 
-    @Override
-    public void useSockets(GossipSockets sockets, Membership membership) {
-        sockets.adviseBy((asker, placeholder) -> {
-            if (complete) {
-                sendTests(asker.ip());
-                sockets.send(
-                        asker, FrameType.ADVICE, advice(asker.ip(), placeholder).encode());
-            }
-        });
+    /** Sends test packets to a new host, and returns the advice for it. Empty until this host knows the mesh. */
+    public Optional<NatAdvice> advise(Ipv4 asker, Ipv4 placeholder) {
+        if (!complete) {
+            return Optional.empty();
+        }
+        sendTests(asker);
+        return Optional.of(advice(asker, placeholder));
     }
 
     private void sendTests(Ipv4 to) {

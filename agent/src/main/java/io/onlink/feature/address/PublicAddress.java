@@ -2,9 +2,7 @@ package io.onlink.feature.address;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Ipv4;
-import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.AddressCheck.Finding;
-import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.mesh.Site;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.status.Code;
@@ -80,14 +78,13 @@ public final class PublicAddress implements Subsystem {
         return new Site(config.privateNetwork().orElse(""), advertised.map(address -> new Site.Nat(nodeIp, address)));
     }
 
-    @Override
-    public void useSockets(GossipSockets sockets, Membership membership) {
-        if ((advertised.isPresent() && !config.sharedNat()) || (config.autoPublicIp() && nodeIp.isPrivate())) {
-            sockets.checkAddress(membership, this::found);
-        }
+    /** Whether members should be asked at which address they see this host. */
+    public boolean needsCheck() {
+        return (advertised.isPresent() && !config.sharedNat()) || (config.autoPublicIp() && nodeIp.isPrivate());
     }
 
-    void found(Optional<Finding> finding) {
+    /** Takes each result of that check. */
+    public void found(Optional<Finding> finding) {
         Finding usable = finding.filter(one -> one.reached() && config.autoPublicIp() && isGranted(one.address()))
                 .orElse(null);
         if (usable == null) {

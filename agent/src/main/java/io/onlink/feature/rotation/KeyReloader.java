@@ -5,8 +5,7 @@ import io.onlink.base.crypto.KeyFile;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Worker;
-import io.onlink.core.gossip.Membership;
-import io.onlink.core.gossip.transport.GossipSockets;
+import io.onlink.core.gossip.transport.GossipKeys;
 import io.onlink.core.gossip.transport.RetiredKeyUsers;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.state.StateDirectory;
@@ -57,7 +56,7 @@ public final class KeyReloader implements Subsystem, KeyStore {
 
     private volatile long readMillis;
 
-    private @Nullable GossipSockets sockets;
+    private @Nullable GossipKeys gossip;
     private volatile RetiredKeyUsers retired = new RetiredKeyUsers();
 
     /** The state directory, and the keys that it had at the start. */
@@ -143,14 +142,14 @@ public final class KeyReloader implements Subsystem, KeyStore {
         return changed;
     }
 
-    @Override
-    public synchronized void useSockets(GossipSockets gossip, Membership membership) {
-        if (sockets == null) {
+    /** Keeps the keys of this run of gossip up to date. With {@code subnet: auto}, a second run replaces the first one. */
+    public synchronized void supply(GossipKeys run) {
+        if (gossip == null) {
             onHangup(() -> thread.execute(() -> read("SIGHUP")));
             thread.every(Duration.ofSeconds(CHECK_SECONDS), this::check);
         }
-        sockets = gossip;
-        retired = gossip.retiredKeyUsers();
+        gossip = run;
+        retired = run.retiredKeyUsers();
         use();
     }
 
@@ -181,12 +180,12 @@ public final class KeyReloader implements Subsystem, KeyStore {
     private synchronized void use() {
         Keyring keys = keyring;
         others.forEach(other -> other.keysChanged(keys));
-        if (sockets != null) {
-            sockets.keyring(keys);
+        if (gossip != null) {
+            gossip.keyring(keys);
             retired.retired(stored.retired(fileKeys));
             // Gossip changes its keys on its own thread. A message that it accepted before that must not count as a
             // proof.
-            sockets.execute(() -> checkForDeletion(keys));
+            gossip.execute(() -> checkForDeletion(keys));
         }
     }
 

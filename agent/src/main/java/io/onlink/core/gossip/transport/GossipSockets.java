@@ -17,6 +17,7 @@ import io.onlink.core.gossip.wire.Frame;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.gossip.wire.GossipCodec;
 import io.onlink.core.gossip.wire.MalformedGossipException;
+import io.onlink.core.gossip.wire.NatAdvice;
 import io.onlink.core.mesh.Site;
 import io.onlink.core.mesh.member.LivenessTiming;
 import java.net.InetAddress;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The real {@link GossipIo}: sealed packets over one UDP and one TCP port, on one event loop. */
-public final class GossipSockets implements GossipIo {
+public final class GossipSockets implements GossipIo, GossipKeys {
     private static final Logger LOG = LoggerFactory.getLogger(GossipSockets.class);
 
     private final GossipStats stats = new GossipStats();
@@ -51,7 +51,13 @@ public final class GossipSockets implements GossipIo {
     private final Map<FrameType, Messenger.Receiver> handlers = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
     private @Nullable AddressCheck addressCheck;
-    private volatile BiConsumer<Contact, Ipv4> adviser = (asker, placeholder) -> {};
+    private volatile Adviser adviser = (asker, placeholder) -> Optional.empty();
+
+    /** Answers a new host that asks for {@link FrameType#ADVICE}. It runs on the event loop. */
+    public interface Adviser {
+        /** Takes the address from which the question has come, and the placeholder of that host. Empty sends no answer. */
+        Optional<NatAdvice> advise(Ipv4 asker, Ipv4 placeholder);
+    }
 
     public GossipSockets(GossipSettings settings) {
         this.codec = new GossipCodec(settings.endpoint().ip().isLoopback());
@@ -70,11 +76,12 @@ public final class GossipSockets implements GossipIo {
         new GossipPort(bind, port).tryOut();
     }
 
-    /** Replaces the keys before any later task runs; sessions and members stay. */
+    @Override
     public void keyring(Keyring keyring) {
         transport.keyring(keyring);
     }
 
+    @Override
     public RetiredKeyUsers retiredKeyUsers() {
         return stats.unknownKeys.retired;
     }
@@ -102,8 +109,7 @@ public final class GossipSockets implements GossipIo {
         });
     }
 
-    /** Sets who answers a new host that asks for {@link FrameType#ADVICE} with its placeholder. It runs on the event loop. */
-    public void adviseBy(BiConsumer<Contact, Ipv4> answerer) {
+    public void adviseBy(Adviser answerer) {
         adviser = answerer;
     }
 
@@ -162,7 +168,8 @@ public final class GossipSockets implements GossipIo {
         } else if (frame.type() == FrameType.WHERE) {
             NatProbe.answers(source, site).forEach(answer -> send(source, FrameType.SEEN, answer));
             if (frame.payload().length == Integer.BYTES) {
-                adviser.accept(source, Ip.of(frame.payload()).v4());
+                adviser.advise(source.ip(), Ip.of(frame.payload()).v4())
+                        .ifPresent(advice -> send(source, FrameType.ADVICE, advice.encode()));
             }
         } else {
             to.heard(source);
