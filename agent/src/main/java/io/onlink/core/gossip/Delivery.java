@@ -19,12 +19,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets messages to other members, and takes theirs. It chooses between the direct path and a {@link Detours detour}, and keeps the
- * mappings of a shared NAT open.
+ * Sends messages to other members, and receives their messages. It chooses between the direct path and a {@link Detours detour}, and keeps
+ * the mappings of a shared NAT open.
  *
- * <p>A member has two addresses. The address in its <i>record</i> has no signature, so another member can change it. Nobody else can
- * change the address that the member has <i>signed</i> in its advertisement. Public methods may be called on any thread; the rest runs on the
- * driver's.
+ * <p>Gossip has two addresses for each member. The address in the member's record has no signature, so another member can change it. The
+ * address in the member's advertisement is signed. A host behind shared NAT signs only a placeholder, so messages for that host go to the
+ * address from which its packets come.
+ *
+ * <p>Public methods may be called on any thread. The other methods run on the thread of gossip.
  */
 public final class Delivery {
     private final GossipIo io;
