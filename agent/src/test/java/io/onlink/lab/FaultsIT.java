@@ -157,7 +157,7 @@ class FaultsIT extends OnHosts {
         String limited =
                 "ulimit -n 130; exec " + String.join(" ", net.agentCommand(1, flags(1, "--seed", "172.31.7.2")));
         net.start(1, "bash", "-c", limited);
-        net.awaitRoutes(1, net.routesTo(2));
+        net.awaitMesh(1, 2);
         String open =
                 "for i in $(seq 130); do exec {fd}<>/dev/tcp/127.0.0.1/5115 || break; done; echo open; sleep 3600";
         Process hog = net.start(1, "bash", "-c", open);
