@@ -8,7 +8,10 @@ import io.onlink.core.gossip.swim.Member;
 import io.onlink.core.gossip.swim.Message;
 import io.onlink.linux.model.Outer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +45,14 @@ final class Network {
     /** Healthy while at most 5 % of packets are lost. At 20 %, one in 200 probes of a living host gets no answer. */
     final HealthTimer lowLoss = new HealthTimer(true);
 
+    /** The same, but one uplink may have a queue. */
+    final HealthTimer losesNoRoute = new HealthTimer(true);
+
     /** Longest one-way delay without a fault, in nanoseconds: that of a LAN, or in one run of four that between regions. */
     final long usualDelay;
+
+    /** How long the packets of each host wait in its uplink, in nanoseconds. */
+    private final long[] queues;
 
     private double loss;
     private double duplication;
@@ -55,6 +64,7 @@ final class Network {
         this.usualDelay = (world.plan().seed() % 4 == 3 ? 50 : 2) * VirtualTime.MILLI;
         this.maxDelay = usualDelay;
         this.cuts = new int[hosts + 1][hosts + 1];
+        this.queues = new long[hosts + 1];
         this.paths = new HealthTimer[hosts + 1][hosts + 1];
         this.unfiltered = new HealthTimer[hosts + 1][hosts + 1];
         for (int a = 1; a <= hosts; a++) {
@@ -72,9 +82,26 @@ final class Network {
         loss = lost;
         duplication = duplicated;
         maxDelay = delay;
-        boolean fast = delay <= 300 * VirtualTime.MILLI;
-        withinLimits.set(fast && lost <= 0.2, world.time().now());
-        lowLoss.set(fast && lost <= 0.05, world.time().now());
+        updateQuality();
+    }
+
+    /** From now on, each packet of this host waits for so many nanoseconds. */
+    void setQueue(SimHost host, long nanos) {
+        queues[host.number] = nanos;
+        updateQuality();
+    }
+
+    boolean hasQueue() {
+        return Arrays.stream(queues).anyMatch(nanos -> nanos > 0);
+    }
+
+    /** A queue delays gossip beyond the limits, but must cost no route. */
+    private void updateQuality() {
+        boolean queue = hasQueue();
+        boolean fast = maxDelay <= 300 * VirtualTime.MILLI;
+        withinLimits.set(fast && !queue && loss <= 0.2, world.time().now());
+        lowLoss.set(fast && !queue && loss <= 0.05, world.time().now());
+        losesNoRoute.set(loss <= 0.05 && (queue ? maxDelay == usualDelay : fast), world.time().now());
     }
 
     /** Cuts one direction. Cuts add up: each needs its own {@link #restore}. */
@@ -118,9 +145,9 @@ final class Network {
     }
 
     /** Delivers a packet whose way is open, unless it is lost at random. */
-    void afterLossAndDelay(Runnable arrival) {
+    void afterLossAndDelay(SimHost from, Runnable arrival) {
         if (random.nextDouble() >= loss) {
-            world.time().in(delay(), arrival);
+            world.time().in(delay(from), arrival);
         }
     }
 
@@ -186,7 +213,7 @@ final class Network {
     }
 
     private void deliver(SimHost from, SimHost target, boolean stream, Consumer<SimHost> arrival) {
-        long delay = delay();
+        long delay = delay(from);
         world.time().in(stream ? 3 * delay : delay, () -> {
             if (isOpen(from, target)) {
                 arrival.accept(target);
@@ -203,17 +230,15 @@ final class Network {
         return host != null && host.ip.equals(ip) ? host : null;
     }
 
-    /** The result of one SYN. ICMP errors of routers count as silence. */
-    Answer syn(SimHost from, Ipv4 address) {
+    /** The result of one SYN; empty for silence. ICMP errors of routers count as silence. */
+    Optional<Answer> syn(SimHost from, Ipv4 address) {
         world.routers().refusePlaceholder(from, address);
         SimHost target = host(address);
         if (!from.linkUp) {
-            return Answer.NOT_SENT;
+            return Optional.of(Answer.NOT_SENT);
         }
-        if (target == null || !answers(from, target)) {
-            return Answer.SILENT;
-        }
-        return random.nextDouble() < 1 - (1 - loss) * (1 - loss) ? Answer.SILENT : Answer.ACCEPTED_OR_REFUSED;
+        boolean silent = target == null || !answers(from, target) || random.nextDouble() < 1 - (1 - loss) * (1 - loss);
+        return silent ? Optional.empty() : Optional.of(Answer.ACCEPTED_OR_REFUSED);
     }
 
     /** Whether the peer's kernel can answer the host on the underlay. Ignores random loss. */
@@ -230,12 +255,12 @@ final class Network {
                 && (!world.plan().hasCarriers() || world.packets().isAnswered(host, peer));
     }
 
-    long roundTrip() {
-        return delay() + delay();
+    long roundTrip(SimHost from, Ipv4 address) {
+        return delay(from) + delay(Objects.requireNonNull(host(address)));
     }
 
-    private long delay() {
-        return random.nextLong(MIN_DELAY, maxDelay);
+    private long delay(SimHost from) {
+        return queues[from.number] + random.nextLong(MIN_DELAY, maxDelay);
     }
 
     static boolean needsStream(Message message) {

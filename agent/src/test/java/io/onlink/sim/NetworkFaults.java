@@ -25,6 +25,7 @@ final class NetworkFaults {
                 this::oneWayHost,
                 this::missingSenders,
                 this::poorQuality,
+                this::suddenDelay,
                 this::linkDown);
     }
 
@@ -112,6 +113,21 @@ final class NetworkFaults {
             poorQuality = false;
             world.log(() -> "the network recovers");
             world.network().setQuality(0, 0, world.network().usualDelay);
+        });
+    }
+
+    /** An upload fills the uplink of one host, so that its packets wait for up to 3 s. */
+    private void suddenDelay() {
+        if (world.network().hasQueue()) {
+            return;
+        }
+        SimHost host = faults.randomHost();
+        long millis = List.of(1000L, 2000L, 3000L).get(random.nextInt(3));
+        world.log(() -> "the packets of " + host + " wait for " + millis + " ms");
+        world.network().setQueue(host, millis * VirtualTime.MILLI);
+        faults.scheduleEnd(() -> {
+            world.log(() -> "the uplink of " + host + " is free");
+            world.network().setQueue(host, 0);
         });
     }
 

@@ -14,7 +14,7 @@ final class RouteRetentionChecks {
     private static final long FALSE_MESSAGE_EFFECT = 10 * SECOND;
 
     /** How long a probe of a silent host usually takes, with some margin. */
-    private static final long PROBE_TIME = 2 * SECOND;
+    private static final long PROBE_TIME = 4 * SECOND;
 
     private final World world;
 
@@ -104,7 +104,7 @@ final class RouteRetentionChecks {
         long lostFor = agent.lostFor(peer.name);
         // A host that was silent after gossip lost it has no hold, although its route may be removed later.
         boolean reached = world.network().path(host, peer).healthyFor(now()) > Math.max(REACHABLE, lostFor)
-                && world.network().lowLoss.healthyFor(now()) > REACHABLE
+                && world.network().losesNoRoute.healthyFor(now()) > REACHABLE
                 && agent.sinceProbeLost(peer.ip) > REACHABLE;
         boolean answers = world.network().answersThroughTunnel(host, peer)
                 && world.network().unfiltered(host, peer).healthyFor(now()) > REACHABLE

@@ -45,7 +45,6 @@ import java.util.SplittableRandom;
 import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -446,8 +445,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     @Override
-    public CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer roundTrip) {
-        return new HostProbe(world, host, this, peer.ip()).start(patience, roundTrip);
+    public CompletableFuture<Answer> connect(Contact peer, LongConsumer roundTrip) {
+        return new HostProbe(world, host, this, peer.ip()).start(roundTrip);
     }
 
     /** No firewall of the model stops ICMP errors, so the probes alone must get the answer. */

@@ -154,7 +154,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
                     && !from.subnets.isEmpty()
                     && peer.subnet().tunnelAddress().equals(to)
                     && world.packets().send(from, routes.apply(peer.subnet()), peer)) {
-                world.network().afterLossAndDelay(() -> arrival.accept(peer));
+                world.network().afterLossAndDelay(from, () -> arrival.accept(peer));
             }
         }
     }

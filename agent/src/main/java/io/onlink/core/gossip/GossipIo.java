@@ -8,7 +8,6 @@ import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.Advertisement;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -42,8 +41,7 @@ public interface GossipIo {
     /** What came of trying to connect to a host. */
     enum Answer {
         ACCEPTED_OR_REFUSED,
-        SILENT,
-        /** No packet could be sent. */
+        /** An attempt has failed on this host. */
         NOT_SENT
     }
 
@@ -74,14 +72,13 @@ public interface GossipIo {
     }
 
     /**
-     * Tries to connect to the peer's gossip port. Cancelling the result ends the attempt.
+     * Tries to connect to the peer's gossip port. A silent host gives no result. The caller ends the attempts by cancelling it.
      *
-     * @param patience how long to wait for an answer, in milliseconds; asked again and again
-     * @param took told how many milliseconds the answer took, also if it comes after the result
+     * @param took told how many milliseconds the answer took
      */
-    CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer took);
+    CompletableFuture<Answer> connect(Contact peer, LongConsumer took);
 
-    /** Tries to connect from another address of this host, for 5 s at most. Cancelling the result ends the attempt. */
+    /** The same from another address of this host. */
     CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer);
 
     /** The bytes that say what this node is. */

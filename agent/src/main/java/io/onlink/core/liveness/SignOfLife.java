@@ -1,7 +1,11 @@
 package io.onlink.core.liveness;
 
+import static io.onlink.core.mesh.member.LivenessTiming.APART_MILLIS;
 import static io.onlink.core.mesh.member.LivenessTiming.BEFORE_TCP_NANOS;
+import static io.onlink.core.mesh.member.LivenessTiming.BEHIND_NAT;
 import static io.onlink.core.mesh.member.LivenessTiming.HEARD_MILLIS;
+import static io.onlink.core.mesh.member.LivenessTiming.LATE_MILLIS;
+import static io.onlink.core.mesh.member.LivenessTiming.PERIOD;
 import static io.onlink.core.mesh.member.LivenessTiming.LEAST_MILLIS;
 import static io.onlink.core.mesh.member.LivenessTiming.MOST_MILLIS;
 
@@ -12,12 +16,15 @@ import io.onlink.core.gossip.Suspects;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.member.Reachability;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the hosts of peers for a sign of life, on the underlay and through the tunnel at once. It runs on the thread of gossip.
@@ -25,21 +32,24 @@ import java.util.function.Consumer;
  * <p>A question begins as soon as gossip suspects a peer, so the result is there when gossip declares it dead. Each result
  * is used once: after a network fault ends, earlier silence means nothing.
  *
- * <p>A host has 1.5 s to answer. It has more if gossip messages take long at present, or if the host
- * itself was slow in the last minute.
+ * <p>A question counts only the time in which this process has run. Its clock advances in steps, and each step schedules the next one.
+ * So a starved agent sends all its packets, and reads the answers, before it concludes anything.
  */
 public final class SignOfLife implements Suspects {
 
     /** Hosts that answer later than this are remembered for {@link #SLOW_NANOS}. */
-    private static final int SLOW_MILLIS = LEAST_MILLIS / 2;
+    private static final int SLOW_MILLIS = LATE_MILLIS / 2;
 
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** Most slow hosts remembered. The oldest is forgotten first. */
     static final int MAX_SLOW = 1024;
 
-    /** How old a question may be whose silence counts as the result. */
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+    /** For how long after the end of a question its silence counts as the result. */
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** After a step that takes this long, all that a question has seen is out of date. */
+    private static final long FROZEN_NANOS = TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS);
 
     /** Most hosts asked because of a suspicion. */
     static final int MAX_EARLY = 64;
@@ -60,111 +70,147 @@ public final class SignOfLife implements Suspects {
         this.throughTunnel = throughTunnel;
     }
 
-    /** Asks the peer's host. The result comes on the thread of gossip, after 5 s at most. A second question to the host ends the first. Any thread. */
+    /**
+     * Asks the peer's host, or takes over the open question to it. Any thread.
+     *
+     * @param result called on the thread of gossip, in place of the one of an earlier call. {@link Reachability#LATE} can precede the result
+     */
     public void ask(Advertisement peer, Consumer<Reachability> result) {
-        io.execute(() -> FatalErrors.onResult(ask(peer), result));
-    }
-
-    /** Asks the peer's host, or takes over the question that a suspicion has begun. An earlier open question ends. */
-    CompletableFuture<Reachability> ask(Advertisement peer) {
-        tidy();
-        Question begun = early.remove(place(peer));
-        Question question = begun != null ? begun : new Question(peer, true);
-        question.awaited = true;
-        Question open = asked.put(question.place, question);
-        if (open != null) {
-            open.cancel();
-        }
-        FatalErrors.onDone(question.result, (answer, failure) -> asked.remove(question.place, question));
-        return question.result;
+        io.execute(() -> {
+            tidy();
+            Contact place = place(peer);
+            Question begun = early.remove(place);
+            Question open = asked.remove(place);
+            if (open != null && (begun != null || open.outdated || !open.peer.equals(peer))) {
+                open.cancel();
+                open = null;
+            }
+            Question question = begun != null ? begun : open != null ? open : new Question(peer);
+            asked.put(place, question);
+            question.await(result);
+        });
     }
 
     private final class Question {
+        final Advertisement peer;
         final Contact place;
-        final long began = io.now();
-        final CompletableFuture<Reachability> result = new CompletableFuture<>();
+        private final long began = io.now();
         private final CompletableFuture<GossipIo.Answer> underlay;
-        private final CompletableFuture<Boolean> tunnel;
         private final CompletableFuture<GossipIo.Answer> other;
-        private final GossipIo.Timer heardTimer;
+        private final List<CompletableFuture<Boolean>> tunnel = new ArrayList<>(1);
 
         /** The underlay does not lead to a placeholder or to a relayed peer. A refusal there comes from a firewall on the way. */
         private final boolean relayed;
 
+        /** Null until the result is needed. The question then goes on for as long as possible. */
+        private @Nullable Consumer<Reachability> listener;
+
+        @Nullable
+        Reachability result;
+
+        /** Whether gossip may have heard the peer since the question began. */
+        boolean outdated;
+
+        long steppedAt = began;
+        private int waitedMillis;
+        private boolean over;
         private boolean heardAnother;
+        private boolean onUnderlay;
+        private boolean notSent;
+        private boolean late;
 
-        /** Whether the result is needed. Until then the question goes on for as long as possible. */
-        private boolean awaited;
-
-        Question(Advertisement peer, boolean awaited) {
+        Question(Advertisement peer) {
+            this.peer = peer;
             this.place = place(peer);
-            this.awaited = awaited;
             this.relayed = throughTunnel.isRelayed(peer) || peer.hasPlaceholder();
-            this.heardTimer = io.schedule(
-                    () -> heardAnother = hearing.hasHeardSince(began), TimeUnit.MILLISECONDS.toNanos(HEARD_MILLIS));
-            this.tunnel = peer.subnets().isEmpty() ? new CompletableFuture<>() : askThroughTunnel(peer);
-            this.underlay = peer.hasPlaceholder()
-                    ? new CompletableFuture<>()
-                    : io.connect(place, this::patience, this::answered);
+            this.underlay = peer.hasPlaceholder() ? new CompletableFuture<>() : io.connect(place, this::answered);
             this.other = askAnother();
-            FatalErrors.onResult(tunnel, answered -> {
-                if (answered) {
-                    io.execute(() -> end(Reachability.TUNNEL));
-                }
-            });
+            askTunnel();
             FatalErrors.onResult(underlay, this::underlay);
-            if (peer.hasPlaceholder()) {
-                waitForTunnel();
+            scheduleStep();
+        }
+
+        void await(Consumer<Reachability> to) {
+            listener = to;
+            if (result != null) {
+                report(result);
+            } else {
+                judge();
+            }
+        }
+
+        private void askTunnel() {
+            if (!peer.subnets().isEmpty()) {
+                CompletableFuture<Boolean> answer = askThroughTunnel(peer);
+                tunnel.add(answer);
+                FatalErrors.onResult(answer, answered -> {
+                    if (answered) {
+                        io.execute(() -> end(Reachability.TUNNEL));
+                    }
+                });
             }
         }
 
         /** Members of a busy mesh may not speak for seconds. So the one heard last is asked too, unless it is the peer. */
         private CompletableFuture<GossipIo.Answer> askAnother() {
             CompletableFuture<GossipIo.Answer> answer = hearing.latestBesides(place)
-                    .map(contact -> io.connect(contact, () -> HEARD_MILLIS, millis -> {}))
+                    .map(contact -> io.connect(contact, millis -> {}))
                     .orElseGet(CompletableFuture::new);
-            FatalErrors.onResult(answer, result -> {
-                if (result == GossipIo.Answer.ACCEPTED_OR_REFUSED) {
+            FatalErrors.onResult(answer, sign -> {
+                if (sign == GossipIo.Answer.ACCEPTED_OR_REFUSED) {
                     hearing.heardHost();
                 }
             });
             return answer;
         }
 
-        private int patience() {
-            return awaited ? SignOfLife.this.patience(place) : MOST_MILLIS;
+        private void underlay(GossipIo.Answer answer) {
+            onUnderlay = answer == GossipIo.Answer.ACCEPTED_OR_REFUSED && !relayed;
+            notSent = answer == GossipIo.Answer.NOT_SENT;
+            if (onUnderlay && tunnel.isEmpty()) {
+                end(Reachability.UNDERLAY);
+            }
         }
 
-        private void underlay(GossipIo.Answer answer) {
-            switch (answer) {
-                case ACCEPTED_OR_REFUSED -> waitForTunnel();
-                case NOT_SENT -> end(failure());
-                case SILENT -> end(silence());
+        private void scheduleStep() {
+            var unused = io.schedule(this::step, TimeUnit.MILLISECONDS.toNanos(APART_MILLIS));
+        }
+
+        private void step() {
+            if (over) {
+                return;
+            }
+            if (io.now() - steppedAt > FROZEN_NANOS) {
+                end(failure());
+                return;
+            }
+            steppedAt = io.now();
+            waitedMillis += APART_MILLIS;
+            if (waitedMillis == HEARD_MILLIS) {
+                heardAnother = hearing.hasHeardSince(began);
+                other.cancel(false);
+            }
+            if (relayed && waitedMillis % PERIOD.toMillis() == 0) {
+                askTunnel();
+            }
+            scheduleStep();
+            judge();
+        }
+
+        private void judge() {
+            int usual = peer.hasPlaceholder() ? (int) BEHIND_NAT.toMillis() : usualMillis(place);
+            if (notSent && waitedMillis >= LATE_MILLIS) {
+                end(failure());
+            } else if (waitedMillis >= Math.max(usual, listener == null ? MOST_MILLIS : LEAST_MILLIS)) {
+                end(onUnderlay ? Reachability.UNDERLAY : heardAnother ? Reachability.SILENT : Reachability.SILENT_ALONE);
+            } else if (listener != null && waitedMillis >= usual && heardAnother && !onUnderlay && !late) {
+                late = true;
+                listener.accept(Reachability.LATE);
             }
         }
 
         private Reachability failure() {
             return hearing.hasHeardSince(began) ? Reachability.UNKNOWN : Reachability.NOT_ASKED;
-        }
-
-        private Reachability silence() {
-            return heardAnother ? Reachability.SILENT : Reachability.SILENT_ALONE;
-        }
-
-        /** The way through the tunnel takes as long as that on the underlay, and may lose a packet. */
-        private void waitForTunnel() {
-            long left = began + TimeUnit.MILLISECONDS.toNanos(SignOfLife.this.patience(place)) - io.now();
-            if (left <= 0) {
-                endWithoutTunnel();
-            } else {
-                var unused = io.schedule(() -> endWithoutTunnel(), left);
-            }
-        }
-
-        /** If this process was paused meanwhile, the result is out of date. It must not end the peer's {@code hold}. */
-        private void endWithoutTunnel() {
-            boolean paused = io.now() - began > TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS + LEAST_MILLIS);
-            end(paused ? failure() : relayed ? silence() : Reachability.UNDERLAY);
         }
 
         /** Remembers how long this host takes. */
@@ -179,15 +225,23 @@ public final class SignOfLife implements Suspects {
         }
 
         private void end(Reachability answer) {
-            if (result.complete(answer)) {
+            if (!over) {
+                result = answer;
                 cancel();
+                report(answer);
+            }
+        }
+
+        private void report(Reachability answer) {
+            if (listener != null) {
+                asked.remove(place, this);
+                listener.accept(answer);
             }
         }
 
         void cancel() {
-            result.cancel(false);
-            heardTimer.cancel();
-            tunnel.cancel(false);
+            over = true;
+            tunnel.forEach(answer -> answer.cancel(false));
             underlay.cancel(false);
             other.cancel(false);
         }
@@ -219,12 +273,12 @@ public final class SignOfLife implements Suspects {
         return new Contact(peer.nodeIp(), peer.gossipPort(), 0);
     }
 
-    /** How long the host there may take, in milliseconds. */
-    private int patience(Contact place) {
+    /** How long the host there usually takes at most. That is longer if gossip is slow at present, or if the host was slow in the last minute. */
+    private int usualMillis(Contact place) {
         Slow known = slow.get(place);
         long own = known == null || io.now() - known.at > SLOW_NANOS ? 0 : 2 * known.millis;
         long needed = Math.max(own, TimeUnit.NANOSECONDS.toMillis(hearing.responseTimeout()));
-        return (int) Math.max(LEAST_MILLIS, Math.min(needed, MOST_MILLIS));
+        return (int) Math.max(LATE_MILLIS, Math.min(needed, MOST_MILLIS));
     }
 
     /** Gossip suspects the peer: asks its host now, unless that was done just before, or this host is cut off. */
@@ -232,16 +286,16 @@ public final class SignOfLife implements Suspects {
     public void suspected(Advertisement peer) {
         tidy();
         if (early.size() < MAX_EARLY && !hearing.hearsNobody()) {
-            early.computeIfAbsent(place(peer), place -> new Question(peer, false));
+            early.computeIfAbsent(place(peer), place -> new Question(peer));
         }
     }
 
     /** Keeps open questions and recent silence. An answer says nothing about the time after it. */
     private void tidy() {
         early.values().removeIf(question -> {
-            Reachability result = question.result.getNow(Reachability.SILENT);
-            boolean silent = result == Reachability.SILENT || result == Reachability.SILENT_ALONE;
-            boolean useless = io.now() - question.began > SILENCE_NANOS || !silent;
+            Reachability result = question.result;
+            boolean silent = result == null || result == Reachability.SILENT || result == Reachability.SILENT_ALONE;
+            boolean useless = !silent || io.now() - question.steppedAt > SILENCE_NANOS;
             if (useless) {
                 question.cancel();
             }
@@ -262,5 +316,6 @@ public final class SignOfLife implements Suspects {
     public void memberAppeared() {
         early.values().forEach(Question::cancel);
         early.clear();
+        asked.values().forEach(question -> question.outdated = true);
     }
 }

@@ -84,7 +84,7 @@ public final class Agent {
     private @Nullable Decided decided;
 
     /** Most passes have the same claims as the one before. */
-    private record Decided(LocalConstraints here, List<Advertisement> claims, PeerView view) {}
+    private record Decided(LocalConstraints here, List<Advertisement> claims, Set<NodeName> late, PeerView view) {}
 
     /** Why the loop has woken up. */
     private enum Wake {
@@ -110,7 +110,8 @@ public final class Agent {
         this.members = new MemberTable(
                 new MemberTable.Policy(
                         settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible),
-                context.keyProofs);
+                context.keyProofs,
+                context.probes::isUntried);
         this.admission = new Admission(self, settings, context, members, claim, problems);
         List<Advertisement> cached = context.cachedPeers.stream()
                 .filter(peer ->
@@ -246,6 +247,7 @@ public final class Agent {
         return view.peers().size() > LARGE_MESH
                 && status.viewComplete() == admission.isComplete()
                 && decided != null
+                && decided.late.equals(members.late())
                 && decided.claims.equals(members.claims(now));
     }
 
@@ -375,8 +377,9 @@ public final class Agent {
                         List.of(settings.links().tunnel(), settings.links().bridge())),
                 reserved,
                 dump.addresses());
-        if (decided == null || !decided.here.equals(here) || !decided.claims.equals(claims)) {
-            decided = new Decided(here, claims, PeerView.of(here, claims, members::advertised));
+        Set<NodeName> late = members.late();
+        if (decided == null || !decided.here.equals(here) || !decided.claims.equals(claims) || !decided.late.equals(late)) {
+            decided = new Decided(here, claims, late, PeerView.of(here, claims, members::advertised));
         }
         PeerView admitted = admission.isComplete() ? decided.view : adoption.withoutConflicts(decided.view, dump);
 

@@ -61,6 +61,10 @@ final class ChangeLog {
                             "{}: its agent is silent, and its host answers, but not through the tunnel; its routes stay"
                                     + " for 'hold'",
                             change.name());
+                case UNTRIED ->
+                    LOG.warn(
+                            "{}: its agent is silent, and no packet has passed the tunnel yet; its routes stay for 'hold'",
+                            change.name());
                 default -> {}
             }
         }

@@ -37,6 +37,7 @@ public record PeerStatus(
         return switch (state) {
             case REACHABLE -> "its agent is silent; its host answers through the tunnel";
             case UNDERLAY -> "its agent is silent; its host answers, but not through the tunnel";
+            case UNTRIED -> "its agent is silent; no packet has passed the tunnel yet";
             case ISOLATED -> "not heard";
             default -> "its agent is silent; asking its host";
         };

@@ -197,6 +197,11 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
         return thread.read(paths -> paths.trial(peer, family, carrier));
     }
 
+    @Override
+    public boolean isUntried(NodeName peer) {
+        return thread.read(paths -> paths.isUntried(peer));
+    }
+
     private void followMessages() {
         thread.tell(Paths::offerSoon);
         expireLeases();

@@ -105,6 +105,13 @@ public final class Paths implements ProbeResults {
         return families.containsKey(family) ? of(family).trial(peer, carrier) : Trial.UNKNOWN;
     }
 
+    @Override
+    public boolean isUntried(NodeName name) {
+        boolean onlyTunnel = peers.isRelayed(name)
+                || peers.named(name).flatMap(entry -> entry.peer().nat().there()).isPresent();
+        return onlyTunnel && all().stream().noneMatch(probes -> probes.hasAnswered(name));
+    }
+
     /** Takes the peers and routes after a pass. The result is null if the pass has failed. */
     public void afterPass(@Nullable ReconcileResult result, PeerIndex index, long now) {
         peers = index;

@@ -7,7 +7,6 @@ import io.onlink.core.gossip.wire.FrameType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 
 /** Records what gossip sends. Its clock stands still, and timers run when the test says so. */
@@ -63,7 +62,7 @@ final class ManualIo implements GossipIo {
     }
 
     @Override
-    public CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer took) {
+    public CompletableFuture<Answer> connect(Contact peer, LongConsumer took) {
         return new CompletableFuture<>();
     }
 

@@ -1,5 +1,12 @@
 package io.onlink.core.liveness;
 
+import static io.onlink.core.mesh.member.Reachability.LATE;
+import static io.onlink.core.mesh.member.Reachability.NOT_ASKED;
+import static io.onlink.core.mesh.member.Reachability.SILENT;
+import static io.onlink.core.mesh.member.Reachability.SILENT_ALONE;
+import static io.onlink.core.mesh.member.Reachability.TUNNEL;
+import static io.onlink.core.mesh.member.Reachability.UNDERLAY;
+import static io.onlink.core.mesh.member.Reachability.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
@@ -10,13 +17,15 @@ import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Message;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.KeyedClaim;
+import io.onlink.base.key.NodeKeyPair;
+import java.util.Random;
 import io.onlink.core.mesh.member.Reachability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +42,6 @@ class SignOfLifeTest {
     private record Asked(
             Contact to,
             CompletableFuture<Answer> underlay,
-            CompletableFuture<Boolean> tunnel,
-            IntSupplier patience,
             LongConsumer took) {}
 
     private record Task(long at, Runnable task) {}
@@ -43,7 +50,7 @@ class SignOfLifeTest {
         final List<CompletableFuture<Answer>> throughTunnel = new ArrayList<>();
         final List<Asked> asked = new ArrayList<>();
         private final List<Task> tasks = new ArrayList<>();
-        private CompletableFuture<Boolean> tunnel = new CompletableFuture<>();
+        final List<CompletableFuture<Boolean>> probes = new ArrayList<>();
         private long now;
         private boolean relayed;
 
@@ -52,7 +59,15 @@ class SignOfLifeTest {
             return relayed;
         }
 
+        /** The process runs until then. */
         void at(double seconds) {
+            for (long millis = now / 1_000_000 + 10; millis <= Math.round(seconds * 1000); millis += 10) {
+                resumeAt(millis / 1e3);
+            }
+        }
+
+        /** The process was paused until then. */
+        void resumeAt(double seconds) {
             now = Math.round(seconds * 1e9);
             List<Task> due = tasks.stream().filter(task -> task.at() <= now).toList();
             tasks.removeAll(due);
@@ -85,15 +100,16 @@ class SignOfLifeTest {
         }
 
         @Override
-        public CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer took) {
+        public CompletableFuture<Answer> connect(Contact peer, LongConsumer took) {
             CompletableFuture<Answer> underlay = new CompletableFuture<>();
-            asked.add(new Asked(peer, underlay, tunnel, patience, took));
+            asked.add(new Asked(peer, underlay, took));
             return underlay;
         }
 
         @Override
         public CompletableFuture<Boolean> probe(Advertisement peer) {
-            tunnel = new CompletableFuture<>();
+            CompletableFuture<Boolean> tunnel = new CompletableFuture<>();
+            probes.add(tunnel);
             return tunnel;
         }
 
@@ -123,61 +139,128 @@ class SignOfLifeTest {
         return io.asked.get(question);
     }
 
+    /** The results so far. */
+    private List<Reachability> ask(Advertisement peer) {
+        List<Reachability> results = new ArrayList<>();
+        hosts.ask(peer, results::add);
+        return results;
+    }
+
+    private List<Reachability> askAndHearAnother(Advertisement peer) {
+        List<Reachability> results = ask(peer);
+        io.at(io.now() / 1e9 + 0.1);
+        hearing.heard(contact(C));
+        return results;
+    }
+
+    private static Advertisement atHome() {
+        return KeyedClaim.of("h 192.168.1.10 10.42.9.0/24", NodeKeyPair.generate(new Random(1)))
+                .atHome("home", "198.19.0.2")
+                .signed();
+    }
+
     @Test
     void tunnelAnswerCountsAtOnce() {
-        CompletableFuture<Reachability> result = hosts.ask(B);
-        asked(0).tunnel().complete(true);
-        assertThat(result).isCompletedWithValue(Reachability.TUNNEL);
+        List<Reachability> results = ask(B);
+        io.probes.get(0).complete(true);
+        assertThat(results).containsExactly(TUNNEL);
         assertThat(asked(0).underlay()).isCancelled();
     }
 
     @Test
     void underlayAnswerWaitsForTheTunnel() {
-        CompletableFuture<Reachability> result = hosts.ask(B);
+        List<Reachability> results = askAndHearAnother(B);
         asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
+        io.at(3.7);
+        assertThat(results).isEmpty();
+        io.at(3.75);
+        assertThat(results).containsExactly(UNDERLAY);
+    }
+
+    @Test
+    void hostWithoutSubnetsHasNoTunnelToWaitFor() {
+        List<Reachability> results = ask(B.claiming(List.of(), true));
+        asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
+        assertThat(results).containsExactly(UNDERLAY);
+    }
+
+    @Test
+    void suddenDelayOfThreeSecondsIsNoSilence() {
+        List<Reachability> results = askAndHearAnother(B);
+        io.at(3.7);
+        io.probes.get(0).complete(true);
+        assertThat(results).containsExactly(LATE, TUNNEL);
+    }
+
+    @Test
+    void silentHostIsLateFirst() {
+        List<Reachability> results = askAndHearAnother(B);
         io.at(1.4);
-        assertThat(result).isNotDone();
+        assertThat(results).isEmpty();
         io.at(1.5);
-        assertThat(result).isCompletedWithValue(Reachability.UNDERLAY);
+        assertThat(results).containsExactly(LATE);
+        io.at(3.75);
+        assertThat(results).containsExactly(LATE, SILENT);
+    }
+
+    @Test
+    void hostBehindSharedNatHasSevenSecondsAndIsProbedAgain() {
+        List<Reachability> results = askAndHearAnother(atHome());
+        io.at(6.9);
+        assertThat(results).isEmpty();
+        assertThat(io.probes).hasSize(4);
+        io.at(7);
+        assertThat(results).containsExactly(SILENT);
+    }
+
+    /** The agent runs for a moment in every two seconds. The table repeats its question meanwhile. */
+    @Test
+    void starvedAgentCountsOnlyItsOwnTimeAndStillFindsADeadHost() {
+        List<Reachability> results = askAndHearAnother(atHome());
+        for (int second = 2; second <= 54; second += 2) {
+            io.resumeAt(second);
+            if (second % 8 == 0) {
+                hosts.ask(atHome(), results::add);
+            }
+        }
+        assertThat(results).isEmpty();
+        io.resumeAt(56);
+        assertThat(results).containsExactly(SILENT);
+    }
+
+    @Test
+    void questionBeginsAgainIfGossipMayHaveHeardThePeer() {
+        List<Reachability> first = ask(B);
+        io.at(3);
+        hosts.memberAppeared();
+        List<Reachability> second = ask(B);
+        io.at(6.7);
+        assertThat(first).isEmpty();
+        assertThat(second).isEmpty();
     }
 
     @Test
     void refusalForARelayedPeerIsNoAnswer() {
         io.relayed = true;
-        CompletableFuture<Reachability> result = hosts.ask(B);
+        List<Reachability> results = askAndHearAnother(B);
         asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
-        io.at(0.5);
-        hearing.heard(contact(C));
-        io.at(1.5);
-        assertThat(result).isCompletedWithValue(Reachability.SILENT);
+        io.at(3.75);
+        assertThat(results).endsWith(SILENT);
     }
 
     @Test
     void underlayAnswerFromBeforeAPauseIsDiscarded() {
-        CompletableFuture<Reachability> result = hosts.ask(B);
+        List<Reachability> results = ask(B);
         asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
-        io.at(140);
-        assertThat(result).isCompletedWithValue(Reachability.NOT_ASKED);
+        io.resumeAt(140);
+        assertThat(results).containsExactly(NOT_ASKED);
     }
 
     @Test
     void pauseIsNoIsolationIfAnotherNodeWasHeard() {
-        CompletableFuture<Reachability> result = hosts.ask(B);
-        asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
-        io.at(0.5);
-        hearing.heard(contact(C));
-        io.at(140);
-        assertThat(result).isCompletedWithValue(Reachability.UNKNOWN);
-    }
-
-    @Test
-    void silenceCountsIfAnotherNodeIsHeard() {
-        CompletableFuture<Reachability> result = hosts.ask(B);
-        io.at(0.5);
-        hearing.heard(contact(C));
-        io.at(1);
-        asked(0).underlay().complete(Answer.SILENT);
-        assertThat(result).isCompletedWithValue(Reachability.SILENT);
+        List<Reachability> results = askAndHearAnother(B);
+        io.resumeAt(140);
+        assertThat(results).containsExactly(UNKNOWN);
     }
 
     @Test
@@ -185,66 +268,69 @@ class SignOfLifeTest {
         hearing.heard(contact(C));
         hearing.heard(contact(B));
         io.at(1);
-        CompletableFuture<Reachability> result = hosts.ask(B);
+        List<Reachability> results = ask(B);
         assertThat(asked(1).to()).isEqualTo(contact(C));
         io.at(1.1);
         asked(1).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
-        io.at(2);
-        asked(0).underlay().complete(Answer.SILENT);
-        assertThat(result).isCompletedWithValue(Reachability.SILENT);
+        io.at(4.75);
+        assertThat(results).endsWith(SILENT);
     }
 
     /** The network came back while the question was open. The host may answer a moment later. */
     @Test
     void aNodeHeardTooLateProvesNothing() {
-        CompletableFuture<Reachability> result = hosts.ask(B);
-        io.at(1);
+        List<Reachability> results = ask(B);
         io.at(1.3);
         hearing.heard(contact(C));
-        asked(0).underlay().complete(Answer.SILENT);
-        assertThat(result).isCompletedWithValue(Reachability.SILENT_ALONE);
+        io.at(3.75);
+        assertThat(results).containsExactly(SILENT_ALONE);
     }
 
     @Test
     void questionThatCannotBeSentIsNoSilence() {
-        CompletableFuture<Reachability> result = hosts.ask(B);
+        List<Reachability> results = ask(B);
         asked(0).underlay().complete(Answer.NOT_SENT);
-        assertThat(result).isCompletedWithValue(Reachability.NOT_ASKED);
+        io.at(10);
+        assertThat(results).containsExactly(NOT_ASKED);
     }
 
     @Test
     void failedQuestionIsNoIsolationWhileAnotherNodeIsHeard() {
-        CompletableFuture<Reachability> result = hosts.ask(B);
-        io.at(1.3);
-        hearing.heard(contact(C));
+        List<Reachability> results = askAndHearAnother(B);
         asked(0).underlay().complete(Answer.NOT_SENT);
-        assertThat(result).isCompletedWithValue(Reachability.UNKNOWN);
+        io.at(10);
+        assertThat(results).containsExactly(UNKNOWN);
     }
 
     @Test
     void silenceOfASuspectedHostIsUsedOnce() {
         hosts.suspected(B);
-        asked(0).underlay().complete(Answer.SILENT);
-        io.at(2);
-        assertThat(hosts.ask(B)).isCompletedWithValue(Reachability.SILENT_ALONE);
-        assertThat(hosts.ask(B)).isNotDone();
+        io.at(6);
+        assertThat(ask(B)).containsExactly(SILENT_ALONE);
+        assertThat(ask(B)).isEmpty();
         assertThat(io.asked).hasSize(2);
+    }
+
+    @Test
+    void suspectHasFiveSecondsUntilResultIsNeeded() {
+        hosts.suspected(B);
+        io.at(4.9);
+        assertThat(asked(0).underlay()).isNotCancelled();
+        assertThat(ask(B)).containsExactly(SILENT_ALONE);
     }
 
     @Test
     void answerOfASuspectedHostIsNotReused() {
         hosts.suspected(B);
-        asked(0).tunnel().complete(true);
-        io.at(2);
-        assertThat(hosts.ask(B)).isNotDone();
+        io.probes.get(0).complete(true);
+        assertThat(ask(B)).isEmpty();
     }
 
     @Test
     void oldSilenceIsNotReused() {
         hosts.suspected(B);
-        asked(0).underlay().complete(Answer.SILENT);
-        io.at(4.1);
-        assertThat(hosts.ask(B)).isNotDone();
+        io.at(7.1);
+        assertThat(ask(B)).isEmpty();
     }
 
     @Test
@@ -260,40 +346,36 @@ class SignOfLifeTest {
     void silenceBeforeANodeReturnedMeansNothing() {
         hosts.suspected(B);
         hosts.suspected(C);
-        io.asked.forEach(question -> question.underlay().complete(Answer.SILENT));
+        io.at(5);
         hosts.refuted(new Contact(B.nodeIp(), 5114, B.boot()));
-        assertThat(hosts.ask(B)).isNotDone();
+        assertThat(ask(B)).isEmpty();
         hosts.memberAppeared();
-        assertThat(hosts.ask(C)).isNotDone();
+        assertThat(ask(C)).isEmpty();
     }
 
     @Test
     void timeoutFollowsTheNetworkUpToFiveSeconds() {
-        var unused = hosts.ask(B);
-        assertThat(asked(0).patience().getAsInt()).isEqualTo(1500);
-        responseTimeout = 3_100_000_000L;
-        assertThat(asked(0).patience().getAsInt()).isEqualTo(3100);
         responseTimeout = 60_000_000_000L;
-        assertThat(asked(0).patience().getAsInt()).isEqualTo(5000);
+        List<Reachability> results = askAndHearAnother(B);
+        io.at(4.9);
+        assertThat(results).isEmpty();
+        io.at(5);
+        assertThat(results).containsExactly(SILENT);
     }
 
     @Test
     void slowHostGetsDoubleTimeForOneMinute() {
-        var unusedFirst = hosts.ask(B);
+        var unused = ask(B);
         asked(0).took().accept(2000);
-        var unusedOther = hosts.ask(C);
-        assertThat(asked(0).patience().getAsInt()).isEqualTo(4000);
-        assertThat(asked(1).patience().getAsInt()).isEqualTo(1500);
-        io.at(61);
-        assertThat(asked(0).patience().getAsInt()).isEqualTo(1500);
-    }
+        io.probes.get(0).complete(true);
+        List<Reachability> soon = askAndHearAnother(B);
+        io.at(3.9);
+        assertThat(soon).isEmpty();
 
-    @Test
-    void suspectHasFiveSecondsUntilResultIsNeeded() {
-        hosts.suspected(B);
-        assertThat(asked(0).patience().getAsInt()).isEqualTo(5000);
-        var unused = hosts.ask(B);
-        assertThat(asked(0).patience().getAsInt()).isEqualTo(1500);
+        io.at(61);
+        List<Reachability> later = askAndHearAnother(B);
+        io.at(62.5);
+        assertThat(later).containsExactly(LATE);
     }
 
     @Test
@@ -309,11 +391,11 @@ class SignOfLifeTest {
 
     @Test
     void hostWithoutIcmpErrorsAnswersByTcp() {
-        CompletableFuture<Reachability> result = hosts.ask(B);
+        List<Reachability> results = ask(B);
         io.at(0.5);
         assertThat(io.throughTunnel).isEmpty();
         io.at(0.6);
         io.throughTunnel.get(0).complete(Answer.ACCEPTED_OR_REFUSED);
-        assertThat(result).isCompletedWithValue(Reachability.TUNNEL);
+        assertThat(results).containsExactly(TUNNEL);
     }
 }

@@ -34,7 +34,7 @@ class LoopProblemsTest {
     private final ProblemLog problems = new ProblemLog(history);
     private final LoopProblems loop = new LoopProblems();
     private final MemberTable members = new MemberTable(
-            new MemberTable.Policy(Duration.ofMinutes(1), false, true, member -> true), KeyProofs.none());
+            new MemberTable.Policy(Duration.ofMinutes(1), false, true, member -> true), KeyProofs.none(), name -> false);
     private final LocalClaim claim =
             new LocalClaim(Claims.atA().self(), Claims.atA().rules());
 

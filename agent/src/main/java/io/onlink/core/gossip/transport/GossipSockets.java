@@ -19,7 +19,6 @@ import io.onlink.core.gossip.wire.GossipCodec;
 import io.onlink.core.gossip.wire.MalformedGossipException;
 import io.onlink.core.gossip.wire.NatAdvice;
 import io.onlink.core.mesh.Site;
-import io.onlink.core.mesh.member.LivenessTiming;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -205,8 +203,8 @@ public final class GossipSockets implements GossipIo, GossipKeys {
     }
 
     @Override
-    public CompletableFuture<Answer> connect(Contact peer, IntSupplier patience, LongConsumer took) {
-        return HostReachability.ask(transport.loop(), transport::outgoing, Sockets.address(peer), patience, took);
+    public CompletableFuture<Answer> connect(Contact peer, LongConsumer took) {
+        return HostReachability.ask(transport.loop(), transport::outgoing, Sockets.address(peer), took);
     }
 
     @Override
@@ -215,7 +213,6 @@ public final class GossipSockets implements GossipIo, GossipKeys {
                 transport.loop(),
                 () -> transport.outgoing().localAddress(Sockets.address(source, 0)),
                 Sockets.address(peer),
-                () -> LivenessTiming.MOST_MILLIS,
                 millis -> {});
     }
 

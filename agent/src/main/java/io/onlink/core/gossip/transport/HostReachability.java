@@ -4,14 +4,12 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.concurrent.Future;
 import io.onlink.base.thread.EventLoops;
 import io.onlink.base.thread.FatalErrors;
 import io.onlink.core.gossip.GossipIo.Answer;
-import io.onlink.core.mesh.member.LivenessTiming;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -24,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
@@ -33,11 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks a host's kernel for a sign of life by TCP connection attempts. A refused attempt proves as much as an accepted one.
  *
- * <p>Attempts begin {@value #APART_MILLIS} ms apart, because the kernel repeats a lost SYN only after a second. With its
- * repetitions six SYNs reach the host within the shortest waiting time.
- *
- * <p>Each step schedules the next one. If all were scheduled at the start, a delayed event loop would run them at once and
- * end the question before it has read the answer.
+ * <p>The first attempts begin {@value #APART_MILLIS} ms apart, because the kernel repeats a lost SYN only after a second. The later
+ * ones find a host whose network returns meanwhile. Each attempt schedules the next one, so a delayed event loop sends no burst.
  *
  * <p>An attempt is reset before the handshake ends, so it never waits in the accept queue of a stopped agent, whose kernel
  * would stop answering once that queue is full.
@@ -46,46 +40,32 @@ import org.jspecify.annotations.Nullable;
  * no file descriptor) makes the whole question {@link Answer#NOT_SENT}.
  */
 final class HostReachability {
-    static final int ATTEMPTS = 5;
+    static final int QUICK_ATTEMPTS = 5;
+
+    /** The last one begins after six seconds. */
+    private static final int ATTEMPTS = 9;
+
     static final int APART_MILLIS = 250;
+    private static final int LATER_APART_MILLIS = 1250;
 
     /** Off: the kernel waits 200 ms for data before it sends the last packet of a handshake. */
     private static final ChannelOption<Boolean> QUICKACK = NioChannelOption.of(ExtendedSocketOptions.TCP_QUICKACK);
 
-    /** How often it is checked whether the waiting time is over. */
-    private static final int STEP_MILLIS = 100;
-
-    /**
-     * If one step is this late, this process was paused and may have missed the answer. Delays do not add up: a busy host
-     * would discard every question, and stay busy with asking again.
-     */
-    static final int LATE_MILLIS = 300;
-
     private final EventLoop loop;
     private final Supplier<Bootstrap> sockets;
     private final InetSocketAddress host;
-    private final IntSupplier patience;
     private final LongConsumer took;
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final List<ChannelFuture> attempts = new ArrayList<>();
-    private boolean paused;
-
-    /** Milliseconds that would have passed until now if no step had been late. */
-    private int waited;
-
-    /** Whether an attempt failed on this host. A socket that cannot be made fails on a thread of Netty's. */
-    private volatile boolean failedHere;
 
     private HostReachability(
             EventLoop loop,
             Supplier<Bootstrap> sockets,
             InetSocketAddress host,
-            IntSupplier patience,
             LongConsumer took) {
         this.loop = loop;
         this.sockets = sockets;
         this.host = host;
-        this.patience = patience;
         this.took = took;
     }
 
@@ -94,34 +74,28 @@ final class HostReachability {
             EventLoop loop,
             Supplier<Bootstrap> sockets,
             InetSocketAddress host,
-            IntSupplier patience,
             LongConsumer took) {
-        HostReachability question = new HostReachability(loop, sockets, host, patience, took);
-        FatalErrors.onDone(question.answer, (answer, failure) -> question.then(0, () -> question.close(answer)));
+        HostReachability question = new HostReachability(loop, sockets, host, took);
+        FatalErrors.onDone(question.answer, (answer, failure) -> question.then(0, question::close));
         question.then(0, question::attempt);
         return question.answer;
     }
 
     private void then(int millis, Runnable step) {
-        long scheduled = System.nanoTime();
-        Future<?> timer = EventLoops.schedule(loop, TimeUnit.MILLISECONDS.toNanos(millis), () -> {
-            waited += millis;
-            paused |= millisSince(scheduled) > millis + LATE_MILLIS;
-            step.run();
-        });
+        Future<?> timer = EventLoops.schedule(loop, TimeUnit.MILLISECONDS.toNanos(millis), step);
         if (timer.cause() != null) {
             answer.complete(Answer.NOT_SENT);
         }
     }
 
     private void attempt() {
-        if (answer.isDone()) {
+        if (answer.isDone() || attempts.size() == ATTEMPTS) {
             return;
         }
         long asked = System.nanoTime();
         try {
             Bootstrap socket = sockets.get()
-                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, LivenessTiming.MOST_MILLIS)
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
                     .option(QUICKACK, false)
                     .option(ChannelOption.SO_LINGER, 0)
                     .handler(new ChannelInboundHandlerAdapter());
@@ -138,26 +112,26 @@ final class HostReachability {
         } catch (RejectedExecutionException closing) {
             answer.complete(Answer.NOT_SENT);
         }
-        then(APART_MILLIS, attempts.size() < ATTEMPTS ? this::attempt : this::listen);
+        then(attempts.size() < QUICK_ATTEMPTS ? APART_MILLIS : LATER_APART_MILLIS, this::attempt);
     }
 
     private void failed(@Nullable Throwable cause, long tookMillis, @Nullable SocketAddress from) {
         boolean router =
                 cause instanceof NoRouteToHostException || (says(cause, "Network is unreachable") && hasRoute(from));
-        boolean timeout = cause instanceof ConnectTimeoutException || says(cause, "timed out");
-        if (router || timeout) {
+        if (router || says(cause, "timed out")) {
             return;
         }
         if (cause instanceof ConnectException) {
             answered(tookMillis);
         } else {
-            failedHere = true;
+            // A socket that cannot be made fails on a thread of Netty's.
+            then(0, () -> answer.complete(Answer.NOT_SENT));
         }
     }
 
     /**
      * Java tells ETIMEDOUT and ENETUNREACH only by the text of the exception, whose language the launcher sets. The kernel
-     * times out before Netty does where tcp_syn_retries is 1.
+     * times out during a question where tcp_syn_retries is 1.
      */
     private static boolean says(@Nullable Throwable cause, String error) {
         String text = cause == null ? null : cause.getMessage();
@@ -179,21 +153,8 @@ final class HostReachability {
         answer.complete(Answer.ACCEPTED_OR_REFUSED);
     }
 
-    private void listen() {
-        int left = patience.getAsInt() - waited;
-        if (answer.isDone()) {
-            return;
-        }
-        if (left > 0) {
-            then(Math.min(left, STEP_MILLIS), this::listen);
-        } else {
-            answer.complete(failedHere || paused ? Answer.NOT_SENT : Answer.SILENT);
-        }
-    }
-
-    /** Closes the attempts. One stays open if the host is silent, to learn how late it answers. */
-    private void close(@Nullable Answer result) {
-        attempts.stream().skip(result == Answer.SILENT ? 1 : 0).forEach(attempt -> {
+    private void close() {
+        attempts.forEach(attempt -> {
             // An attempt that got no socket has no event loop either.
             if (attempt.channel().isRegistered()) {
                 var unused = attempt.channel().close();

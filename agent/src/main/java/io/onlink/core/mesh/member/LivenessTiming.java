@@ -8,13 +8,16 @@ public final class LivenessTiming {
     /** How often the host of a lost peer is asked. */
     public static final Duration PERIOD = Duration.ofSeconds(2);
 
-    /** A question without a result after this time is asked again. Questions end by themselves within 5 s. */
+    /** A question without a result after this time is asked again. Only a starved agent needs longer for one. */
     public static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-    /** How long a host may take to answer at least. */
-    public static final int LEAST_MILLIS = 1500;
+    /** A host that takes longer than this is late, unless it is known to be slow. Its LANs then move to a standby gateway. */
+    public static final int LATE_MILLIS = 1500;
 
-    /** How long a host may take to answer at most. */
+    /** How long a host may take to answer at least. After a sudden delay of 3 s, the answers to three attempts arrive in time. */
+    public static final int LEAST_MILLIS = 3750;
+
+    /** How long a slow host may take to answer at most. */
     public static final int MOST_MILLIS = 5000;
 
     /**
@@ -37,7 +40,7 @@ public final class LivenessTiming {
     /** After this time without a packet, the kernel of a host behind shared NAT sends one. That keeps the mapping, and shows a new address. */
     public static final Duration KEEPALIVE = Duration.ofSeconds(4);
 
-    /** How long a host behind shared NAT may leave questions unanswered. No packet reaches it while its router gets a new address. */
+    /** How long a host behind shared NAT may take to answer. No packet reaches it while its router gets a new address. */
     public static final Duration BEHIND_NAT = Duration.ofSeconds(7);
 
     private LivenessTiming() {}

@@ -77,6 +77,9 @@ public final class MemberTable {
         /** The number of the last question to its host; 0 before the first. */
         long turn;
 
+        /** Whether the peer offers a LAN, and its host is {@link Reachability#LATE}. */
+        boolean late;
+
         /** Whether the peer is known only from the previous run. */
         boolean cached;
 
@@ -91,6 +94,7 @@ public final class MemberTable {
     private final Policy policy;
     private final KeyProofs proofs;
     private final KeyExpiry keyExpiry;
+    private final Predicate<NodeName> untried;
 
     /** Mostly in the order of names, as gossip reports them. That saves sorting. */
     private final Map<NodeName, Entry> entries = new LinkedHashMap<>();
@@ -123,7 +127,9 @@ public final class MemberTable {
     /** Whether nothing was heard since the last question that left a peer isolated. */
     private boolean alone;
 
-    public MemberTable(Policy policy, KeyProofs proofs) {
+    /** {@code untried} says whether only the tunnel leads to a peer, and no answer has come through it yet. */
+    public MemberTable(Policy policy, KeyProofs proofs, Predicate<NodeName> untried) {
+        this.untried = untried;
         this.proofs = proofs;
         this.keyExpiry = new KeyExpiry(proofs, this::hearsPeerWithKey, this::keepsRoutesAlone);
         this.policy = policy;
@@ -240,6 +246,7 @@ public final class MemberTable {
         entry.askedAt = OptionalLong.empty();
         entry.heldSince = OptionalLong.empty();
         entry.cached = false;
+        entry.late = false;
     }
 
     private void lose(Entry entry, long now) {
@@ -320,16 +327,18 @@ public final class MemberTable {
         if (entry == null || entry.advertisement.boot() != boot || entry.askedAt.isEmpty()) {
             return false;
         }
+        boolean wasLate = entry.late;
+        if (answer == Reachability.LATE) {
+            entry.late = !entry.advertisement.attachment().lans().isEmpty();
+            return entry.late != wasLate;
+        }
         boolean othersAnswer = lastAnswerAt.isPresent()
                 && !name.equals(lastAnswerOf)
                 && lastAnswerAt.getAsLong() - entry.askedAt.getAsLong() >= 0;
         PeerState before = entry.state;
         PeerState after = PeerState.after(answer, !keepsRoutesAlone() || othersAnswer);
         entry.askedAt = OptionalLong.empty();
-        if (after == PeerState.GONE && mayBeChangingAddress(entry, now)) {
-            return false;
-        }
-        entry.state = after;
+        entry.state = after == PeerState.GONE && untried.test(name) ? PeerState.UNTRIED : after;
         // A failed question does not slow the next ones while gossip holds peers alive.
         alone = entry.state == PeerState.ISOLATED && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         if (entry.state == PeerState.GONE) {
@@ -344,17 +353,9 @@ public final class MemberTable {
         } else if (entry.state != before) {
             changes.add(new Change(name, entry.state));
         } else {
-            return false;
+            return entry.late != wasLate;
         }
         return true;
-    }
-
-    /** The extra time ends with a configured {@code hold}. A host that may have only a deleted mesh key gets none. */
-    private boolean mayBeChangingAddress(Entry entry, long now) {
-        return entry.advertisement.hasPlaceholder()
-                && now - entry.answeredAt < LivenessTiming.BEHIND_NAT.toNanos()
-                && !(policy.holdLimitsTunnel() && isLostForHold(entry, now))
-                && proofs.unprovenSince(entry.advertisement).isEmpty();
     }
 
     /** Records whether a lost peer's host has answered. Returns false if the peer has used up its {@code hold}. */
@@ -364,9 +365,9 @@ public final class MemberTable {
             lastAnswerOf = entry.advertisement.name();
             entry.answeredAt = now;
             entry.cached = false;
+            entry.late = false;
         }
-        boolean limited =
-                entry.state == PeerState.UNDERLAY || (entry.state == PeerState.REACHABLE && policy.holdLimitsTunnel());
+        boolean limited = entry.state == PeerState.UNDERLAY || entry.state == PeerState.UNTRIED || (entry.state == PeerState.REACHABLE && policy.holdLimitsTunnel());
         entry.heldSince = limited ? OptionalLong.of(entry.heldSince.orElse(now)) : OptionalLong.empty();
         return !limited || now - entry.heldSince.getAsLong() < policy.hold().toNanos();
     }
@@ -490,10 +491,21 @@ public final class MemberTable {
         return claims;
     }
 
-    /** One of the {@link #claims}, with the seniority that its node has advertised. */
+    /** One of the {@link #claims} with its rank as a gateway: the advertised seniority, or none while its host is late. */
     public Advertisement advertised(Advertisement claim) {
-        Advertisement known = peer(claim.name());
-        return known != null && known.boot() == claim.boot() ? known : claim;
+        Entry entry = entries.get(claim.name());
+        if (entry == null || entry.advertisement.boot() != claim.boot()) {
+            return claim;
+        }
+        return entry.late ? claim.ranked(claim.generation(), 0) : entry.advertisement;
+    }
+
+    /** The gateways whose hosts are late. */
+    public Set<NodeName> late() {
+        return lost.stream()
+                .filter(entry -> entry.late)
+                .map(entry -> entry.advertisement.name())
+                .collect(Collectors.toSet());
     }
 
     private Advertisement claim(Entry entry, long now) {

@@ -11,6 +11,7 @@ package io.onlink.core.mesh.member;
  * the host answers on the underlay only                  UNDERLAY    stay for `hold`, then GONE
  * this host cannot ask, while other peers are heard      ASKED       stay
  * no answer, and no other peer is heard                  ISOLATED    stay
+ * no answer through a tunnel that has never worked       UNTRIED     stay for `hold`, then GONE
  * no answer, while other peers are heard                 GONE        removed
  * the agent announced that it leaves                     GONE        removed
  * the agent is silent, and its Node was deleted          GONE        removed
@@ -18,8 +19,7 @@ package io.onlink.core.mesh.member;
  * a key was deleted, and the peer shows no other one     GONE        removed
  * </pre>
  *
- * <p>The next state does not depend on the present one, but two answers are ignored: any about an ALIVE peer, and the silence of a host
- * behind shared NAT for {@link LivenessTiming#BEHIND_NAT}.
+ * <p>The next state does not depend on the present one, but an answer about an ALIVE peer is ignored.
  */
 public enum PeerState {
     ALIVE,
@@ -27,6 +27,7 @@ public enum PeerState {
     REACHABLE,
     UNDERLAY,
     ISOLATED,
+    UNTRIED,
     GONE;
 
     /**
@@ -40,7 +41,7 @@ public enum PeerState {
             case UNDERLAY -> UNDERLAY;
             case SILENT -> GONE;
             case SILENT_ALONE -> aloneIsEnough ? GONE : ISOLATED;
-            case UNKNOWN -> ASKED;
+            case UNKNOWN, LATE -> ASKED;
             case NOT_ASKED -> ISOLATED;
         };
     }

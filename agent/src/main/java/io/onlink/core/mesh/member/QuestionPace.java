@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /** Limits how many silent hosts are asked for a sign of life at once. Times are nanoseconds of a monotonic clock. */
 final class QuestionPace {
-    /** Most hosts asked in a {@link #ROUND}. Each question opens up to eleven sockets, and larger bursts would delay gossip. */
+    /** Most hosts asked in a {@link #ROUND}. Each question opens about 17 sockets, and larger bursts would delay gossip. */
     static final int MAX_ASKED = 100;
 
     /** The same for hosts that are asked again while this host may be isolated. One answer is enough to end that. */

@@ -11,6 +11,9 @@ public enum Reachability {
      */
     UNDERLAY,
 
+    /** No answer in the usual time, although this host heard another node. The question goes on, and another result follows. */
+    LATE,
+
     /** No answer, although this host heard another node in the meantime. */
     SILENT,
 

@@ -14,4 +14,9 @@ public interface ProbeResults {
     default Trial inUse(NodeName peer, Family family) {
         return Trial.UNKNOWN;
     }
+
+    /** Whether only the tunnel leads to this peer, and no answer has come through it since the peer has routes. */
+    default boolean isUntried(NodeName peer) {
+        return false;
+    }
 }

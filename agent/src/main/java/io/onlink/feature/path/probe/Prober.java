@@ -495,6 +495,15 @@ public final class Prober {
         }
     }
 
+    boolean knows(NodeName peer) {
+        return byName.containsKey(peer);
+    }
+
+    /** The peer with this tunnel address. */
+    Optional<NodeName> name(Ip address) {
+        return Optional.ofNullable(byAddress.get(address)).map(path -> path.target().name());
+    }
+
     /** The node IP of the peer with this tunnel address. */
     public Optional<Ipv4> nodeIp(Ip address) {
         return Optional.ofNullable(byAddress.get(address))

@@ -14,6 +14,7 @@ import io.onlink.feature.hostcheck.Forwarding;
 import io.onlink.linux.model.Device;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,9 @@ public final class Probes {
 
     /** Tunnel packets to each node IP since {@link #takeSent}. */
     private final Map<Ipv4, Integer> sent = new HashMap<>();
+
+    /** The peers from which an answer has come by any carrier. */
+    private final Set<NodeName> answered = new HashSet<>();
 
     private List<Target> targets = List.of();
     private int tunnelMtu;
@@ -89,6 +93,7 @@ public final class Probes {
         targets = List.copyOf(peers);
         tunnelMtu = newMtu;
         prober.peers(targets, tunnelMtu, now);
+        answered.removeIf(peer -> !prober.knows(peer));
         trials.peers(targets, now).forEach(peer -> speedUpTrials(peer, now));
         windows.retain(peer -> prober.isBlocked(peer, now));
         routeMtus = prober.routeMtus();
@@ -115,21 +120,35 @@ public final class Probes {
     /** Takes an authenticated probe or reply. */
     public void probeReceived(Ip from, Packet packet, long now) {
         hostQuestions.answered(from);
+        noteAnswer(from, packet.reply());
         prober.received(from, packet, now).ifPresent(reply -> send(from, PORT, reply));
     }
 
     /** Takes an authenticated trial or reply. */
     public void trialReceived(Ip from, Packet packet, long now) {
+        noteAnswer(from, packet.reply());
         trials.received(from, packet, now).ifPresent(this::send);
     }
 
     /** The kernel at that address reports that nothing listens at the port. */
     public void refused(Ip to, int port, long now) {
         hostQuestions.answered(to);
+        noteAnswer(to, true);
         trials.refused(to, now);
         if (port == PORT) {
             prober.portClosed(to, now);
         }
+    }
+
+    private void noteAnswer(Ip from, boolean isAnswer) {
+        if (isAnswer) {
+            prober.name(from).ifPresent(answered::add);
+        }
+    }
+
+    /** Whether the peer's host has answered a probe or a trial since it has routes. */
+    public boolean hasAnswered(NodeName peer) {
+        return answered.contains(peer);
     }
 
     /** Asks a host for an answer through the tunnel. Empty if this family has no route to the peer. */

@@ -2,6 +2,7 @@ package io.onlink.core.gossip.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelFactory;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
 class HostReachabilityTest {
     private static final int MILLIS = 1500;
 
+    private final BlockingQueue<Long> took = new LinkedBlockingQueue<>();
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
     @AfterEach
@@ -58,18 +60,16 @@ class HostReachabilityTest {
                 .localAddress(Sockets.address(Ipv4.parse(address), 0));
     }
 
-    private Answer ask(String from, InetSocketAddress where) {
-        return HostReachability.ask(group.next(), () -> from(from), where, () -> MILLIS, late -> {})
-                .join();
+    private CompletableFuture<Answer> ask(Supplier<Bootstrap> sockets, InetSocketAddress where) {
+        return HostReachability.ask(group.next(), sockets, where, took::add);
     }
 
-    /** Asks again where the loop, for want of a processor, was too late to have listened. */
-    private static Answer heardOut(Supplier<Answer> question) {
-        Answer answer = question.get();
-        while (answer == Answer.NOT_SENT) {
-            answer = question.get();
-        }
-        return answer;
+    private Answer ask(String from, InetSocketAddress where) {
+        return ask(() -> from(from), where).join();
+    }
+
+    private static void assertSilent(CompletableFuture<Answer> answer) {
+        assertThatThrownBy(() -> answer.get(MILLIS, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
     }
 
     /** Counts what it asks the kernel to connect. */
@@ -134,15 +134,8 @@ class HostReachabilityTest {
         try (ServerSocket still = new ServerSocket(0, 4, any.getAddress())) {
             InetSocketAddress where = Sockets.address(Ipv4.parse("127.0.0.1"), still.getLocalPort());
             for (int i = 0; i < 50; i++) {
-                assertThat(heardOut(() -> ask("127.0.0.1", where))).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
+                assertThat(ask("127.0.0.1", where)).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
             }
-        }
-    }
-
-    @Test
-    void noReplyIsSilence() throws IOException {
-        try (Full full = new Full()) {
-            assertThat(heardOut(() -> ask("127.0.0.1", full.where()))).isEqualTo(Answer.SILENT);
         }
     }
 
@@ -156,69 +149,19 @@ class HostReachabilityTest {
             }
         };
         InetSocketAddress anywhere = Sockets.address(Ipv4.parse("127.0.0.1"), 9);
-        assertThat(heardOut(() -> HostReachability.ask(
-                                group.next(), () -> from("127.0.0.1", givenUp), anywhere, () -> MILLIS, late -> {})
-                        .join()))
-                .isEqualTo(Answer.SILENT);
+        assertSilent(ask(() -> from("127.0.0.1", givenUp), anywhere));
     }
 
-    /** As many as the reckoning needs by which one living host in a million is called silent for lost packets alone. */
     @Test
-    void silentHostIsAskedFiveTimes() throws IOException {
+    void silentHostIsAskedAgainAndItsLateAnswerIsMeasured() throws Exception {
         AtomicInteger connects = new AtomicInteger();
         try (Full full = new Full()) {
-            Supplier<Bootstrap> sockets = () -> from("127.0.0.1", () -> new Counted(connects));
-            assertThat(heardOut(() -> {
-                        connects.set(0);
-                        return HostReachability.ask(group.next(), sockets, full.where(), () -> MILLIS, late -> {})
-                                .join();
-                    }))
-                    .isEqualTo(Answer.SILENT);
-        }
-        assertThat(connects).hasValue(5);
-    }
-
-    @Test
-    void slowHostGetsMoreTime() throws Exception {
-        try (Full full = new Full()) {
-            BlockingQueue<Long> took = new LinkedBlockingQueue<>();
-            CompletableFuture<Answer> verdict = HostReachability.ask(
-                    group.next(), () -> from("127.0.0.1"), full.where(), () -> LivenessTiming.MOST_MILLIS, took::add);
-            assertThatThrownBy(() -> verdict.get(MILLIS + 100, TimeUnit.MILLISECONDS))
-                    .isInstanceOf(TimeoutException.class);
+            CompletableFuture<Answer> answer = ask(() -> from("127.0.0.1", () -> new Counted(connects)), full.where());
+            await().until(() -> connects.get() >= HostReachability.QUICK_ATTEMPTS);
+            assertThat(answer).isNotDone();
             full.shut();
-            assertThat(verdict.join()).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
-            assertThat(took.take()).isBetween(800L, 5000L);
-        }
-    }
-
-    /** A ping that came back late meanwhile, say. */
-    @Test
-    void waitingTimeCanGrowWhileWaiting() throws Exception {
-        try (Full full = new Full()) {
-            assertThat(heardOut(() -> {
-                        AtomicInteger millis = new AtomicInteger(MILLIS);
-                        CompletableFuture<Answer> verdict = HostReachability.ask(
-                                group.next(), () -> from("127.0.0.1"), full.where(), millis::get, late -> {});
-                        millis.set(3000);
-                        assertThatThrownBy(() -> verdict.get(MILLIS + 500, TimeUnit.MILLISECONDS))
-                                .isInstanceOf(TimeoutException.class);
-                        return verdict.join();
-                    }))
-                    .isEqualTo(Answer.SILENT);
-        }
-    }
-
-    @Test
-    void lateAnswerIsMeasured() throws Exception {
-        try (Full full = new Full()) {
-            BlockingQueue<Long> took = new LinkedBlockingQueue<>();
-            assertThat(heardOut(() -> HostReachability.ask(
-                                    group.next(), () -> from("127.0.0.1"), full.where(), () -> MILLIS, took::add)
-                            .join()))
-                    .isEqualTo(Answer.SILENT);
-            full.shut();
-            assertThat(took.poll(10, TimeUnit.SECONDS)).isBetween((long) MILLIS, 5000L);
+            assertThat(answer.join()).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
+            assertThat(took.take()).isGreaterThan(800L);
         }
     }
 
@@ -241,34 +184,7 @@ class HostReachabilityTest {
             Namespace.run("ip rule add iif far unreachable");
             Namespace.run("ip neigh add 203.0.113.7 lladdr 02:00:00:00:00:01 dev tunl1 nud permanent");
             Namespace.run("ip route add 203.0.113.7 dev tunl1");
-            assertThat(heardOut(() -> ask("10.42.1.0", dead))).isEqualTo(Answer.SILENT);
+            assertSilent(ask(() -> from("10.42.1.0"), dead));
         });
-    }
-
-    /** For want of a processor; the answer is there when it goes on, and is to be read before the question ends. */
-    @Test
-    void pausedLoopReadsTheAnswerFirst() {
-        InetSocketAddress closed = Sockets.address(Ipv4.parse("127.0.0.1"), Node.freePort());
-        CompletableFuture<Answer> verdict = new CompletableFuture<>();
-        group.next().execute(() -> {
-            var unused = HostReachability.ask(group.next(), () -> from("127.0.0.1"), closed, () -> MILLIS, late -> {})
-                    .thenAccept(verdict::complete);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(MILLIS + HostReachability.LATE_MILLIS / 2));
-        });
-        assertThat(verdict.join()).isEqualTo(Answer.ACCEPTED_OR_REFUSED);
-    }
-
-    /** Each step is late by about 100 ms, and all together by more than the limit. */
-    @Test
-    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void busyLoopStillFindsSilence() throws IOException {
-        var busy = group.next()
-                .scheduleWithFixedDelay(
-                        () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(115)), 0, 1, TimeUnit.MILLISECONDS);
-        try (Full full = new Full()) {
-            assertThat(heardOut(() -> ask("127.0.0.1", full.where()))).isEqualTo(Answer.SILENT);
-        } finally {
-            busy.cancel(false);
-        }
     }
 }

@@ -38,7 +38,7 @@ class MemberTableTest {
 
     private static MemberTable table(boolean holdLimitsTunnel, boolean keepWhenIsolated) {
         return new MemberTable(
-                new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true), KeyProofs.none());
+                new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true), KeyProofs.none(), name -> false);
     }
 
     private static long at(double seconds) {
@@ -83,64 +83,28 @@ class MemberTableTest {
         assertThat(peers.lost()).containsEntry(B.name(), PeerState.REACHABLE);
     }
 
-    private static Advertisement atHome() {
-        return KeyedClaim.of("h 192.168.1.10 10.42.9.0/24", NodeKeyPair.generate(new Random(1)))
-                .atHome("home", "198.19.0.2")
-                .signed();
-    }
-
     @Test
-    void hostBehindSharedNatMayBeSilentBriefly() {
-        Advertisement home = atHome();
-        gossip(0, home, C, D);
+    void silenceThroughATunnelThatHasNeverWorkedIsLimitedByHold() {
+        peers = new MemberTable(new MemberTable.Policy(HOLD, false, true, claim -> true), KeyProofs.none(), B.name()::equals);
+        gossip(0, B, C, D);
         gossip(10, C, D);
         ask(10, SILENT);
-        ask(16.9, SILENT);
-        assertThat(peers.lost()).containsEntry(home.name(), PeerState.ASKED);
+        ask(69, SILENT);
+        assertThat(peers.lost()).containsEntry(B.name(), PeerState.UNTRIED);
 
-        ask(19, SILENT);
-        assertThat(peers.departures()).containsEntry(home.name(), new Departure(Departure.Cause.SILENT, at(10)));
+        ask(71, SILENT);
+        assertThat(peers.departures()).containsEntry(B.name(), new Departure(Departure.Cause.EXPIRED, at(10)));
     }
 
     @Test
-    void answerFromBehindSharedNatRestartsTheWait() {
-        Advertisement home = atHome();
-        gossip(0, home, C, D);
+    void lateHostKeepsItsRoutesUntilItsQuestionEnds() {
+        gossip(0, B, C, D);
         gossip(10, C, D);
-        ask(100, TUNNEL);
-        ask(106, SILENT);
-        assertThat(peers.peers()).contains(home);
+        ask(10, Reachability.LATE);
+        assertThat(peers.peers()).contains(B);
 
-        ask(108, SILENT);
-        assertThat(peers.peers()).doesNotContain(home);
-    }
-
-    @Test
-    void sharedNatGivesADeletedKeyNoMoreTime() {
-        KeyProofs proofs = new KeyProofs(List.of("old", "new"), stored -> {});
-        peers = new MemberTable(new MemberTable.Policy(HOLD, false, true, claim -> true), proofs);
-        Advertisement home = atHome();
-        gossip(0, home, C, D);
-        proofs.keys(List.of("new"), at(8));
-        gossip(10, C, D);
-
-        ask(10, SILENT);
-
-        assertThat(peers.peers()).doesNotContain(home);
-    }
-
-    @Test
-    void configuredHoldEndsTheWaitBehindSharedNat() {
-        peers = table(true, true);
-        Advertisement home = atHome();
-        gossip(0, home, C, D);
-        gossip(10, C, D);
-        ask(66, TUNNEL);
-        ask(68, SILENT);
-        assertThat(peers.peers()).contains(home);
-
-        ask(70, SILENT);
-        assertThat(peers.peers()).doesNotContain(home);
+        peers.answered(B.name(), B.boot(), SILENT, at(12));
+        assertThat(peers.peers()).doesNotContain(B);
     }
 
     private static Advertisement wanting(String node, String subnet) {

@@ -13,7 +13,7 @@ class TimingRelationsTest {
 
     @Test
     void probesOutlastTheIcmpRateLimitAndEndInTime() {
-        assertThat(LAST_PROBE_MILLIS).isStrictlyBetween(1000, LivenessTiming.LEAST_MILLIS);
+        assertThat(LAST_PROBE_MILLIS).isStrictlyBetween(1000, LivenessTiming.LATE_MILLIS);
     }
 
     @Test
@@ -24,13 +24,26 @@ class TimingRelationsTest {
     @Test
     void tcpHasHalfOfTheShortestQuestion() {
         assertThat(Duration.ofNanos(LivenessTiming.BEFORE_TCP_NANOS))
-                .isLessThan(Duration.ofMillis(LivenessTiming.LEAST_MILLIS / 2));
+                .isLessThan(Duration.ofMillis(LivenessTiming.LATE_MILLIS / 2));
     }
 
     @Test
     void questionEndsBeforeItIsGivenUp() {
         assertThat(LivenessTiming.TIMEOUT)
-                .isGreaterThan(Duration.ofMillis(LivenessTiming.MOST_MILLIS + LivenessTiming.LEAST_MILLIS));
+                .isGreaterThan(Duration.ofMillis(LivenessTiming.MOST_MILLIS))
+                .isGreaterThan(LivenessTiming.BEHIND_NAT);
+    }
+
+    @Test
+    void threeAttemptsOutlastASuddenDelayOfThreeSeconds() {
+        assertThat(LivenessTiming.LEAST_MILLIS).isGreaterThan(3000 + 2 * LivenessTiming.APART_MILLIS);
+    }
+
+    /** A question acts only at the end of a step. */
+    @Test
+    void timesOfAQuestionAreWholeSteps() {
+        assertThat(LivenessTiming.HEARD_MILLIS % LivenessTiming.APART_MILLIS).isZero();
+        assertThat(LivenessTiming.PERIOD.toMillis() % LivenessTiming.APART_MILLIS).isZero();
     }
 
     @Test
