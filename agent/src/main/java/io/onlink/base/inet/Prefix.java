@@ -113,6 +113,11 @@ public final class Prefix implements Comparable<Prefix> {
         return family() == Family.IPV4 ? base : firstHost();
     }
 
+    /** The prefix that has only the {@link #tunnelAddress}. */
+    public Prefix tunnelPrefix() {
+        return of(tunnelAddress(), family().bits());
+    }
+
     /** The highest address. */
     public Ip last() {
         return base.highest(length);

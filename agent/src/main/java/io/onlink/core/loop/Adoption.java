@@ -78,10 +78,13 @@ final class Adoption {
         return true;
     }
 
-    /** The routes to these peers belong to this run. */
+    /** The routes to these peers belong to this run, also those that they get while they are absent. */
     void claim(Stream<Peer> peers) {
         if (active) {
-            peers.forEach(peer -> claimed.addAll(peer.destinations()));
+            peers.forEach(peer -> {
+                claimed.addAll(peer.destinations());
+                peer.subnets().forEach(subnet -> claimed.add(subnet.tunnelPrefix()));
+            });
         }
     }
 

@@ -57,6 +57,7 @@ public final class Agent {
     private final Set<Ipv4> seedAddresses = new HashSet<>();
     private final AgentContext context;
     private final MemberTable members;
+    private final AbsentHosts absent;
     private final LocalClaim claim;
     private final Admission admission;
     private final PassSchedule schedule;
@@ -113,6 +114,7 @@ public final class Agent {
                 context.keyProofs,
                 context.probes::isUntried);
         this.admission = new Admission(self, settings, context, members, claim, problems);
+        this.absent = new AbsentHosts(members, settings, this::mustNotReturn);
         List<Advertisement> cached = context.cachedPeers.stream()
                 .filter(peer ->
                         !peer.name().equals(self.name()) && isCredible(peer) && !context.exclusions.isRemoved(peer))
@@ -129,6 +131,14 @@ public final class Agent {
     private boolean isCredible(Advertisement peer) {
         return !peer.nodeIp().equals(settings.links().nodeIp())
                 && settings.rules().refuse(peer).isEmpty();
+    }
+
+    /** After any deleted key or removal, a kernel cannot show that its host still belongs to the mesh, and its IPsec keys are gone. */
+    private boolean mustNotReturn(Advertisement host) {
+        return admission.authentic().left().contains(host.boot())
+                || context.exclusions.isRemoved(host)
+                || context.exclusions.hasRemovedLately(context.clock.getAsLong())
+                || context.keyProofs.isPending();
     }
 
     /** Runs until a stop or leave event. Returns true for leave. */
@@ -207,7 +217,7 @@ public final class Agent {
         if (news) {
             return changesNoClaim(now) ? Wake.MINOR_NEWS : Wake.CHANGE;
         }
-        boolean asking = !batch.answers().isEmpty() || members.untilDue(now).orElse(1) == 0;
+        boolean asking = !batch.answers().isEmpty() || untilQuestion(now) == 0;
         return judged || asking ? Wake.NO_NEWS : Wake.TIMER;
     }
 
@@ -226,9 +236,11 @@ public final class Agent {
         boolean changed = false;
         for (EventQueue.Answer answer : batch.answers()) {
             changed |= members.answered(answer.name(), answer.boot(), answer.reachability(), now);
+            changed |= absent.answered(answer.name(), answer.boot(), answer.reachability(), now);
         }
         for (Advertisement peer : batch.deleted()) {
             changed |= members.deleted(peer, now);
+            changed |= absent.remove(peer.name());
         }
         return changed;
     }
@@ -239,6 +251,7 @@ public final class Agent {
             pass(trigger, false);
         } else {
             members.due(now).forEach(context.askHost);
+            absent.due(now).forEach(context.askHost);
             schedule.skipped(view.peers().size(), now);
         }
     }
@@ -248,21 +261,24 @@ public final class Agent {
                 && status.viewComplete() == admission.isComplete()
                 && decided != null
                 && decided.late.equals(members.late())
+                && view.absent().equals(absent.routed())
                 && decided.claims.equals(members.claims(now));
     }
 
     /** How long the loop may wait for events, in nanoseconds. The clock may start anywhere, also below 0. */
     long idle(long now) {
-        return Math.min(
-                Math.min(untilPass(now), admission.untilDue(now)),
-                members.untilDue(now).orElse(Long.MAX_VALUE));
+        return Math.min(Math.min(untilPass(now), admission.untilDue(now)), untilQuestion(now));
+    }
+
+    private long untilQuestion(long now) {
+        return Math.min(members.untilDue(now).orElse(Long.MAX_VALUE), absent.untilDue(now));
     }
 
     /** Nanoseconds until a pass is due without any event. */
     private long untilPass(long now) {
         return Math.min(
                 Math.min(schedule.untilPass(now), adoption.untilEnd(now)),
-                members.untilChange(now).orElse(Long.MAX_VALUE));
+                Math.min(members.untilChange(now).orElse(Long.MAX_VALUE), absent.untilEnd(now)));
     }
 
     /** How long kernel notifications alone must wait, in nanoseconds. */
@@ -320,6 +336,7 @@ public final class Agent {
                 new PassReport.News(
                         admission.authentic().alive(),
                         members.peers(),
+                        absent.claims(),
                         admission.authentic().left(),
                         gossipAt,
                         departures,
@@ -328,6 +345,8 @@ public final class Agent {
                 context.probes);
         drift.passed(report);
         context.reports.accept(report);
+        // These questions need the routes of this pass.
+        absent.due(end).forEach(context.askHost);
         context.keyProofs.afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), end);
     }
 
@@ -335,6 +354,13 @@ public final class Agent {
     private List<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
         ChangeLog.members(members, departures);
         members.due(now).forEach(context.askHost);
+        absent.add(members.silenced(), view.peers(), index, now);
+        departures.forEach((name, departure) -> {
+            if (departure.cause() != Departure.Cause.SILENT) {
+                absent.remove(name);
+            }
+        });
+        absent.review(now);
         adoption.claim(view.peers().stream().filter(peer -> departures.containsKey(peer.name())));
         List<Advertisement> claims = members.claims(now);
         schedule.wants(claims);
@@ -370,6 +396,11 @@ public final class Agent {
         }
         Set<Ipv4> reserved = seedsInUse();
         reserved.addAll(dump.gateways());
+        // The route to a LAN must leave the way to an absent host on the underlay.
+        absent.claims().stream()
+                .map(Advertisement::nodeIp)
+                .filter(ip -> settings.rules().lans().stream().anyMatch(lan -> lan.contains(ip)))
+                .forEach(reserved::add);
         LocalConstraints here = new LocalConstraints(
                 claim.local(),
                 settings.rules(),
@@ -390,7 +421,8 @@ public final class Agent {
                 .others()
                 .malformed()
                 .forEach(m -> rejections.add(new Rejection(m.member(), Rejection.Reason.MALFORMED, m.reason())));
-        return new PeerView(admitted.peers(), rejections, admitted.lans());
+        absent.giveWayTo(admitted.peers());
+        return new PeerView(admitted.peers(), rejections, admitted.lans(), absent.routed());
     }
 
     /** If this node's own claim is refused, adds what to change on this host. */

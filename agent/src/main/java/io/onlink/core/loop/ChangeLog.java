@@ -32,7 +32,7 @@ final class ChangeLog {
      */
     List<Rejection> pass(String reason, ReconcileResult result, long nowNanos) {
         Map<Ipv4, NodeName> now = new HashMap<>();
-        result.view().peers().forEach(peer -> now.put(peer.nodeIp(), peer.name()));
+        result.view().routed().forEach(peer -> now.put(peer.nodeIp(), peer.name()));
         List<Change> applied = result.applied();
         applied.stream().limit(MAX_LINES).forEach(change -> LOG.info("{} ({}{})", change, peerOf(change, now), reason));
         if (applied.size() > MAX_LINES) {

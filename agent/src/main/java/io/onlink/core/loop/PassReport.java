@@ -74,6 +74,7 @@ public record PassReport(
      *
      * @param alive the advertisements of all other members that gossip considers alive
      * @param known those of the members whose claims count, heard or not; one for each name
+     * @param absent the last claims of the hosts that have lost their routes, and may get them back without their agents
      * @param left the boot ids of the runs that gossip has seen leave
      * @param eventAt when the first of it arrived, by {@link System#nanoTime}; empty if there is none
      * @param departed members that left or were removed
@@ -82,6 +83,7 @@ public record PassReport(
     public record News(
             List<Advertisement> alive,
             Collection<Advertisement> known,
+            List<Advertisement> absent,
             Set<Long> left,
             OptionalLong eventAt,
             Map<NodeName, Departure> departed,

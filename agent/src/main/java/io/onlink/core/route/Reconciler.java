@@ -1,6 +1,8 @@
 package io.onlink.core.route;
 
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.DevicePlan;
@@ -24,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** Runs reconcile passes: reads the kernel's state, compares it with the desired one and applies the difference. */
@@ -148,7 +151,13 @@ public final class Reconciler {
             narrow(plan);
         }
         int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);
-        return new ReconcileResult(view, plan, dump, desired, applied, failures, up, hops, workloadMtu);
+        if (view.absent().isEmpty()) {
+            return new ReconcileResult(view, plan, dump, desired, applied, failures, up, hops, workloadMtu);
+        }
+        // Probes, status and metrics are about peers only.
+        Set<NodeName> absent = view.absent().stream().map(Peer::name).collect(Collectors.toSet());
+        List<Hop> ofPeers = hops.stream().filter(hop -> !absent.contains(hop.peer().name())).toList();
+        return new ReconcileResult(view, plan.without(absent), dump, desired, applied, failures, up, ofPeers, workloadMtu);
     }
 
     private void ensure(Dump dump) throws KernelException {

@@ -29,7 +29,7 @@ public interface UnreachableRoutes {
     /** Adds the placeholders of peers. Each stays until no route has it as its gateway, so that no tunnel packet follows the default route. */
     static Set<Prefix> withPlaceholders(Set<Prefix> desired, Dump dump, PeerView view) {
         Set<Prefix> placeholders = new HashSet<>();
-        for (Peer peer : view.peers()) {
+        for (Peer peer : view.routed()) {
             if (peer.nat().there().isPresent()) {
                 placeholders.add(Prefix.of(peer.nodeIp(), 32));
             }

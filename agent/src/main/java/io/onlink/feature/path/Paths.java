@@ -3,12 +3,14 @@ package io.onlink.feature.path;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
 import io.onlink.base.thread.Deadline;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.liveness.TunnelQuestions;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Fallback;
 import io.onlink.core.route.plan.PathFacts;
@@ -65,6 +67,7 @@ public final class Paths implements ProbeResults {
     private final Deadline nextReview = new Deadline();
 
     private PeerIndex peers = PeerIndex.NONE;
+    private List<Peer> absent = List.of();
     private Map<Ipv4, PairStatus> esp = Map.of();
     private long guardAskedAt;
     private boolean hasProblems;
@@ -118,6 +121,7 @@ public final class Paths implements ProbeResults {
         if (result == null) {
             return;
         }
+        absent = result.view().absent();
         hasOtherLinks = !result.dump().devices().isEmpty()
                 || result.desired().all().stream()
                         .anyMatch(route -> !route.via().isTunnel());
@@ -201,16 +205,24 @@ public final class Paths implements ProbeResults {
 
     /** Asks a host for an answer with the first family that both have; see {@link TunnelQuestions#probe}. */
     public CompletableFuture<Boolean> askHost(Advertisement peer, long now) {
+        List<Prefix> ofAbsent = addressesIfAbsent(peer);
         return all().stream()
-                .flatMap(probes -> probes.ask(peer, now).stream())
+                .flatMap(probes -> probes.ask(peer, ofAbsent, now).stream())
                 .findFirst()
                 .orElseGet(CompletableFuture::new);
+    }
+
+    private List<Prefix> addressesIfAbsent(Advertisement peer) {
+        return absent.stream()
+                .filter(host -> host.name().equals(peer.name()) && host.nodeIp().equals(peer.nodeIp()))
+                .flatMap(host -> host.subnets().stream())
+                .toList();
     }
 
     /** See {@link TunnelQuestions#ends}. */
     Optional<TunnelQuestions.Ends> ends(Advertisement peer) {
         return Optional.ofNullable(families.get(Family.IPV4))
-                .flatMap(ipv4 -> ipv4.prober().address(peer.nodeIp(), peer.subnets()))
+                .flatMap(ipv4 -> ipv4.addresses(peer, addressesIfAbsent(peer)).stream().findFirst())
                 .map(there -> new TunnelQuestions.Ends(settings.self().address().orElseThrow(), there.v4()));
     }
 

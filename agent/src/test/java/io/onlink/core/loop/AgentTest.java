@@ -173,8 +173,8 @@ class AgentTest {
         step(2);
         events.answered(b.name(), b.boot(), Reachability.SILENT);
         step(1);
-        assertThat(routes()).isEqualTo(ONLY_C);
-        assertThat(driven.probed).containsExactly("b", "b");
+        assertThat(routes()).isEqualTo("10.42.2.0/32 via 172.16.165.244 dev tunl0 proto onlink onlink\n" + ONLY_C);
+        assertThat(driven.probed).containsExactly("b", "b", "b");
     }
 
     @Test

@@ -147,6 +147,14 @@ class ClusterTest {
     }
 
     /** The agent of b is silent, and its host answers. */
+    private void absence(int clusterOfB) {
+        Advertisement b =
+                Claims.one("b 192.0.2.12 10.244.2.0/24").attached(new Attachment(List.of(), 0, 0, clusterOfB));
+        cluster.afterPass(Reports.of(
+                Status.STARTING,
+                new PassReport.News(List.of(), List.of(), List.of(b), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+    }
+
     private void silence(int clusterOfB) {
         Advertisement b =
                 Claims.one("b 192.0.2.12 10.244.2.0/24").attached(new Attachment(List.of(), 0, 0, clusterOfB));
@@ -164,7 +172,7 @@ class ClusterTest {
                 Map.of(b.name(), PeerState.REACHABLE));
         cluster.afterPass(Reports.of(
                 status,
-                new PassReport.News(List.of(), List.of(b), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+                new PassReport.News(List.of(), List.of(b), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
     }
 
     @Test
@@ -329,6 +337,14 @@ class ClusterTest {
         run(100);
         assertThat(deleted).isEmpty();
 
+        api.nodes.remove("b");
+        run(28);
+        assertThat(deleted).containsOnly("b");
+    }
+
+    @Test
+    void absentHostIsGivenUpWhenItsNodeIsDeleted() {
+        absence(api.account.cluster());
         api.nodes.remove("b");
         run(28);
         assertThat(deleted).containsOnly("b");

@@ -48,7 +48,7 @@ class RosterTest {
         roster.afterPass(Reports.of(
                 Status.STARTING,
                 new PassReport.News(
-                        Claims.of(alive), Claims.of(known), Set.of(), OptionalLong.empty(), departed, List.of())));
+                        Claims.of(alive), Claims.of(known), List.of(), Set.of(), OptionalLong.empty(), departed, List.of())));
         return roster.members().stream()
                 .map(member -> member.name() + ":" + member.kind())
                 .collect(Collectors.joining(" "));
@@ -118,7 +118,7 @@ class RosterTest {
         List<Advertisement> alive = List.of(atHome(1), atHome(2));
         roster.afterPass(Reports.of(
                 Status.STARTING,
-                new PassReport.News(alive, List.of(atHome(1)), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+                new PassReport.News(alive, List.of(atHome(1)), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
 
         assertThat(roster.members())
                 .map(member -> member.name() + " " + member.nodeIp() + " " + member.kind())
@@ -130,7 +130,7 @@ class RosterTest {
         List<Advertisement> known = List.of(Claims.ephemeral(B));
         roster.afterPass(Reports.of(
                 Status.STARTING,
-                new PassReport.News(known, known, Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+                new PassReport.News(known, known, List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
         assertThat(pass("", "", Map.of(new NodeName("b"), new Departure(Departure.Cause.SILENT, 0))))
                 .isEqualTo("a:SELF");
     }

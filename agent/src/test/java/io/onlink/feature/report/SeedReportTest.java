@@ -174,7 +174,7 @@ class SeedReportTest {
         List<Advertisement> members = Claims.of("b 172.31.7.3");
         stale.afterPass(Reports.of(
                 pass(true, 1).status(),
-                new PassReport.News(members, members, Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+                new PassReport.News(members, members, List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
         assertThat(Statuses.of(stale).problems()).hasSize(notes).allMatch(Problem::isNote);
     }
 }

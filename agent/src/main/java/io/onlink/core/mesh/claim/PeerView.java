@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The accepted peers, and the claims that were rejected.
@@ -25,8 +26,9 @@ import java.util.function.UnaryOperator;
  * @param peers ordered by name
  * @param rejections ordered by member
  * @param lans those that peers or this node offer
+ * @param absent hosts that have lost their routes, with their tunnel addresses as subnets. Only these addresses get routes, for a question
  */
-public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans) {
+public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans, List<Peer> absent) {
     /** Most members with accepted claims; those with the newest claims are rejected. */
     public static final int MAX_MEMBERS = 10_000;
 
@@ -37,6 +39,17 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
         peers = List.copyOf(peers);
         rejections = List.copyOf(rejections);
         lans = List.copyOf(lans);
+        absent = List.copyOf(absent);
+    }
+
+    /** Without absent hosts. */
+    public PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans) {
+        this(peers, rejections, lans, List.of());
+    }
+
+    /** All hosts that need a route: the peers, and then the absent ones. */
+    public List<Peer> routed() {
+        return absent.isEmpty() ? peers : Stream.concat(peers.stream(), absent.stream()).toList();
     }
 
     /** Without LANs. */

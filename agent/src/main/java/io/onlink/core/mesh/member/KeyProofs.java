@@ -109,7 +109,7 @@ public final class KeyProofs {
         }
     }
 
-    /** The previous run has stored this peer. That is a proof, unless a deletion is pending. */
+    /** The previous run has stored this peer, or it returns with the proof that it had. That is a proof, unless a deletion is pending. */
     synchronized void restored(Advertisement peer) {
         if (checked && !isPending()) {
             proven.add(peer.nodeIp());

@@ -56,6 +56,14 @@ public final class MemberTable {
     /** A peer entered this state. */
     public record Change(NodeName name, PeerState state) {}
 
+    /**
+     * A peer that was removed for silence.
+     *
+     * @param wasReachable whether its host had answered through the tunnel while its agent was silent
+     * @param heldSince when {@code hold} began for it, or else when gossip lost it
+     */
+    public record Silenced(Advertisement claim, boolean wasReachable, long heldSince) {}
+
     private static final class Entry {
         Advertisement advertisement;
         PeerState state = PeerState.ALIVE;
@@ -76,6 +84,9 @@ public final class MemberTable {
 
         /** The number of the last question to its host; 0 before the first. */
         long turn;
+
+        /** Whether its host has answered through the tunnel since gossip lost it. */
+        boolean reached;
 
         /** Whether the peer offers a LAN, and its host is {@link Reachability#LATE}. */
         boolean late;
@@ -110,6 +121,7 @@ public final class MemberTable {
     private List<Advertisement> namesakes = List.of();
 
     private final List<Change> changes = new ArrayList<>();
+    private final List<Silenced> silenced = new ArrayList<>();
     private final Map<NodeName, Departure> departures = new HashMap<>();
 
     /** The runs in the last snapshot. */
@@ -256,6 +268,7 @@ public final class MemberTable {
         entry.answeredAt = now;
         entry.askAt = now;
         entry.turn = 0;
+        entry.reached = false;
     }
 
     private void remove(Entry entry, Departure.Cause cause, long since) {
@@ -343,6 +356,9 @@ public final class MemberTable {
         alone = entry.state == PeerState.ISOLATED && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         if (entry.state == PeerState.GONE) {
             remove(entry, Departure.Cause.SILENT, entry.answeredAt);
+            if (proofs.unprovenSince(entry.advertisement).isEmpty()) {
+                silenced.add(new Silenced(entry.advertisement, entry.reached, entry.heldSince.orElse(entry.lostAt)));
+            }
             return true;
         }
         entry.state = keyExpiry.judge(entry.advertisement, entry.state, entry.lostAt, now);
@@ -366,10 +382,32 @@ public final class MemberTable {
             entry.answeredAt = now;
             entry.cached = false;
             entry.late = false;
+            entry.reached |= entry.state == PeerState.REACHABLE;
         }
         boolean limited = entry.state == PeerState.UNDERLAY || entry.state == PeerState.UNTRIED || (entry.state == PeerState.REACHABLE && policy.holdLimitsTunnel());
         entry.heldSince = limited ? OptionalLong.of(entry.heldSince.orElse(now)) : OptionalLong.empty();
         return !limited || now - entry.heldSince.getAsLong() < policy.hold().toNanos();
+    }
+
+    /**
+     * Takes back a peer whose host has answered through the tunnel, unless a member has its name or its node IP. Its claim ranks last
+     * until gossip hears it. Returns whether it did.
+     */
+    public boolean takeBack(Silenced peer, long now) {
+        Advertisement claim = peer.claim();
+        if (entries.containsKey(claim.name())
+                || peers().stream().anyMatch(other -> other.nodeIp().equals(claim.nodeIp()))) {
+            return false;
+        }
+        Entry entry = new Entry(claim);
+        lose(entry, now);
+        entry.state = PeerState.REACHABLE;
+        entry.lostAt = now - policy.hold().toNanos();
+        entry.heldSince = OptionalLong.of(peer.heldSince());
+        entries.put(claim.name(), entry);
+        proofs.restored(claim);
+        boolean unused = updateHold(entry, now);
+        return true;
     }
 
     /** Removes the peer if gossip still does not hear this run of it. Returns whether it did. */
@@ -466,6 +504,13 @@ public final class MemberTable {
     public Map<NodeName, Departure> departures() {
         Map<NodeName, Departure> all = Map.copyOf(departures);
         departures.clear();
+        return all;
+    }
+
+    /** The peers removed for silence since the last call, without those that may have only a deleted mesh key. */
+    public List<Silenced> silenced() {
+        List<Silenced> all = List.copyOf(silenced);
+        silenced.clear();
         return all;
     }
 

@@ -6,11 +6,11 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /** Limits how many silent hosts are asked for a sign of life at once. Times are nanoseconds of a monotonic clock. */
-final class QuestionPace {
+public final class QuestionPace {
     /** Most hosts asked in a {@link #ROUND}. Each question opens about 17 sockets, and larger bursts would delay gossip. */
     static final int MAX_ASKED = 100;
 
-    /** The same for hosts that are asked again while this host may be isolated. One answer is enough to end that. */
+    /** The same for hosts that are unlikely to answer: absent ones, and those that an isolated host asks again. */
     static final int MAX_ASKED_ALONE = 3;
 
     static final Duration ROUND = Duration.ofMillis(625);
@@ -22,7 +22,7 @@ final class QuestionPace {
     private boolean waiting;
 
     /** The first of these hosts, as many as may be asked now. {@code alone} selects those that count against {@link #MAX_ASKED_ALONE}. */
-    <T> List<T> allowed(List<T> due, Predicate<T> alone, long now) {
+    public <T> List<T> allowed(List<T> due, Predicate<T> alone, long now) {
         long used = Math.max(0, usedUntil.orElse(now) - now);
         long full = ROUND.toNanos() - ROUND.toNanos() / MAX_ASKED;
         int count = 0;
@@ -35,7 +35,7 @@ final class QuestionPace {
     }
 
     /** When a host can be asked whose question is due at that time. */
-    long notBefore(long due) {
+    public long notBefore(long due) {
         return waiting && usedUntil.orElse(due) - due > 0 ? usedUntil.getAsLong() : due;
     }
 }

@@ -1,6 +1,7 @@
 package io.onlink.core.route.plan;
 
 import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Plan.Candidates;
@@ -35,15 +36,16 @@ final class CarrierChoice {
     List<Hop> hops(Plan plan, Dump dump, int tunnelMtu) {
         Map<String, Link> links = new HashMap<>();
         dump.links().forEach(link -> links.put(link.name(), link));
-        Map<Prefix, Route> routes = new HashMap<>();
-        dump.table().routes().stream().filter(Route::intact).forEach(route -> routes.put(route.dst(), route));
+        // By tunnel address, because an absent host keeps its carrier with a route to that address alone.
+        Map<Ip, Route> routes = new HashMap<>();
+        dump.table().routes().stream().filter(Route::intact).forEach(route -> routes.putIfAbsent(route.dst().tunnelAddress(), route));
         return plan.peers().stream()
                 .filter(one -> !one.ways().isEmpty())
                 .map(one -> hop(one, links, routes, tunnelMtu))
                 .toList();
     }
 
-    private Hop hop(Candidates one, Map<String, Link> links, Map<Prefix, Route> routes, int tunnelMtu) {
+    private Hop hop(Candidates one, Map<String, Link> links, Map<Ip, Route> routes, int tunnelMtu) {
         Peer peer = one.peer();
         Family family = peer.subnets().get(0).family();
         Optional<Route> installed = firstRoute(one, routes);
@@ -86,9 +88,9 @@ final class CarrierChoice {
                 : passing;
     }
 
-    private static Optional<Route> firstRoute(Candidates to, Map<Prefix, Route> routes) {
+    private static Optional<Route> firstRoute(Candidates to, Map<Ip, Route> routes) {
         for (Prefix subnet : to.peer().subnets()) {
-            Route route = routes.get(subnet);
+            Route route = routes.get(subnet.tunnelAddress());
             if (route != null && to.endpoints().contains(route.gateway())) {
                 return Optional.of(route);
             }

@@ -110,7 +110,7 @@ public record Carriers(
     /** The node IPs for which the choice depends on this host's route to them. */
     public List<Ipv4> neighbourCandidates(PeerView view) {
         return list.stream().anyMatch(Carrier::needsNeighbour)
-                ? view.peers().stream().map(Peer::nodeIp).toList()
+                ? view.routed().stream().map(Peer::nodeIp).toList()
                 : List.of();
     }
 

@@ -35,8 +35,8 @@ public final class PeerLinks {
     /** The names that several peers would get. Null until a carrier asks: most passes have no such link. */
     private @Nullable Set<String> shared;
 
-    /** The installed WireGuard peers by link and destination, and the routes through them. Null until a carrier asks. */
-    private @Nullable Map<String, Map<Prefix, Installed>> wireGuard;
+    /** The installed WireGuard peers by link and tunnel address, and the routes through them. Null until a carrier asks. */
+    private @Nullable Map<String, Map<Ip, Installed>> wireGuard;
 
     /** The peers by their possible tunnel addresses. Null until a carrier asks. */
     private @Nullable Map<Ip, NodeName> owners;
@@ -100,16 +100,16 @@ public final class PeerLinks {
 
     /** The WireGuard peer of this link that the routes to a peer's first subnet lead to, whether they are in use or on standby. */
     public Optional<Installed> installed(String link, Peer peer) {
-        Map<Prefix, Installed> onLink = wireGuard().get(link);
+        Map<Ip, Installed> onLink = wireGuard().get(link);
         return onLink == null
                 ? Optional.empty()
                 : peer.subnets().stream()
-                        .map(onLink::get)
+                        .map(subnet -> onLink.get(subnet.tunnelAddress()))
                         .filter(found -> found != null && found.route.gateway().equals(peer.nodeIp()))
                         .findFirst();
     }
 
-    private Map<String, Map<Prefix, Installed>> wireGuard() {
+    private Map<String, Map<Ip, Installed>> wireGuard() {
         if (wireGuard == null) {
             wireGuard = new HashMap<>();
             for (Link one : dump.links()) {
@@ -121,14 +121,14 @@ public final class PeerLinks {
         return wireGuard;
     }
 
-    private Map<Prefix, Installed> installedOn(Link link) {
-        Map<Prefix, WireGuardPeer> allowed = new HashMap<>();
-        link.tunnel().wireGuard().peers().forEach(peer -> peer.allowed().forEach(dst -> allowed.put(dst, peer)));
-        Map<Prefix, Installed> found = new HashMap<>();
+    private Map<Ip, Installed> installedOn(Link link) {
+        Map<Ip, WireGuardPeer> allowed = new HashMap<>();
+        link.tunnel().wireGuard().peers().forEach(peer -> peer.allowed().forEach(dst -> allowed.put(dst.tunnelAddress(), peer)));
+        Map<Ip, Installed> found = new HashMap<>();
         for (Route route : dump.table().all()) {
-            WireGuardPeer peer = allowed.get(route.dst());
+            WireGuardPeer peer = allowed.get(route.dst().tunnelAddress());
             if (peer != null && route.via().link().equals(link.name())) {
-                found.putIfAbsent(route.dst(), new Installed(peer, route));
+                found.putIfAbsent(route.dst().tunnelAddress(), new Installed(peer, route));
             }
         }
         return found;

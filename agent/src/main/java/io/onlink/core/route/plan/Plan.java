@@ -3,6 +3,7 @@ package io.onlink.core.route.plan;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.linux.model.Device;
@@ -71,11 +72,12 @@ public record Plan(
             Set<Prefix> unreachable) {
         Map<Device, Carrier> devices = new LinkedHashMap<>();
         carriers.list().forEach(carrier -> carrier.sharedDevice().ifPresent(device -> devices.put(device, carrier)));
-        PeerLinks links = new PeerLinks(view.peers(), dump);
+        List<Peer> routed = view.routed();
+        PeerLinks links = new PeerLinks(routed, dump);
         List<Candidates> peers = new ArrayList<>();
         for (Family family : Family.values()) {
             boolean carried = settings.subnet(family).isPresent();
-            for (Peer peer : view.peers()) {
+            for (Peer peer : routed) {
                 List<Prefix> subnets = family.among(peer.subnets());
                 if (!subnets.isEmpty()) {
                     List<Way> ways = carried ? carriers.ways(peer, family, facts, links) : List.of();
@@ -102,6 +104,12 @@ public record Plan(
     /** The same, after all other leftover routes are gone. The rules stay: a peer may still send the old way. */
     public Plan keeping(List<Route> routes) {
         return new Plan(peers, devices, new Leftovers(routes, kept.devices, kept.ports), unreachable, guardRules);
+    }
+
+    /** The same without the ways to these hosts. */
+    public Plan without(Set<NodeName> hosts) {
+        List<Candidates> others = peers.stream().filter(to -> !hosts.contains(to.peer().name())).toList();
+        return new Plan(others, devices, kept, unreachable, guardRules);
     }
 
     /** The addresses that this host has routes through, or is about to. */

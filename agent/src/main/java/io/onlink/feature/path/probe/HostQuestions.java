@@ -26,9 +26,14 @@ final class HostQuestions {
     record Packet(Ip to, int port) {}
 
     private static final class Question {
-        final CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        final CompletableFuture<Boolean> answer;
         int sent;
         long nextAt;
+
+        Question(CompletableFuture<Boolean> answer, long nextAt) {
+            this.answer = answer;
+            this.nextAt = nextAt;
+        }
     }
 
     private final int agentPort;
@@ -38,16 +43,17 @@ final class HostQuestions {
         this.agentPort = agentPort;
     }
 
-    /** Completes with true when the host answers. Cancelling it ends the question. */
-    CompletableFuture<Boolean> ask(Ip tunnelAddress, long now) {
-        Question question = new Question();
-        question.nextAt = now;
+    /** Completes with true when the host answers at one of these addresses. Cancelling it ends the question. */
+    CompletableFuture<Boolean> ask(List<Ip> tunnelAddresses, long now) {
         // Each caller has its own result, so that cancelling an earlier question does not end this one.
-        Question earlier = questions.put(tunnelAddress, question);
-        if (earlier != null) {
-            FatalErrors.onResult(question.answer, earlier.answer::complete);
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        for (Ip address : tunnelAddresses) {
+            Question earlier = questions.put(address, new Question(answer, now));
+            if (earlier != null) {
+                FatalErrors.onResult(answer, earlier.answer::complete);
+            }
         }
-        return question.answer;
+        return answer;
     }
 
     /** The probes to send now. */

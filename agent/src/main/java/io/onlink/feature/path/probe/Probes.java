@@ -151,9 +151,21 @@ public final class Probes {
         return answered.contains(peer);
     }
 
-    /** Asks a host for an answer through the tunnel. Empty if this family has no route to the peer. */
-    public Optional<CompletableFuture<Boolean>> ask(Advertisement peer, long now) {
-        return prober.address(peer.nodeIp(), peer.subnets()).map(address -> hostQuestions.ask(address, now));
+    /** Asks a host for an answer through the tunnel, at its {@link #addresses}. Empty if it has none. */
+    public Optional<CompletableFuture<Boolean>> ask(Advertisement peer, List<Prefix> ofAbsent, long now) {
+        List<Ip> addresses = addresses(peer, ofAbsent);
+        return addresses.isEmpty() ? Optional.empty() : Optional.of(hostQuestions.ask(addresses, now));
+    }
+
+    /**
+     * Where a host's tunnel may answer; empty if this family has no route to the host.
+     *
+     * @param ofAbsent the host's tunnel addresses if it is absent, and else none
+     */
+    public List<Ip> addresses(Advertisement peer, List<Prefix> ofAbsent) {
+        return ofAbsent.isEmpty()
+                ? prober.address(peer.nodeIp(), peer.subnets()).stream().toList()
+                : subnet.family().among(ofAbsent).stream().map(Prefix::base).toList();
     }
 
     /**

@@ -54,6 +54,7 @@ class WireGuardCarriersTest implements PathFacts {
     private final Map<Integer, Trial> trials = new HashMap<>();
     private Optional<Fallback> agreed = Optional.empty();
     private List<Peer> peers = List.of(B, C);
+    private List<Peer> absent = List.of();
     private boolean adopting;
     private boolean agentHeard = true;
     private long now;
@@ -96,7 +97,7 @@ class WireGuardCarriersTest implements PathFacts {
 
     private ReconcileResult pass() throws KernelException {
         ReconcileResult result = reconciler.reconcile(
-                dump -> new PeerView(peers, List.of()), dst -> !adopting, this, OptionalLong.of(now));
+                dump -> new PeerView(peers, List.of(), List.of(), absent), dst -> !adopting, this, OptionalLong.of(now));
         assertThat(result.failures()).isEmpty();
         return result;
     }
@@ -117,6 +118,22 @@ class WireGuardCarriersTest implements PathFacts {
         agreed = Optional.of(new Fallback(Need.RELAY, false, KEY, AT_B));
         pass();
         trials(Trial.FAILS, Trial.FAILS, Trial.PASSES);
+        assertThat(carrier()).isEqualTo("relay via b");
+    }
+
+    @Test
+    void absentHostKeepsItsCarrierForItsTunnelAddressAlone() throws Exception {
+        relay();
+        restart("--wireguard=auto", "--relay=auto");
+        peers = List.of(B);
+        absent = List.of(C.withSubnets(List.of(Prefix.parse("10.42.3.0/32"))));
+        assertThat(pass().hops()).hasSize(1);
+        assertThat(wg()).contains("ol-relay peer C endpoint 10.42.2.0:20000 allowed-ips 10.42.3.0/32\n");
+        assertThat(kernel.toString()).contains("10.42.3.0/32 via 192.0.2.3 dev ol-relay").doesNotContain("10.42.3.0/24");
+        assertThat(pass().applied()).isEmpty();
+
+        peers = List.of(B, C);
+        absent = List.of();
         assertThat(carrier()).isEqualTo("relay via b");
     }
 

@@ -17,7 +17,7 @@ class HostQuestionsTest {
     /** A frozen agent occupies its port and answers nothing; the kernel answers for the other one. */
     @Test
     void bothPortsAreTried() {
-        CompletableFuture<Boolean> unused = questions.ask(B, 0);
+        CompletableFuture<Boolean> unused = questions.ask(List.of(B), 0);
         List<Integer> ports = new ArrayList<>();
         for (long millis = 0; millis < 5000; millis += 50) {
             questions.due(TimeUnit.MILLISECONDS.toNanos(millis)).forEach(probe -> ports.add(probe.port()));
@@ -27,7 +27,7 @@ class HostQuestionsTest {
 
     @Test
     void firstAnswerEndsTheQuestion() {
-        CompletableFuture<Boolean> answer = questions.ask(B, 0);
+        CompletableFuture<Boolean> answer = questions.ask(List.of(B), 0);
         assertThat(questions.due(0)).hasSize(1);
         questions.answered(B);
         assertThat(answer).isCompletedWithValue(true);
@@ -36,8 +36,8 @@ class HostQuestionsTest {
 
     @Test
     void cancelledQuestionDoesNotEndTheNextOne() {
-        var first = questions.ask(B, 0);
-        var second = questions.ask(B, 0);
+        var first = questions.ask(List.of(B), 0);
+        var second = questions.ask(List.of(B), 0);
         first.cancel(false);
         assertThat(questions.due(0)).hasSize(1);
         questions.answered(B);

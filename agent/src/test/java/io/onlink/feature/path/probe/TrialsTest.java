@@ -77,7 +77,7 @@ class TrialsTest {
     @Test
     void trialsWaitForTheLastProbeOfAQuestion() {
         after(5, "eth0", "tunl0");
-        var unused = questions.ask(B.addresses().get(0), now);
+        var unused = questions.ask(B.addresses(), now);
         for (int probe = 0; probe < LivenessTiming.PROBES; probe++) {
             assertThat(atA.due(now)).isEmpty();
             assertThat(questions.due(now)).hasSize(1);

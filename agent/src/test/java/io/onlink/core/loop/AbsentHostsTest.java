@@ -1,0 +1,242 @@
+package io.onlink.core.loop;
+
+import static io.onlink.core.mesh.member.Reachability.SILENT;
+import static io.onlink.core.mesh.member.Reachability.TUNNEL;
+import static io.onlink.core.mesh.member.Reachability.UNDERLAY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Advertisements;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Reachability;
+import io.onlink.core.mesh.member.Removal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Host b loses its routes for silence, and gossip never hears its agent again. */
+class AbsentHostsTest {
+    private static final Advertisement B = Claims.one("b 172.16.165.2 10.42.2.0/24 @1");
+    private static final Advertisement C = Claims.one("c 172.16.165.3 10.42.3.0/24 @2");
+    private static final String TO_B = "10.42.2.0/24 via 172.16.165.2 dev tunl0 proto onlink onlink\n";
+    private static final String TO_B_ALONE = "10.42.2.0/32 via 172.16.165.2 dev tunl0 proto onlink onlink\n";
+    private static final String TO_C = "10.42.3.0/24 via 172.16.165.3 dev tunl0 proto onlink onlink\n";
+
+    private final DrivenAgent a = new DrivenAgent(0);
+
+    private void alive(Advertisement... peers) throws InterruptedException {
+        a.events.gossip(new MembershipSnapshot(List.of(peers), Set.of(), List.of(), true));
+        a.step(0);
+    }
+
+    private void answer(Reachability answer) throws InterruptedException {
+        a.events.answered(B.name(), B.boot(), answer);
+        a.step(0);
+    }
+
+    private void silence(Advertisement b) throws InterruptedException {
+        alive(b, C);
+        alive(C);
+        answer(SILENT);
+    }
+
+    /** Time passes, and each question gets this answer. Returns the number of questions. */
+    private int run(int seconds, Reachability answer) throws InterruptedException {
+        a.probed.clear();
+        for (int i = 0; i < seconds; i++) {
+            int before = a.probed.size();
+            a.step(1);
+            if (a.probed.size() > before) {
+                answer(answer);
+            }
+        }
+        return a.probed.size();
+    }
+
+    /** Also an answer to a question that was still open changes nothing. */
+    private void assertFinal() throws InterruptedException {
+        String routes = a.kernel.toString();
+        answer(TUNNEL);
+        assertThat(run(30, TUNNEL)).isZero();
+        assertThat(a.kernel).hasToString(routes);
+        assertThat(routes).doesNotContain(TO_B, TO_B_ALONE);
+    }
+
+    @Test
+    void kernelBringsTheRoutesBack() throws InterruptedException {
+        silence(B);
+        run(60, SILENT);
+        assertThat(a.kernel).hasToString(TO_C);
+
+        a.probed.clear();
+        answer(UNDERLAY);
+        assertThat(a.kernel).hasToString(TO_B_ALONE + TO_C);
+        assertThat(a.probed).containsExactly("b");
+
+        answer(TUNNEL);
+        run(3600, TUNNEL);
+        assertThat(a.kernel).hasToString(TO_B + TO_C);
+    }
+
+    /** A firewall may have closed its gossip port. */
+    @Test
+    void hostWhoseAgentWasSilentBeforeIsAlwaysAskedThroughTheTunnel() throws InterruptedException {
+        alive(B, C);
+        alive(C);
+        answer(TUNNEL);
+        run(60, SILENT);
+        assertThat(a.kernel).hasToString(TO_B_ALONE + TO_C);
+        assertThat(a.status().view().peers()).hasSize(1);
+
+        run(541, SILENT);
+        a.step(2);
+        assertFinal();
+    }
+
+    @Test
+    void newOwnerOfTheAddressGetsNoSubnet() throws InterruptedException {
+        silence(B);
+        run(50, UNDERLAY);
+        assertThat(a.kernel).hasToString(TO_B_ALONE + TO_C);
+
+        run(30, UNDERLAY);
+        assertFinal();
+    }
+
+    @Test
+    void questionsEndAfterTenMinutes() throws InterruptedException {
+        silence(B);
+        assertThat(run(600, SILENT)).isEqualTo(74);
+        assertFinal();
+    }
+
+    @Test
+    void manyHostsGetAtMostFiveQuestionsASecond() throws InterruptedException {
+        List<Advertisement> many = IntStream.range(10, 210)
+                .mapToObj(i -> Claims.one("n" + i + " 172.16.166." + i + " 10.42." + i + ".0/24"))
+                .toList();
+        List<Advertisement> all = new ArrayList<>(many);
+        all.add(C);
+        alive(all.toArray(Advertisement[]::new));
+        alive(C);
+        a.step(1);
+        many.forEach(peer -> a.events.answered(peer.name(), peer.boot(), SILENT));
+        a.step(0);
+        assertThat(a.kernel).hasToString(TO_C);
+
+        a.probed.clear();
+        for (int i = 0; i < 600; i++) {
+            a.step(0.1);
+        }
+        assertThat(a.probed).hasSizeBetween(240, 300).containsAll(List.of("n10", "n209"));
+    }
+
+    @Test
+    void shortLivedHostIsNotAsked() throws InterruptedException {
+        silence(Claims.ephemeral("b 172.16.165.2 10.42.2.0/24 @1"));
+        assertFinal();
+    }
+
+    @Test
+    void leaveIsFinal() throws InterruptedException {
+        silence(B);
+        a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(B.boot()), List.of(), true));
+        assertFinal();
+    }
+
+    @Test
+    void removalIsFinal() throws InterruptedException {
+        silence(B);
+        a.exclusions.add(new Removal(KnownNode.of(B, 0), KnownNode.NONE), Long.MIN_VALUE / 2);
+        assertFinal();
+    }
+
+    /** It deletes the IPsec keys of all hosts without routes. */
+    @Test
+    void removalOfAnotherHostIsFinal() throws InterruptedException {
+        silence(B);
+        a.exclusions.add(new Removal(KnownNode.of(Claims.one("x 172.16.165.9 10.42.9.0/24"), 0), KnownNode.NONE), 0);
+        assertFinal();
+    }
+
+    @Test
+    void forgettingIsFinal() throws InterruptedException {
+        silence(B);
+        a.exclusions.forget(List.of(B.name()));
+        a.step(0);
+        a.step(30);
+        assertFinal();
+    }
+
+    @Test
+    void deletedNodeIsFinal() throws InterruptedException {
+        silence(B);
+        a.events.deleted(B);
+        assertFinal();
+    }
+
+    @Test
+    void deletedKeyIsFinal() throws InterruptedException {
+        silence(B);
+        a.keys("new");
+        assertFinal();
+    }
+
+    @Test
+    void hostThatFallsSilentAfterADeletionDoesNotReturn() throws InterruptedException {
+        alive(B, C);
+        a.keys("new");
+        alive(C);
+        answer(SILENT);
+        assertFinal();
+    }
+
+    @Test
+    void proofOfAKeyOutlastsTheAbsence() throws InterruptedException {
+        alive(B, C);
+        a.keys("new");
+        a.proofs.probeFrom(B.nodeIp());
+        a.proofs.probeFrom(C.nodeIp());
+        run(100, TUNNEL);
+        silence(B);
+        run(60, SILENT);
+        answer(UNDERLAY);
+        answer(TUNNEL);
+        run(100, TUNNEL);
+        assertThat(a.kernel).hasToString(TO_B + TO_C);
+    }
+
+    /** The member has its subnet, a part of it, its address or its name. The member's own end changes nothing. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "d 172.16.165.4 10.42.2.0/24 @3",
+                "d 172.16.165.4 10.42.2.128/25 @3",
+                "d 172.16.165.2 10.42.4.0/24 @3",
+                "b 172.16.165.4 10.42.4.0/24 @3"
+            })
+    void newOwnerIsFinal(String claim) throws InterruptedException {
+        silence(B);
+        Advertisement owner = Claims.one(claim);
+        owner = Advertisements.of(owner.name(), 77, 1, owner.nodeIp(), 5114, owner.subnets(), 3, "test");
+        alive(C, owner);
+        a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(owner.boot()), List.of(), true));
+        a.step(0);
+        assertFinal();
+    }
+
+    @Test
+    void returnedHostGivesItsSubnetToANewOwnerAtOnce() throws InterruptedException {
+        silence(B);
+        answer(UNDERLAY);
+        answer(TUNNEL);
+        alive(C, Claims.one("d 172.16.165.4 10.42.2.0/24 @3"));
+        assertThat(a.kernel).hasToString("10.42.2.0/24 via 172.16.165.4 dev tunl0 proto onlink onlink\n" + TO_C);
+    }
+}
