@@ -112,6 +112,7 @@ public final class Daemon implements ControlApi.Agent {
     private final EventQueue events = new EventQueue();
     private final History history = new History(InstantSource.system());
     private final ChangeAttribution attribution = new ChangeAttribution();
+    private final HistoryRecorder recorder = new HistoryRecorder(history, attribution);
     private final AgentMetrics metrics;
     private final PassMetrics passMetrics;
     private final Subsystems subsystems;
@@ -405,7 +406,6 @@ public final class Daemon implements ControlApi.Agent {
             GossipSockets sockets,
             KernelMonitor monitor,
             ConvergenceTimer convergence) {
-        HistoryRecorder recorder = new HistoryRecorder(history, attribution);
         Consumer<PassReport> nodeIpWatch = watchNodeIp(startup, sockets);
         return report -> {
             monitor.watch(report.conflicts());
@@ -429,7 +429,7 @@ public final class Daemon implements ControlApi.Agent {
             KernelMonitor monitor,
             Agent agent) {
         metrics.node(given.nodeName(), nodeIp, self.subnets());
-        metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts()));
+        metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts(), recorder.events()));
         driver.counts().onRoundTrip(metrics::roundTrip);
         NetlinkCounts netlink = startup.linux().counts();
         metrics.add(to -> {

@@ -9,8 +9,8 @@ import io.onlink.observe.metrics.Source;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The counters of gossip's sockets and of its protocol, as metrics. */
-public record GossipMetrics(Supplier<GossipCounters> sockets, Supplier<SuspicionStats> suspicions, Counts counts)
+/** The counters of gossip's sockets and of its protocol, and those of the hosts, as metrics. */
+public record GossipMetrics(Supplier<GossipCounters> sockets, Supplier<SuspicionStats> suspicions, Counts counts, MemberEvents hosts)
         implements Source {
     @Override
     public void measure(Readings to) {
@@ -27,6 +27,7 @@ public record GossipMetrics(Supplier<GossipCounters> sockets, Supplier<Suspicion
 
         to.set(Metric.MEMBERS_SUSPECTED, counts.suspects());
         to.set(Metric.MEMBER_EVENTS, counts.events());
+        hosts.counts().forEach((event, count) -> to.set(Metric.MEMBER_EVENTS, (double) count, event));
         to.set(Metric.GOSSIP_MESSAGES, counts.messages());
         to.set(Metric.GOSSIP_MESSAGE_BYTES, counts.bytes());
         to.set(Metric.GOSSIP_PROBES, counts.probes());

@@ -37,6 +37,7 @@ public final class HistoryRecorder {
 
     private final History history;
     private final ChangeAttribution attribution;
+    private final MemberEvents events = new MemberEvents();
 
     /** Ordered by name. */
     private List<Peer> peers = List.of();
@@ -51,6 +52,11 @@ public final class HistoryRecorder {
         this.attribution = attribution;
     }
 
+    /** Counts the joins, leaves and deaths that this recorder sees. */
+    public MemberEvents events() {
+        return events;
+    }
+
     /** The time is of the clock that {@link ChangeAttribution} uses. */
     public void record(PassReport report, long now) {
         isolation(report.members().guarded() > 0);
@@ -58,7 +64,7 @@ public final class HistoryRecorder {
         if (report.result() == null) {
             return;
         }
-        peers(report.result().view());
+        peers(report.result().view(), now);
         carriers(report.result().hops());
         report.news()
                 .rejections()
@@ -83,7 +89,8 @@ public final class HistoryRecorder {
         isolated = now;
     }
 
-    private void peers(PeerView view) {
+    private void peers(PeerView view, long now) {
+        events.forgetOld(now);
         List<Peer> gone = new ArrayList<>();
         int joined = 0;
         int next = 0;
@@ -93,7 +100,10 @@ public final class HistoryRecorder {
             }
             if (next < peers.size() && peers.get(next).name().equals(peer.name())) {
                 compare(peers.get(next++), peer);
-            } else if (++joined <= MAX_JOINED) {
+                continue;
+            }
+            events.joined(peer.name());
+            if (++joined <= MAX_JOINED) {
                 compare(null, peer);
             }
         }
@@ -102,7 +112,7 @@ public final class HistoryRecorder {
             String more = Integer.toString(joined - MAX_JOINED);
             history.addAndLog(What.JOINED, "", "and " + more + " more peers joined", Map.of("more", more));
         }
-        gone.forEach(peer -> gone(peer, departed.get(peer.name()), view));
+        gone.forEach(peer -> gone(peer, departed.get(peer.name()), view, now));
         peers = view.peers();
         departed.clear();
     }
@@ -164,7 +174,7 @@ public final class HistoryRecorder {
         }
     }
 
-    private void gone(Peer peer, @Nullable Departure departure, PeerView view) {
+    private void gone(Peer peer, @Nullable Departure departure, PeerView view, long now) {
         String name = peer.name().text();
         What what;
         String reason;
@@ -176,6 +186,7 @@ public final class HistoryRecorder {
                     .map(rejection -> "lost its routes: " + rejection.text())
                     .orElse("lost its routes: it claims no subnet");
         } else {
+            events.departed(peer.name(), departure.cause(), now);
             what = switch (departure.cause()) {
                 case LEFT, DELETED -> What.LEFT;
                 case SILENT, REPLACED -> What.DIED;

@@ -13,6 +13,7 @@ import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -56,6 +57,26 @@ class HistoryRecorderTest {
                         "joined: peer b joined: 172.16.165.244 with 10.42.2.0/24",
                         "joined: peer c joined: 172.16.168.113 with 10.42.3.0/24");
         assertThat(gossip(B + "\n" + C)).isEmpty();
+    }
+
+    @Test
+    void eventsCountHostsAndNotRuns() throws InterruptedException {
+        step(0);
+        gossip(B + "\n" + C);
+        gossip(C);
+        gossip(B + "\n" + C);
+        assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 2L, "leave", 0L, "fail", 0L, "flap", 0L));
+
+        gossip(C);
+        driven.events.answered(Claims.one(B).name(), Claims.one(B).boot(), Reachability.SILENT);
+        step(0.1);
+        gossip(B + "\n" + C);
+        assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 3L, "leave", 0L, "fail", 1L, "flap", 1L));
+
+        driven.events.gossip(new MembershipSnapshot(Claims.of(C), Set.of(Claims.one(B).boot()), List.of(), true));
+        step(0.1);
+        gossip(B + "\n" + C);
+        assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 4L, "leave", 1L, "fail", 1L, "flap", 1L));
     }
 
     @Test

@@ -44,7 +44,7 @@ public enum Metric {
     MEMBER_EVENTS(
             Type.COUNTER,
             "onlink_member_events_total",
-            "Nodes that joined, left, failed, changed their claim, returned after a failure, or refuted a suspicion",
+            "Hosts that got routes, left, died, changed their claim, returned within an hour of a death by silence, or refuted a suspicion",
             Label.of("event", "join", "leave", "fail", "update", "flap", "refute")),
     MEMBERSHIP_VIEW_INFO(
             Type.INFO,
@@ -345,7 +345,7 @@ public enum Metric {
     GOSSIP_LOST(
             Type.COUNTER,
             "onlink_gossip_lost_total",
-            "Nodes declared dead without an announced leave; their hosts are probed before routes are removed"),
+            "Agents that gossip has lost, also by a restart; their hosts are probed before routes are removed"),
     GOSSIP_REJECTED(
             Type.COUNTER,
             "onlink_gossip_rejected_total",

@@ -14,6 +14,7 @@ import io.onlink.core.gossip.transport.GossipCounters;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.LinkCounters;
 import io.onlink.observe.GossipMetrics;
+import io.onlink.observe.MemberEvents;
 import io.onlink.observe.TrafficMetrics;
 import java.io.IOException;
 import java.io.InputStream;
@@ -121,7 +122,7 @@ class AgentMetricsTest {
                 new GossipCounters(10, 20, 1000, 2000, 4, Map.of(RejectReason.MAC, 3L), Map.of("10.0.0.3", 7L));
         Counts counts = new Counts();
         counts.sent(Message.Kind.PING, 30);
-        metrics.add(new GossipMetrics(() -> sockets, () -> new SuspicionStats(5, 6, 1), counts));
+        metrics.add(new GossipMetrics(() -> sockets, () -> new SuspicionStats(5, 6, 1), counts, new MemberEvents()));
         assertThat(ours())
                 .contains("onlink_gossip_message_bytes_total{type=\"ping\"} 30.0\n")
                 .contains("onlink_gossip_datagrams_total{direction=\"receive\"} 10.0\n")

@@ -14,16 +14,8 @@ import java.util.function.LongConsumer;
 public final class Counts {
     /** What happened to a member. */
     public enum Event {
-        /** It became known. */
-        JOIN,
-        /** It announced its leave. */
-        LEAVE,
-        /** It was declared dead. */
-        FAIL,
         /** It changed its payload. */
         UPDATE,
-        /** It was declared dead and is alive after all. */
-        FLAP,
         /** It refuted a suspicion. */
         REFUTE
     }
@@ -126,7 +118,7 @@ public final class Counts {
         return suspects;
     }
 
-    /** Member events by kind, such as {@code join}. */
+    /** Member events by kind, such as {@code update}. */
     public Map<String, Long> events() {
         return byName(events, "");
     }

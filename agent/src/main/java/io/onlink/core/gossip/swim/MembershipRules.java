@@ -173,7 +173,6 @@ final class MembershipRules {
         if (!heard.proof().commitment().equals(known.proof())) {
             return false;
         }
-        counts.count(Counts.Event.LEAVE);
         replace(asLeft(known, heard.proof()), now);
         return true;
     }
@@ -224,7 +223,6 @@ final class MembershipRules {
     }
 
     private void addMember(long now, Member heard) {
-        counts.count(Counts.Event.JOIN);
         replace(heard.withState(State.ALIVE, List.of()), now);
         mergeSuspicion(now, heard);
     }
@@ -235,7 +233,6 @@ final class MembershipRules {
             return false;
         }
         if (!known.state().present()) {
-            counts.count(Counts.Event.FLAP);
             MemberList.Tombstone tombstone = members.tombstone(known.boot());
             if (tombstone != null) {
                 if (returned.size() >= MAX_RETURNED) {
@@ -319,7 +316,6 @@ final class MembershipRules {
                 replace(asDead(known), now);
                 broadcasts.add(boot);
                 suspicionStats = suspicionStats.plusDeclaredDead();
-                counts.count(Counts.Event.FAIL);
             }
         }
     }
