@@ -86,6 +86,11 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         return Optional.ofNullable(members.get(boot)).map(member -> member.advertisement);
     }
 
+    /** As of the last update, without this node. */
+    Collection<GossipMember> others() {
+        return members.values();
+    }
+
     /** The members that Atomix's service holds, this node included. */
     Set<Member> members() {
         return service.getMembers();

@@ -234,10 +234,15 @@ public final class GossipDriver implements Membership {
             var unused = io.schedule(this::update, wait);
             return;
         }
+        atomix.update(swim.members(), delivery::learn);
+        List<Long> ended = EarlierRuns.among(atomix.others(), identified(advertised), swim.self().contact());
+        if (!ended.isEmpty()) {
+            step(now -> swim.end(now, ended));
+            atomix.update(swim.members(), delivery::learn);
+        }
         reporting = false;
         reportedVersion = swim.version();
         reportedComplete = swim.complete();
-        atomix.update(swim.members(), delivery::learn);
         unansweredPings.keySet().removeIf(boot -> swim.member(boot) == null);
         full = swim.isFull();
         report();
@@ -295,14 +300,16 @@ public final class GossipDriver implements Membership {
     }
 
     private Bytes signed(Advertisement self) {
-        RunKeys keys = settings.keys().orElse(null);
-        if (keys == null) {
-            return Bytes.of(io.encode(self));
-        }
+        byte[] encoded = io.encode(identified(self));
+        return Bytes.of(settings.keys().map(keys -> AdvertisementCodec.sign(encoded, keys.node())).orElse(encoded));
+    }
+
+    private Advertisement identified(Advertisement self) {
         Ipv4 listens = settings.endpoint().ip();
-        Identity identity =
-                new Identity(keys.node().key(), revision, listens.equals(self.nodeIp()) ? Ipv4.ANY : listens);
-        return Bytes.of(AdvertisementCodec.sign(io.encode(self.identified(identity)), keys.node()));
+        return settings.keys()
+                .map(keys -> self.identified(
+                        new Identity(keys.node().key(), revision, listens.equals(self.nodeIp()) ? Ipv4.ANY : listens)))
+                .orElse(self);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.onlink.base.thread.InputFaults;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Identity;
 import java.util.HexFormat;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
@@ -28,6 +29,9 @@ final class GossipMember extends Member {
 
     /** Atomix computes it from all fields, for each member in each report. */
     private final int hash;
+
+    /** Null until it is needed. */
+    private @Nullable Boolean signed;
 
     private GossipMember(
             io.onlink.core.gossip.swim.Member held,
@@ -81,6 +85,15 @@ final class GossipMember extends Member {
             reason = "it could not be read; see the log";
         }
         return new GossipMember(held, read, reason, neverAlive);
+    }
+
+    /** Whether a node key has signed its advertisement. */
+    boolean isSigned() {
+        if (signed == null) {
+            signed = advertisement != null
+                    && advertisement.run().identity().filter(Identity::isSigned).isPresent();
+        }
+        return signed;
     }
 
     /** The form for Atomix, with the boot id in the host name: {@code 172.16.165.33~00c0ffee00c0ffee}. */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * {@code aliveNode}, {@code suspectNode}, {@code deadNode}).
  *
  * <p>Between two records of one boot id, the higher incarnation wins. No received record removes a member at once: a report
- * that it is suspect or dead starts a suspicion here, and the member has that time to refute it. The exception is a leave
- * with the member's token. SWIM trusts all members; these rules also limit what a member can achieve with forged records.
+ * that it is suspect or dead starts a suspicion here, and the member has that time to refute it. The exceptions are a leave
+ * with the member's token, and {@link #end}. SWIM trusts all members; these rules also limit what a member can achieve with forged records.
  */
 final class MembershipRules {
     /**
@@ -317,6 +317,14 @@ final class MembershipRules {
                 broadcasts.add(boot);
                 suspicionStats = suspicionStats.plusDeclaredDead();
             }
+        }
+    }
+
+    /** Declares a member dead without a suspicion. It is not broadcast, because each member gets the evidence itself. */
+    void end(long now, long boot) {
+        Member known = members.get(boot);
+        if (known != null && known.state().present() && boot != self.boot()) {
+            replace(asDead(known), now);
         }
     }
 

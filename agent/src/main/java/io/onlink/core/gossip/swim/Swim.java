@@ -131,6 +131,13 @@ public final class Swim {
         }
     }
 
+    /** The caller knows that these members have ended. One that still runs returns as after any other death. */
+    public void end(long now, Collection<Long> boots) {
+        detectStall(now);
+        boots.forEach(boot -> membership.end(now, boot));
+        work(now);
+    }
+
     /** Changes this member's payload and announces it. */
     public void advertise(long now, Bytes payload) {
         detectStall(now);

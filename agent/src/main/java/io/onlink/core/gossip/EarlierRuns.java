@@ -1,0 +1,50 @@
+package io.onlink.core.gossip;
+
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.mesh.Advertisement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the runs that a later run of the same host has ended. Only one agent can listen at an address, and a node key signs a higher
+ * generation at each start. So the earlier run needs no suspicion.
+ */
+final class EarlierRuns {
+    private EarlierRuns() {}
+
+    /** The boot ids of such runs among the members. {@code self} is this node's advertisement with its key, and {@code here} its address. */
+    static List<Long> among(Collection<GossipMember> members, Advertisement self, Contact here) {
+        Map<Contact, List<GossipMember>> byAddress = new HashMap<>();
+        for (GossipMember member : members) {
+            byAddress.computeIfAbsent(member.held.contact().anyBoot(), any -> new ArrayList<>(1)).add(member);
+        }
+        List<Long> ended = new ArrayList<>();
+        byAddress.forEach((address, runs) -> {
+            boolean own = address.equals(here.anyBoot());
+            for (GossipMember run : own || runs.size() > 1 ? runs : List.<GossipMember>of()) {
+                if (own ? ends(self, run) : runs.stream().anyMatch(later -> ends(later, run))) {
+                    ended.add(run.held.boot());
+                }
+            }
+        });
+        return ended;
+    }
+
+    private static boolean ends(GossipMember later, GossipMember run) {
+        return later.advertisement != null && later.isReachable() && ends(later.advertisement, run) && later.isSigned();
+    }
+
+    /** A run that has lost its seniority takes it from the earlier run, so that one stays until then. */
+    private static boolean ends(Advertisement later, GossipMember run) {
+        Advertisement earlier = run.advertisement;
+        return earlier != null
+                && later.generation() > earlier.generation()
+                && later.name().equals(earlier.name())
+                && later.key().equals(earlier.key())
+                && (later.seniority() != 0 || earlier.seniority() == 0)
+                && run.isSigned();
+    }
+}
