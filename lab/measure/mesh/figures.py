@@ -3,6 +3,7 @@
 A value is the median over the hosts unless stated otherwise. It is infinite if the time limit was reached.
 """
 
+import re
 import signal
 import socket
 import time
@@ -37,6 +38,7 @@ class Mesh:
             host.start(command)
         self.started_at = time.monotonic()
         yield "cold start until all routes exist, s", self.settle(start) - start
+        yield "CPU time until then, s", median(host.cpu_seconds() for host in self.members)
 
     def memory(self) -> Rows:
         """SETTLE_SECONDS after the cold start. PSS divides shared pages among all processes that use them."""
@@ -71,13 +73,17 @@ class Mesh:
     def scrape(self) -> Rows:
         """The first scrape loads the metrics libraries."""
         if isinstance(self.system, Onlink):
+            deaths = 0.0
             for host in self.members:
                 with socket.socket(socket.AF_UNIX) as control:
                     control.settimeout(self.timeout)
                     control.connect(str(host.directory / "onlink.sock"))
                     control.sendall(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
-                    if b"onlink_members" not in control.makefile("rb").read():
+                    counted = re.search(rb'member_events_total\{event="fail"\} (\S+)', control.makefile("rb").read())
+                    if not counted:
                         raise Failure(f"no metrics from {host.name}")
+                    deaths += float(counted[1])
+            yield "deaths counted so far, by all hosts", deaths
             yield "RSS after a scrape, MiB", median(host.memory_mib("Rss") for host in self.members)
             time.sleep(SETTLE_SECONDS)
 

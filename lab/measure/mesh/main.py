@@ -59,7 +59,7 @@ def parse_options() -> argparse.Namespace:
         default=DEFAULT_SYSTEMS,
         help=f"'all' or some of {','.join(SYSTEMS)}; default: all except atomix",
     )
-    add("--also", action="append", default=[], metavar="NAME=LAUNCHER", help="another build of Onlink; may be repeated")
+    add("--also", action="append", default=[], metavar="NAME=LAUNCHER", help="another build of Onlink, with subnet: auto if NAME ends in -auto; may be repeated")
     add(
         "--figures",
         type=some_of(FIGURES),
@@ -95,7 +95,7 @@ def parse_options() -> argparse.Namespace:
             )
         if name in SYSTEMS or name in options.systems:
             parser.error(f"--also {text}: the name {name} is taken; choose another")
-        options.systems[name] = Onlink(path)
+        options.systems[name] = Onlink(path, auto=name.endswith("-auto"))
     if options.logs:
         try:
             options.logs.mkdir(parents=True, exist_ok=True)

@@ -22,6 +22,9 @@ public interface PacketSink {
      */
     void refused(RejectReason why, InetSocketAddress source, int keyId);
 
+    /** An agent has repeated its HELLO, so the answer to the last one was lost or late. */
+    default void waiting(InetSocketAddress source, long boot) {}
+
     /** Counts a new session. */
     void opened(Session session);
 }

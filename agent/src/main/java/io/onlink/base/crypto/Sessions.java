@@ -307,8 +307,11 @@ public final class Sessions {
     }
 
     private @Nullable Session onHello(InboundPacket packet) {
-        answered.put(packet.from(), packet.sequence());
+        boolean repeated = answered.put(packet.from(), packet.sequence()) != null;
         sendChallenge(packet, packet.source());
+        if (repeated) {
+            sink.waiting(packet.source(), packet.from());
+        }
         return null;
     }
 

@@ -58,6 +58,9 @@ public final class Delivery {
 
         /** Takes a message that a helper has passed on. Such a message proves nothing about its sender's address or mesh key. */
         void forwarded(Contact from, Message message);
+
+        /** See {@link GossipIo.Receiver#waiting}. */
+        default void waiting(Contact from) {}
     }
 
     /**
@@ -209,6 +212,11 @@ public final class Delivery {
         public boolean detour(Contact from, byte[] payload) {
             hearing.heard(from);
             return detours == null || detours.receive(from, payload);
+        }
+
+        @Override
+        public void waiting(Contact from) {
+            gossip.waiting(from);
         }
 
         @Override

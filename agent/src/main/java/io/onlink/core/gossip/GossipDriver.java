@@ -160,6 +160,11 @@ public final class GossipDriver implements Membership {
         public void forwarded(Contact from, Message message) {
             receive(from, message);
         }
+
+        @Override
+        public void waiting(Contact from) {
+            step(now -> swim.waiting(now, from));
+        }
     }
 
     private void receive(Contact from, Message message) {

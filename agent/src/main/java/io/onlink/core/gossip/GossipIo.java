@@ -31,6 +31,9 @@ public interface GossipIo {
 
         /** A frame of another type has come straight from this run. */
         default void heard(Contact from) {}
+
+        /** This run has repeated its request for a session. */
+        default void waiting(Contact from) {}
     }
 
     /** A task that has not run yet. */

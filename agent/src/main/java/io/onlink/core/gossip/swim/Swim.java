@@ -25,6 +25,7 @@ public final class Swim {
     private final GossipRounds gossip;
     private final AntiEntropy antiEntropy;
     private final SeedJoiner joiner;
+    private final Introductions introductions;
     private long nextTickAt;
     private long seenVersion;
     private long settledAt;
@@ -45,6 +46,7 @@ public final class Swim {
         this.gossip = new GossipRounds(now, membership, outbox, random);
         this.antiEntropy = new AntiEntropy(now, membership, outbox, random);
         this.joiner = new SeedJoiner(now, membership, antiEntropy, random);
+        this.introductions = new Introductions(membership, antiEntropy, outbox);
         this.nextTickAt = now;
         this.settledAt = now;
     }
@@ -64,6 +66,9 @@ public final class Swim {
             detector.heard(now);
             membership.unconfirmed.heard(now, from.boot());
             handle(now, replyAddress(from), message);
+            if (member(from.boot()) != null) {
+                introductions.heard(replyAddress(from));
+            }
             tellReturnedMember(from.boot());
             tellMissedLeaves(replyAddress(from));
             if (wasAlone && !membership.isAlone()) {
@@ -96,6 +101,9 @@ public final class Swim {
             antiEntropy.receiveRecords(now, from, records);
         } else if (message instanceof Message.PingRequest request) {
             detector.receivePingRequest(now, from, request);
+            if (request.seq() == Introductions.SEQ) {
+                introductions.requested(now, request.target());
+            }
         }
         // A nack needs no handling: it only shows that this node can receive messages, see FailureDetector.heard().
     }
@@ -129,6 +137,15 @@ public final class Swim {
         if (!left.isEmpty()) {
             outbox.send(from, new Message.News(left));
         }
+    }
+
+    /** An agent with the mesh key has repeated its request for a session. See {@link Introductions}. */
+    public void waiting(long now, Contact newcomer) {
+        detectStall(now);
+        if (!left) {
+            introductions.waiting(now, newcomer);
+        }
+        work(now);
     }
 
     /** The caller knows that these members have ended. One that still runs returns as after any other death. */

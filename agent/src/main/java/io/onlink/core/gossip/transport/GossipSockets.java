@@ -139,6 +139,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
     @Override
     public void open(Receiver to) throws MembershipException {
         receiver = to;
+        transport.onWaiting(to::waiting);
         try {
             transport.open();
         } catch (MembershipException e) {

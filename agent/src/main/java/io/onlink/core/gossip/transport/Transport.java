@@ -70,6 +70,7 @@ final class Transport implements PacketSink {
         void frame(Frame frame);
     }
 
+
     final GossipStats stats;
     final ConnectionLimits limits = new ConnectionLimits();
     final Sessions sessions;
@@ -97,6 +98,9 @@ final class Transport implements PacketSink {
 
     /** Addresses of seeds and members, including those that have not answered yet. */
     private Predicate<InetAddress> expected = address -> false;
+
+    /** See {@link PacketSink#waiting}. */
+    private Consumer<Contact> waiting = agent -> {};
 
     /** Null unless open. Read by any thread. */
     private volatile @Nullable GossipSocket udp;
@@ -345,6 +349,16 @@ final class Transport implements PacketSink {
                 stats.unknownKeys.stranger(address, keyId, System.nanoTime());
             }
         }
+    }
+
+    /** Call it before {@link #open}. */
+    void onWaiting(Consumer<Contact> listener) {
+        waiting = listener;
+    }
+
+    @Override
+    public void waiting(InetSocketAddress source, long boot) {
+        waiting.accept(Sockets.sender(source, boot));
     }
 
     @Override
