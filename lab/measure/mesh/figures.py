@@ -11,14 +11,15 @@ from collections.abc import Callable, Collection, Iterator
 from math import inf
 from statistics import median
 
-from hosts import Failure, Host, run
+from hosts import Command, Failure, Host, run, stop_agents
 from routes import Routes
 from systems import Onlink, System
 
 Rows = Iterator[tuple[str, float]]
 
-FIGURES = ["cold", "memory", "idle", "late", "status", "scrape", "join", "silent", "frozen", "restore"]
+FIGURES = ["cold", "reboot", "memory", "idle", "late", "status", "scrape", "join", "silent", "frozen", "restore"]
 SETTLE_SECONDS, IDLE_SECONDS, RESTORE_SECONDS = 3, 30, 5
+STATE_SECONDS = 3  # agents save their peers 5 s after the last change, and SETTLE_SECONDS have passed
 
 
 class Mesh:
@@ -29,16 +30,32 @@ class Mesh:
         *self.members, self.newcomer = hosts
         self.late_minutes = late_minutes
         self.started_at = 0.0
+        self.commands: dict[Host, Command] = {}
 
     def cold(self) -> Rows:
         """From the start of the first agent until the last host has all routes."""
-        commands = {host: self.system.prepare(host, self.members) for host in self.members}
+        self.commands = {host: self.system.prepare(host, self.members) for host in self.members}
         start = time.monotonic()
-        for host, command in commands.items():
+        for host, command in self.commands.items():
             host.start(command)
         self.started_at = time.monotonic()
         yield "cold start until all routes exist, s", self.settle(start) - start
         yield "CPU time until then, s", median(host.cpu_seconds() for host in self.members)
+
+    def reboot(self) -> Rows:
+        """All hosts lose their agents, routes and mesh addresses, and start again with their state."""
+        if isinstance(self.system, Onlink):
+            time.sleep(STATE_SECONDS)
+            stop_agents(self.members)
+            for host in self.members:
+                routes = [f"route delete 10.42.{number}.0/24" for number in self.routes.peers[host].copy()]
+                host.ip(*routes, "address flush dev tunl0 to 10.42.0.0/16", "link delete mybr0")
+            start = time.monotonic()
+            for host in self.members:
+                host.start(self.commands[host])
+            self.started_at = time.monotonic()
+            yield "reboot until all routes exist, s", self.settle(start) - start
+            yield "CPU time of the reboot, s", median(host.cpu_seconds() for host in self.members)
 
     def memory(self) -> Rows:
         """SETTLE_SECONDS after the cold start. PSS divides shared pages among all processes that use them."""

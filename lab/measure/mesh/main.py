@@ -63,8 +63,8 @@ def parse_options() -> argparse.Namespace:
     add(
         "--figures",
         type=some_of(FIGURES),
-        default=set(FIGURES) - {"late", "frozen"},
-        help=f"'all' or some of {','.join(FIGURES)}; default: all except late and frozen",
+        default=set(FIGURES) - {"reboot", "late", "frozen"},
+        help=f"'all' or some of {','.join(FIGURES)}; default: all except reboot, late and frozen",
     )
     add(
         "--late",

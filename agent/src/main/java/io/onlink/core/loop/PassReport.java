@@ -57,6 +57,20 @@ public record PassReport(
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Whether this pass was only a resync, and has found the host as that pass has. */
+    public boolean repeats(@Nullable PassReport before) {
+        ReconcileResult last = before == null ? null : before.result;
+        return before != null
+                && last != null
+                && result != null
+                && trigger == Trigger.TIMER
+                && status.ready() == before.status.ready()
+                && result.applied().isEmpty()
+                && result.view().equals(last.view())
+                && result.hops().equals(last.hops())
+                && result.dump().links().equals(last.dump().links());
+    }
+
     /** Peers whose routes are all in the kernel. A route that the kernel refused to add or replace is missing. */
     public Set<NodeName> routedPeers() {
         if (result == null || !result.tunnelUp()) {

@@ -5,7 +5,10 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.ProbeResults;
+import io.onlink.core.route.plan.Trial;
+import io.onlink.linux.ChangeWatch;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
@@ -16,6 +19,7 @@ import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,7 +35,7 @@ public final class HostChecks implements Subsystem {
     /** Least time between two checks, and the time before the first: the first routes come first. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** Longest time between two checks. Changes of the firewall and of sysctls cause no pass. */
+    /** How often it is asked whether a check is due. Changes of the firewall and of foreign routes cause no pass. */
     public static final Duration PERIOD = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(HostChecks.class);
@@ -47,6 +51,14 @@ public final class HostChecks implements Subsystem {
     private volatile Forwarding forwarding = Forwarding.ASSUMED;
     private volatile boolean checkedPeers;
     private volatile long notBefore = System.nanoTime() + PAUSE.toNanos();
+
+    // Of the thread.
+    private final ChangeWatch kernel = new ChangeWatch();
+    private @Nullable PassReport checked;
+    private List<Trial> checkedPaths = List.of();
+
+    /** A large mesh needs several checks after a change, because each takes one group of peers. */
+    private int checksLeft;
 
     /** Finds the problems after a pass that has read the kernel. */
     public interface Check {
@@ -76,7 +88,7 @@ public final class HostChecks implements Subsystem {
 
     @Override
     public void afterPass(PassReport report) {
-        if (report.result() != null) {
+        if (report.result() != null && !report.repeats(lastPass)) {
             lastPass = report;
             job.runWithin(Duration.ofNanos(Math.max(0, notBefore - System.nanoTime())));
         }
@@ -86,6 +98,10 @@ public final class HostChecks implements Subsystem {
     private void check() {
         PassReport report = Objects.requireNonNull(lastPass);
         Duration overload = Duration.ofNanos(10 * overloadDelay.getAsLong());
+        if (!isDue(report)) {
+            job.runWithin(PERIOD.plus(overload));
+            return;
+        }
         notBefore = System.nanoTime() + PAUSE.plus(overload).toNanos();
         try {
             Findings found = check.after(Objects.requireNonNull(report.result()), report.paths());
@@ -103,6 +119,21 @@ public final class HostChecks implements Subsystem {
         probes.accept(forwarding);
         checkedPeers |= !Objects.requireNonNull(report.result()).view().peers().isEmpty();
         job.runWithin(PERIOD.plus(overload));
+    }
+
+    /** A host with a problem is checked each time, so that its fix shows soon. */
+    @SuppressWarnings("ReferenceEquality") // each pass has its own report
+    private boolean isDue(PassReport report) {
+        List<Hop> hops = Objects.requireNonNull(report.result()).hops();
+        List<Trial> paths = new ArrayList<>(hops.size());
+        for (Hop hop : hops) {
+            paths.add(report.paths().inUse(hop.peer().name(), hop.family()));
+        }
+        boolean known = report != checked || !paths.equals(checkedPaths) || !problems.current().isEmpty();
+        checked = report;
+        checkedPaths = paths;
+        checksLeft = kernel.isDue(known, System.nanoTime()) ? 1 + hops.size() / HostWatch.GROUP : Math.max(0, checksLeft - 1);
+        return checksLeft > 0;
     }
 
     /** Whether this host lets its workloads reach the peers; empty until the routes to a peer have been checked. Any thread. */
@@ -137,6 +168,7 @@ public final class HostChecks implements Subsystem {
     public void close() {
         if (job.stop()) {
             release.run();
+            kernel.close();
         }
     }
 }

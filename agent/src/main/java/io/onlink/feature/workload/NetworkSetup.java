@@ -8,12 +8,15 @@ import io.onlink.core.status.Problem;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.BridgeAddress;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +29,7 @@ public final class NetworkSetup implements AutoCloseable {
     private final NetworkRules rules;
     private final LinkSysctls sysctls;
     private final Runnable natRestored;
+    private final List<File> watched = new ArrayList<>();
     private boolean bridgePinned;
 
     /** Whether new workloads may get addresses. */
@@ -54,6 +58,17 @@ public final class NetworkSetup implements AutoCloseable {
         this.sysctls = new LinkSysctls(notes);
         this.files = new NetworkFiles(config.runDir(), config.stateDir());
         this.cni = config.cni();
+        Stream.of(files.environment(), files.podman(), ContainerRuntime.PODMAN_FILE).forEach(file -> watched.add(file.toFile()));
+        cni.ifPresent(directory -> Collections.addAll(watched, directory.toFile(), directory.resolve(CniFiles.CONFLIST).toFile()));
+    }
+
+    /** When each file that {@link #apply} depends on was last changed, in milliseconds since 1970; 0 if it is missing. */
+    List<Long> fileTimes() {
+        List<Long> times = new ArrayList<>(watched.size());
+        for (File file : watched) {
+            times.add(file.lastModified());
+        }
+        return times;
     }
 
     /** Writes what differs; one failure does not stop the rest. Only the network's MTU may change between calls. */

@@ -11,6 +11,7 @@ import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.workload.nft.NatTable;
+import io.onlink.linux.ChangeWatch;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,10 +32,10 @@ import org.slf4j.LoggerFactory;
  * delay routing.
  */
 public final class Workloads implements Subsystem {
-    /** How often files and rules are compared without a pass. */
+    /** How often it is asked whether files or rules have changed. */
     private static final Duration REPAIR = Duration.ofSeconds(5);
 
-    /** How often the bridge is checked for the log. That costs a request for each container. */
+    /** Least time between two checks of the bridge for the log. That costs a request for each container. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(Workloads.class);
@@ -44,11 +46,15 @@ public final class Workloads implements Subsystem {
     private final NetworkSetup setup;
     private final ProblemLog problems;
 
+    private final AtomicBoolean news = new AtomicBoolean();
     private volatile @Nullable PassReport lastPass;
     private volatile @Nullable WorkloadPage page;
 
     /** Of the thread. */
     private long nextCheck;
+
+    private final ChangeWatch kernel = new ChangeWatch();
+    private List<Long> fileTimes = List.of();
 
     public Workloads(Config config, TunnelSettings links, Notes notes, History history) {
         this.config = config;
@@ -74,8 +80,9 @@ public final class Workloads implements Subsystem {
     @Override
     public void afterPass(PassReport report) {
         ReconcileResult result = report.result();
-        if (result != null && result.workloadMtu() > 0) {
+        if (result != null && result.workloadMtu() > 0 && !report.repeats(lastPass)) {
             lastPass = report;
+            news.set(true);
             // The first routes come first.
             boolean joining =
                     report.trigger() == Trigger.STARTUP && !report.status().ready();
@@ -84,8 +91,14 @@ public final class Workloads implements Subsystem {
     }
 
     private void maintain() {
-
         WorkloadPage before = page;
+        List<Long> times = setup.fileTimes();
+        boolean known = news.getAndSet(false) || before == null || !before.setup().problems().isEmpty() || !times.equals(fileTimes);
+        if (!kernel.isDue(known, System.nanoTime())) {
+            job.runWithin(REPAIR);
+            return;
+        }
+        fileTimes = times;
         WorkloadPage next = WorkloadPage.after(config, subnets, Objects.requireNonNull(lastPass), setup::apply);
         if (before == null
                 || !before.setup().equals(next.setup())
@@ -131,6 +144,7 @@ public final class Workloads implements Subsystem {
     public void close() {
         if (job.stop()) {
             setup.close();
+            kernel.close();
         }
     }
 }

@@ -85,8 +85,10 @@ public final class Uapi {
     public static final int RTNLGRP_LINK = 1;
     public static final int RTNLGRP_IPV4_IFADDR = 5;
     public static final int RTNLGRP_IPV4_ROUTE = 7;
+    public static final int RTNLGRP_IPV4_RULE = 8;
     public static final int RTNLGRP_IPV6_IFADDR = 9;
     public static final int RTNLGRP_IPV6_ROUTE = 11;
+    public static final int RTNLGRP_IPV6_RULE = 19;
     public static final int RTNLGRP_IPV4_NETCONF = 24;
     public static final int RTNLGRP_NEXTHOP = 32;
     public static final int RT_TABLE_MAIN = 254;

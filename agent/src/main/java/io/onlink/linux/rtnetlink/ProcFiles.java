@@ -6,18 +6,21 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.LinkCounters;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.NetlinkError;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.StringTokenizer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,7 +47,6 @@ public final class ProcFiles {
     /** Longest sysctl value that is read, in bytes. */
     private static final int MAX_VALUE_BYTES = 64;
 
-    private static final Pattern SPACES = Pattern.compile(" +");
     private static final Pattern VERSION = Pattern.compile("([0-9]{1,4})\\.([0-9]{1,4})");
 
     private ProcFiles() {}
@@ -136,17 +138,25 @@ public final class ProcFiles {
         for (String line : linkLines()) {
             int colon = line.indexOf(':');
             if (colon > 0 && links.contains(line.substring(0, colon).strip())) {
-                sum += counters(SPACES.split(line.substring(colon + 1).strip(), -1))
-                        .transmitPackets();
+                sum += counters(columns(line, colon)).transmitPackets();
             }
         }
         return sum;
     }
 
+    private static String[] columns(String line, int colon) {
+        StringTokenizer words = new StringTokenizer(line.substring(colon + 1));
+        String[] columns = new String[words.countTokens()];
+        for (int i = 0; i < columns.length; i++) {
+            columns[i] = words.nextToken();
+        }
+        return columns;
+    }
+
     private static List<String> linkLines() throws KernelException {
-        try {
-            // A link's name need not be UTF-8.
-            return Files.readAllLines(DEV, StandardCharsets.ISO_8859_1);
+        // A link's name need not be UTF-8. The readers of java.nio cost an idle agent several times as much.
+        try (FileInputStream in = new FileInputStream(DEV.toString())) {
+            return Arrays.asList(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).split("\n", -1));
         } catch (IOException e) {
             throw new KernelException("cannot read " + DEV + ": " + e.getMessage() + "; is /proc mounted?", "EIO");
         }
@@ -159,7 +169,7 @@ public final class ProcFiles {
             if (colon > 0) {
                 links.put(
                         line.substring(0, colon).strip(),
-                        counters(SPACES.split(line.substring(colon + 1).strip(), -1)));
+                        counters(columns(line, colon)));
             }
         }
         return links;
