@@ -25,6 +25,9 @@ final class MeshSearch {
     /** How long the only seed tries the members of the previous run before it starts a mesh of its own, in seconds. */
     static final int REJOIN_SECONDS = 30;
 
+    /** So many places of the previous run are tried at once. If hosts that boot together tried all, each pair would exchange its lists. */
+    static final int FIRST_PLACES = 3;
+
     private final GossipIo io;
     private final Swim swim;
     private final Seeds seeds;
@@ -36,7 +39,10 @@ final class MeshSearch {
     /** Where the previous run knew members; empty once a member is heard. */
     private List<Contact> rejoin = List.of();
 
-    /** The same with the private addresses of neighbours. Their public addresses may be placeholders. */
+    /** How many of them are tried. */
+    private int tried = FIRST_PLACES;
+
+    /** {@link #rejoin} with the private addresses of neighbours. Their public addresses may be placeholders. */
     private volatile List<Contact> rejoinDirectly = List.of();
 
     /** Whether this node still waits for a member of the previous run. */
@@ -70,6 +76,7 @@ final class MeshSearch {
         rejoinDirectly = rejoin.stream().map(near::of).toList();
         rejoining = !rejoin.isEmpty();
         contactSeeds();
+        tryMorePlacesLater();
         resolveSeeds();
         report.run();
         if (rejoining) {
@@ -114,8 +121,21 @@ final class MeshSearch {
     private void contactSeeds() {
         Set<Contact> places = new TreeSet<>(Comparator.comparing(Contact::ip).thenComparing(Contact::port));
         seeds.endpoints().forEach(seed -> places.add(seed));
-        places.addAll(rejoin);
+        rejoin.stream().limit(tried).forEach(places::add);
         step.accept(now -> swim.seeds(now, places));
+    }
+
+    /** Doubles their number each second, until the view is complete. */
+    private void tryMorePlacesLater() {
+        if (tried < rejoin.size()) {
+            var unused = io.schedule(
+                    () -> {
+                        tried *= 2;
+                        contactSeeds();
+                        tryMorePlacesLater();
+                    },
+                    TimeUnit.SECONDS.toNanos(1) + swim.overloadDelay());
+        }
     }
 
     /** Resolves the seeds that are names, again and again. */
