@@ -27,6 +27,7 @@ final class AgentFaults {
                 this::crash,
                 this::pause,
                 this::starve,
+                this::outageWithoutAgent,
                 this::powerCut,
                 this::leave,
                 this::remove,
@@ -88,6 +89,19 @@ final class AgentFaults {
         world.log(() -> "SIGSTOP " + host);
         host.pause();
         faults.scheduleEnd(host::resume);
+    }
+
+    /** The network of a host fails while its agent is paused, and returns long before the agent does. */
+    private void outageWithoutAgent() {
+        SimHost host = faults.randomHost();
+        world.log(() -> "SIGSTOP and an outage at " + host);
+        host.pause();
+        long outage = faults.random.nextLong(5 * SECOND, 70 * SECOND);
+        for (SimHost other : world.hosts().stream().filter(one -> one != host).toList()) {
+            world.network().cut(host, other);
+            faults.scheduleEnd(outage, () -> world.network().restore(host, other));
+        }
+        faults.scheduleEnd(outage + 50 * SECOND, host::resume);
     }
 
     /** The agent gets the CPU only for moments, as on an overloaded host. */

@@ -44,14 +44,14 @@ import java.util.TreeMap;
  *       has its rule before it exists and until it is gone.
  *   <li>I7: a kill changes nothing in the kernel, and an agent that has ended writes nothing.
  *   <li>I8: no agent removes a route to a host that has power, has not left, and has been reachable ever since gossip
- *       lost it, while at most 5 % of packets are lost. The route stays while the peer's tunnel answers, if the agent
+ *       lost it, while at most 5 % of packets are lost and one uplink delays them by at most 3 s. The route stays while the peer's tunnel answers, if the agent
  *       has heard of the peer or has it in its state directory. In all other cases it stays for at least {@code hold}
  *       less 5 s. A route that exists only because of a false claim does not count.
  *   <li>I9: no agent's loop spins, and false messages never make it hold more than {@value #MAX_MEMBERS} members.
  *   <li>I10: nothing is written later than {@code hold} and 45 s after the last fault, also no IPsec state or policy.
  *       The exception is closing a UDP port, which waits for six minutes after its last use.
  *   <li>I11: at the end all agents, if there are at least two, have equal views and are ready. They have exactly the
- *       routes to each other and to hosts without an agent whose tunnels answer.
+ *       routes to each other and to hosts without an agent whose tunnels answer. An absent host may have a route to its tunnel address.
  *   <li>I12: while no path is cut, the first view that an agent considers complete contains every agent that has been
  *       healthy. In a run with false messages it may take a second longer: a member may have refuted so many reports
  *       that the agent asks it directly instead of trusting others.
@@ -69,6 +69,8 @@ import java.util.TreeMap;
  *       Such a run checks I3 to I7, I9 and I15 besides.
  *   <li>I18: with shared NAT, I17 holds too. Nothing is sent to a placeholder, and each placeholder that is a gateway has an
  *       unreachable route. Without faults, no route is removed, and no change counts as drift.
+ *   <li>I19: a host that has lost its routes in an outage has them again 30 s after its end, even while its agent is stopped or paused.
+ *       The outage must be shorter than nine minutes, and the observer's agent must not restart.
  * </ul>
  */
 final class Invariants {
@@ -166,8 +168,8 @@ final class Invariants {
                 violated("I14: " + host + " chooses " + subnet + ", but " + other + " has " + other.subnets);
             }
             other.kernel.gateways().forEach((dst, gateway) -> {
-                // A route that a fault has redirected leads to no host, so it reserves nothing.
-                if (subnet.overlaps(dst) && !gateway.equals(host.ip) && !gateway.equals(EncryptionChecks.FORGED)) {
+                // A route that a fault has redirected leads to no host, so it reserves nothing. Nor does that of an absent host.
+                if (subnet.overlaps(dst) && !dst.isSingleAddress() && !gateway.equals(host.ip) && !gateway.equals(EncryptionChecks.FORGED)) {
                     violated("I14: " + host + " chooses " + subnet + ", but " + other + " routes " + dst + " to "
                             + gateway);
                 }
@@ -374,6 +376,7 @@ final class Invariants {
             if (healthy) {
                 Map<Prefix, Ipv4> routes = host.kernel.gateways();
                 world.hosts().stream().filter(peer -> peer != host).forEach(peer -> checkPeer(host, peer, routes));
+                retentionChecks.checkReturns(host);
                 checkMemberCount(host);
                 checkLoops(host);
             }
@@ -544,6 +547,9 @@ final class Invariants {
                             want.put(dst, gateway);
                         }
                     }));
+            agentOf(host).agent().ofAbsent().stream()
+                    .filter(dst -> dst.isSingleAddress() && host.kernel.gateways().containsKey(dst))
+                    .forEach(dst -> want.put(dst, host.kernel.gateways().get(dst)));
             if (!host.kernel.gateways().equals(want)) {
                 violated("I11: " + host + " has at the end\n" + host.kernel + "expected " + want + "\n"
                         + agentOf(host).agent().text());

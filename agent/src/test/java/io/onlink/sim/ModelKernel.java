@@ -144,6 +144,13 @@ final class ModelKernel {
         return null;
     }
 
+    /** The route in use to the tunnel address of that subnet. An absent host has a route to that address alone. */
+    @Nullable
+    Route toTunnel(Prefix subnet) {
+        Route route = route(subnet);
+        return route != null ? route : route(subnet.tunnelPrefix());
+    }
+
     /** Onlink's route through that link, in use or standby; null if there is none. The tunnel's name is empty. */
     @Nullable
     Route route(Prefix dst, String link) {

@@ -47,7 +47,7 @@ final class Packets {
         }
         Outer outer = outer(from.kernel.state(), route);
         if (outer == null) {
-            return from.setup.segment() == to.setup.segment() && to.guard.passes(null, "", from.ip, from.subnet());
+            return from.setup.segment() == to.setup.segment() && to.guard.passes(null, "", from.ip, from.subnet().tunnelPrefix());
         }
         Packet packet = leaving(from, route, outer).orElse(null);
         if (packet == null
@@ -61,7 +61,7 @@ final class Packets {
         boolean decapsulated = !link.isEmpty() || (!outer.equals(Outer.GRE) && tunnel != null && tunnel.up());
         return decapsulated
                 && (outer.port() == 0 || there.udpPorts().contains(outer.port()))
-                && to.guard.passes(outer, link, from.ip, from.subnet());
+                && to.guard.passes(outer, link, from.ip, from.subnet().tunnelPrefix());
     }
 
     /** Whether packets that take this route can be read in the underlay. */

@@ -2,10 +2,12 @@ package io.onlink.sim;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Checks invariants I8 and I13: routes to reachable hosts stay, and an isolated host keeps all routes. */
+/** Checks invariants I8, I13 and I19: routes to reachable hosts stay or return, and an isolated host keeps all routes. */
 final class RouteRetentionChecks {
     private static final long SECOND = VirtualTime.SECOND;
     private static final long REACHABLE = 15 * SECOND;
@@ -16,7 +18,14 @@ final class RouteRetentionChecks {
     /** How long a probe of a silent host usually takes, with some margin. */
     private static final long PROBE_TIME = 4 * SECOND;
 
+    private static final long LONGEST_OUTAGE = 540 * SECOND;
+
     private final World world;
+
+    /** By host, and then by the peer that has lost its route there during an outage. */
+    private final Map<SimHost, Map<SimHost, Outage>> outages = new HashMap<>();
+
+    private record Outage(SimAgent observer, ModelKernel kernelOfPeer, Ipv4 address, long at) {}
 
     RouteRetentionChecks(World world) {
         this.world = world;
@@ -45,8 +54,47 @@ final class RouteRetentionChecks {
                     && !mayBeFalseClaim(host, peer, dst, after)) {
                 checkRemoval(host, peer, dst);
                 checkIsolation(host, peer, dst, before);
+                noteOutage(host, peer);
             }
         });
+    }
+
+    private void noteOutage(SimHost host, SimHost peer) {
+        SimAgent agent = Objects.requireNonNull(host.agent);
+        if (agent.wasSilent(peer.name)) {
+            outages.computeIfAbsent(host, any -> new LinkedHashMap<>()).put(peer, new Outage(agent, peer.kernel, peer.ip, now()));
+        }
+    }
+
+    /** Called for a healthy host. */
+    void checkReturns(SimHost host) {
+        Map<SimHost, Outage> open = outages.getOrDefault(host, new HashMap<>());
+        open.entrySet().removeIf(entry -> !mustReturn(host, entry.getKey(), entry.getValue()));
+        open.forEach((peer, outage) -> {
+            if (now() - outage.at > Invariants.RECOVERY
+                    && world.network().path(host, peer).healthyFor(now()) > Invariants.RECOVERY
+                    && world.network().lowLoss.healthyFor(now()) > Invariants.RECOVERY
+                    && world.network().unfiltered(host, peer).healthyFor(now()) > now() - outage.at
+                    && world.network().answersThroughTunnel(host, peer)) {
+                world.invariants().violated("I19: " + host + " has no route to " + peer + ", whose kernel answers again");
+            }
+        });
+    }
+
+    /** Whether the route is still missing, and nothing has happened that ends the questions for good. */
+    private boolean mustReturn(SimHost host, SimHost peer, Outage outage) {
+        long age = now() - outage.at;
+        return !host.kernel.gateways().containsKey(peer.subnet())
+                && !world.plan().auto()
+                && age < LONGEST_OUTAGE
+                && host.agent == outage.observer
+                && peer.kernel == outage.kernelOfPeer
+                && peer.ip.equals(outage.address)
+                && now() - peer.leftAt > age
+                && peer.agentHealth.unhealthyFor(now()) > age
+                && host.kernelHealth.healthyFor(now()) > age
+                && peer.kernelHealth.healthyFor(now()) > age
+                && world.invariants().sinceFalseMessage() > age + Invariants.HOLD;
     }
 
     /**

@@ -93,6 +93,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private final Set<Prefix> added = new HashSet<>();
     private final Set<Long> knownBoots = new HashSet<>();
     private final Map<Ipv4, Long> probeLostAt = new HashMap<>();
+    private final Map<NodeName, Reachability> lastAnswers = new HashMap<>();
     private long completeAt = Long.MAX_VALUE;
 
     private final long startedAt;
@@ -565,8 +566,14 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return owner != null && !owner.equals(node);
     }
 
+    /** Whether the last question to that node's host has found it silent. */
+    boolean wasSilent(NodeName name) {
+        return lastAnswers.get(name) == Reachability.SILENT;
+    }
+
     private void answered(NodeName name, long of, Reachability verdict) {
         world.log(() -> host + " probed the host of " + name + ": " + verdict);
+        lastAnswers.put(name, verdict);
         world.time().addToHash(verdict.name().length() * 31L + host.number);
         agent.answered(name, of, verdict);
         schedulePass(0);

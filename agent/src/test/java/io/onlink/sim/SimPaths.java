@@ -124,7 +124,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
     /** A paused agent occupies its port. If no agent listens, the peer's kernel refuses the probe. */
     @Override
     public void sendProbe(Ip to, int port, Packet packet, int ecn) {
-        carry(host, to, host.kernel::route, peer -> {
+        carry(host, to, host.kernel::toTunnel, peer -> {
             SimPaths theirs = listener(peer);
             if (theirs != null && port == Probes.PORT) {
                 theirs.input(now -> theirs.paths.probeReceived(subnet.tunnelAddress(), packet, now));
@@ -132,7 +132,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
                 carry(
                         peer,
                         subnet.tunnelAddress(),
-                        peer.kernel::route,
+                        peer.kernel::toTunnel,
                         back -> input(now -> paths.of(Family.IPV4).refused(to, port, now)));
             }
         });

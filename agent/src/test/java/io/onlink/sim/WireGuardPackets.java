@@ -40,7 +40,7 @@ final class WireGuardPackets {
         if (remote == null || source == null) {
             return false;
         }
-        WireGuardPeer sender = peer(to, link, from.subnet())
+        WireGuardPeer sender = peer(to, link, from.subnet().tunnelPrefix())
                 .filter(known -> state(from, link).key().equals(Optional.of(known.key()))
                         && state(to, link).key().equals(Optional.of(remote.key())))
                 .orElse(null);
@@ -77,7 +77,7 @@ final class WireGuardPackets {
 
     /** The packet of a relay link on its way through the mesh. */
     private boolean leg(SimHost from, SimHost to) {
-        Route route = from.kernel.route(to.subnet());
+        Route route = from.kernel.toTunnel(to.subnet());
         if (route != null && route.via().link().equals(Device.RELAY_LINK) && from.relay.isInstalled()) {
             return false;
         }
@@ -106,7 +106,7 @@ final class WireGuardPackets {
 
     private static Optional<WireGuardPeer> peer(SimHost host, String link, Prefix subnet) {
         return state(host, link).peers().stream()
-                .filter(peer -> peer.allowed().contains(subnet))
+                .filter(peer -> peer.allowed().stream().anyMatch(allowed -> allowed.contains(subnet)))
                 .findFirst();
     }
 }

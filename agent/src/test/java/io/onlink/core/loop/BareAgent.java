@@ -118,6 +118,14 @@ public final class BareAgent {
                         .orElse(null);
     }
 
+    /** The destinations of the routes by which absent hosts are asked. */
+    public List<Prefix> ofAbsent() {
+        PassReport report = last;
+        return report == null
+                ? List.of()
+                : report.status().view().absent().stream().flatMap(host -> host.subnets().stream()).toList();
+    }
+
     public void gossip(MembershipSnapshot snapshot) {
         events.gossip(snapshot);
     }
