@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** The counters of gossip's sockets and of its protocol, and those of the hosts, as metrics. */
-public record GossipMetrics(Supplier<GossipCounters> sockets, Supplier<SuspicionStats> suspicions, Counts counts, MemberEvents hosts)
+public record GossipMetrics(
+        Supplier<GossipCounters> sockets, Supplier<SuspicionStats> suspicions, Counts counts, MemberEvents hosts)
         implements Source {
     @Override
     public void measure(Readings to) {

@@ -22,10 +22,11 @@ public final class MemberEvents {
     }
 
     synchronized void departed(NodeName host, Departure.Cause cause, long now) {
-        count(switch (cause) {
-            case LEFT, DELETED, REMOVED, EXPELLED -> "leave";
-            case SILENT, REPLACED, EXPIRED -> "fail";
-        });
+        count(
+                switch (cause) {
+                    case LEFT, DELETED, REMOVED, EXPELLED -> "leave";
+                    case SILENT, REPLACED, EXPIRED -> "fail";
+                });
         if (cause == Departure.Cause.SILENT) {
             silentAt.put(host, now);
         }

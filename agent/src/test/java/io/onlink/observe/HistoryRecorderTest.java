@@ -73,7 +73,8 @@ class HistoryRecorderTest {
         gossip(B + "\n" + C);
         assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 3L, "leave", 0L, "fail", 1L, "flap", 1L));
 
-        driven.events.gossip(new MembershipSnapshot(Claims.of(C), Set.of(Claims.one(B).boot()), List.of(), true));
+        driven.events.gossip(
+                new MembershipSnapshot(Claims.of(C), Set.of(Claims.one(B).boot()), List.of(), true));
         step(0.1);
         gossip(B + "\n" + C);
         assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 4L, "leave", 1L, "fail", 1L, "flap", 1L));

@@ -61,12 +61,15 @@ final class HostProbe {
         Answer result = world.network().syn(from, address).orElse(null);
         if (result == Answer.ACCEPTED_OR_REFUSED) {
             answered = true;
-            world.time().in(world.network().roundTrip(from, address), () -> agent.fromKernel(() -> {
-                if (!answer.isDone()) {
-                    roundTrip.accept((world.time().now() - sentAt) / VirtualTime.MILLI);
-                    answer.complete(result);
-                }
-            }));
+            world.time()
+                    .in(
+                            world.network().roundTrip(from, address),
+                            () -> agent.fromKernel(() -> {
+                                if (!answer.isDone()) {
+                                    roundTrip.accept((world.time().now() - sentAt) / VirtualTime.MILLI);
+                                    answer.complete(result);
+                                }
+                            }));
         } else if (result != null) {
             agent.fromKernel(() -> answer.complete(result));
         } else if (!answered && ++lost >= 2 * QUICK_ATTEMPTS) {

@@ -168,8 +168,12 @@ final class Invariants {
                 violated("I14: " + host + " chooses " + subnet + ", but " + other + " has " + other.subnets);
             }
             other.kernel.gateways().forEach((dst, gateway) -> {
-                // A route that a fault has redirected leads to no host, so it reserves nothing. Nor does that of an absent host.
-                if (subnet.overlaps(dst) && !dst.isSingleAddress() && !gateway.equals(host.ip) && !gateway.equals(EncryptionChecks.FORGED)) {
+                // A route that a fault has redirected leads to no host, so it reserves nothing. Nor does that of an
+                // absent host.
+                if (subnet.overlaps(dst)
+                        && !dst.isSingleAddress()
+                        && !gateway.equals(host.ip)
+                        && !gateway.equals(EncryptionChecks.FORGED)) {
                     violated("I14: " + host + " chooses " + subnet + ", but " + other + " routes " + dst + " to "
                             + gateway);
                 }
@@ -548,7 +552,8 @@ final class Invariants {
                         }
                     }));
             agentOf(host).agent().ofAbsent().stream()
-                    .filter(dst -> dst.isSingleAddress() && host.kernel.gateways().containsKey(dst))
+                    .filter(dst ->
+                            dst.isSingleAddress() && host.kernel.gateways().containsKey(dst))
                     .forEach(dst -> want.put(dst, host.kernel.gateways().get(dst)));
             if (!host.kernel.gateways().equals(want)) {
                 violated("I11: " + host + " has at the end\n" + host.kernel + "expected " + want + "\n"

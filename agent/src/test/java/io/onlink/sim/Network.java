@@ -101,7 +101,9 @@ final class Network {
         boolean fast = maxDelay <= 300 * VirtualTime.MILLI;
         withinLimits.set(fast && !queue && loss <= 0.2, world.time().now());
         lowLoss.set(fast && !queue && loss <= 0.05, world.time().now());
-        losesNoRoute.set(loss <= 0.05 && (queue ? maxDelay == usualDelay : fast), world.time().now());
+        losesNoRoute.set(
+                loss <= 0.05 && (queue ? maxDelay == usualDelay : fast),
+                world.time().now());
     }
 
     /** Cuts one direction. Cuts add up: each needs its own {@link #restore}. */

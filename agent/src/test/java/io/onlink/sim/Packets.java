@@ -47,7 +47,8 @@ final class Packets {
         }
         Outer outer = outer(from.kernel.state(), route);
         if (outer == null) {
-            return from.setup.segment() == to.setup.segment() && to.guard.passes(null, "", from.ip, from.subnet().tunnelPrefix());
+            return from.setup.segment() == to.setup.segment()
+                    && to.guard.passes(null, "", from.ip, from.subnet().tunnelPrefix());
         }
         Packet packet = leaving(from, route, outer).orElse(null);
         if (packet == null

@@ -62,7 +62,8 @@ final class RouteRetentionChecks {
     private void noteOutage(SimHost host, SimHost peer) {
         SimAgent agent = Objects.requireNonNull(host.agent);
         if (agent.wasSilent(peer.name)) {
-            outages.computeIfAbsent(host, any -> new LinkedHashMap<>()).put(peer, new Outage(agent, peer.kernel, peer.ip, now()));
+            outages.computeIfAbsent(host, any -> new LinkedHashMap<>())
+                    .put(peer, new Outage(agent, peer.kernel, peer.ip, now()));
         }
     }
 
@@ -76,7 +77,8 @@ final class RouteRetentionChecks {
                     && world.network().lowLoss.healthyFor(now()) > Invariants.RECOVERY
                     && world.network().unfiltered(host, peer).healthyFor(now()) > now() - outage.at
                     && world.network().answersThroughTunnel(host, peer)) {
-                world.invariants().violated("I19: " + host + " has no route to " + peer + ", whose kernel answers again");
+                world.invariants()
+                        .violated("I19: " + host + " has no route to " + peer + ", whose kernel answers again");
             }
         });
     }

@@ -19,7 +19,9 @@ final class EarlierRuns {
     static List<Long> among(Collection<GossipMember> members, Advertisement self, Contact here) {
         Map<Contact, List<GossipMember>> byAddress = new HashMap<>();
         for (GossipMember member : members) {
-            byAddress.computeIfAbsent(member.held.contact().anyBoot(), any -> new ArrayList<>(1)).add(member);
+            byAddress
+                    .computeIfAbsent(member.held.contact().anyBoot(), any -> new ArrayList<>(1))
+                    .add(member);
         }
         List<Long> ended = new ArrayList<>();
         byAddress.forEach((address, runs) -> {

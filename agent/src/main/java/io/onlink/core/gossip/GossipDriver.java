@@ -240,7 +240,8 @@ public final class GossipDriver implements Membership {
             return;
         }
         atomix.update(swim.members(), delivery::learn);
-        List<Long> ended = EarlierRuns.among(atomix.others(), identified(advertised), swim.self().contact());
+        List<Long> ended = EarlierRuns.among(
+                atomix.others(), identified(advertised), swim.self().contact());
         if (!ended.isEmpty()) {
             step(now -> swim.end(now, ended));
             atomix.update(swim.members(), delivery::learn);
@@ -306,7 +307,9 @@ public final class GossipDriver implements Membership {
 
     private Bytes signed(Advertisement self) {
         byte[] encoded = io.encode(identified(self));
-        return Bytes.of(settings.keys().map(keys -> AdvertisementCodec.sign(encoded, keys.node())).orElse(encoded));
+        return Bytes.of(settings.keys()
+                .map(keys -> AdvertisementCodec.sign(encoded, keys.node()))
+                .orElse(encoded));
     }
 
     private Advertisement identified(Advertisement self) {

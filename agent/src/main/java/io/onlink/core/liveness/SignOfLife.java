@@ -5,9 +5,9 @@ import static io.onlink.core.mesh.member.LivenessTiming.BEFORE_TCP_NANOS;
 import static io.onlink.core.mesh.member.LivenessTiming.BEHIND_NAT;
 import static io.onlink.core.mesh.member.LivenessTiming.HEARD_MILLIS;
 import static io.onlink.core.mesh.member.LivenessTiming.LATE_MILLIS;
-import static io.onlink.core.mesh.member.LivenessTiming.PERIOD;
 import static io.onlink.core.mesh.member.LivenessTiming.LEAST_MILLIS;
 import static io.onlink.core.mesh.member.LivenessTiming.MOST_MILLIS;
+import static io.onlink.core.mesh.member.LivenessTiming.PERIOD;
 
 import io.onlink.base.thread.FatalErrors;
 import io.onlink.core.gossip.GossipIo;
@@ -202,7 +202,10 @@ public final class SignOfLife implements Suspects {
             if (notSent && waitedMillis >= LATE_MILLIS) {
                 end(failure());
             } else if (waitedMillis >= Math.max(usual, listener == null ? MOST_MILLIS : LEAST_MILLIS)) {
-                end(onUnderlay ? Reachability.UNDERLAY : heardAnother ? Reachability.SILENT : Reachability.SILENT_ALONE);
+                end(
+                        onUnderlay
+                                ? Reachability.UNDERLAY
+                                : heardAnother ? Reachability.SILENT : Reachability.SILENT_ALONE);
             } else if (listener != null && waitedMillis >= usual && heardAnother && !onUnderlay && !late) {
                 late = true;
                 listener.accept(Reachability.LATE);

@@ -67,7 +67,8 @@ final class AbsentHosts {
             this.addresses = peer.withLanRoutes(List.of())
                     .withSubnets(subnets.stream().map(Prefix::tunnelPrefix).toList());
             this.relayed = ways.uses(Way::isRelayed);
-            this.keepsRoute = last.wasReachable() || ways.uses(way -> way.carrier().needsTrial());
+            this.keepsRoute =
+                    last.wasReachable() || ways.uses(way -> way.carrier().needsTrial());
         }
 
         boolean hasRoute() {
@@ -97,7 +98,10 @@ final class AbsentHosts {
         for (MemberTable.Silenced last : silenced) {
             Peer peer = byName.get(last.claim().name());
             PeerEntry ways = index.named(last.claim().name()).orElse(null);
-            if (peer != null && ways != null && hosts.size() < MAX_HOSTS && !last.claim().isEphemeral()) {
+            if (peer != null
+                    && ways != null
+                    && hosts.size() < MAX_HOSTS
+                    && !last.claim().isEphemeral()) {
                 Host host = new Host(last, peer, ways);
                 long ofHold = last.heldSince() + settings.hold().toNanos() - now;
                 host.until = now + (settings.holdLimitsTunnel() ? Math.min(ofHold, LIMIT.toNanos()) : LIMIT.toNanos());

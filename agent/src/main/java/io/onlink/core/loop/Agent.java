@@ -409,7 +409,10 @@ public final class Agent {
                 reserved,
                 dump.addresses());
         Set<NodeName> late = members.late();
-        if (decided == null || !decided.here.equals(here) || !decided.claims.equals(claims) || !decided.late.equals(late)) {
+        if (decided == null
+                || !decided.here.equals(here)
+                || !decided.claims.equals(claims)
+                || !decided.late.equals(late)) {
             decided = new Decided(here, claims, late, PeerView.of(here, claims, members::advertised));
         }
         PeerView admitted = admission.isComplete() ? decided.view : adoption.withoutConflicts(decided.view, dump);

@@ -156,8 +156,10 @@ public final class Reconciler {
         }
         // Probes, status and metrics are about peers only.
         Set<NodeName> absent = view.absent().stream().map(Peer::name).collect(Collectors.toSet());
-        List<Hop> ofPeers = hops.stream().filter(hop -> !absent.contains(hop.peer().name())).toList();
-        return new ReconcileResult(view, plan.without(absent), dump, desired, applied, failures, up, ofPeers, workloadMtu);
+        List<Hop> ofPeers =
+                hops.stream().filter(hop -> !absent.contains(hop.peer().name())).toList();
+        return new ReconcileResult(
+                view, plan.without(absent), dump, desired, applied, failures, up, ofPeers, workloadMtu);
     }
 
     private void ensure(Dump dump) throws KernelException {

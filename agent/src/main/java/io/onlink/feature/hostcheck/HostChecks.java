@@ -8,11 +8,11 @@ import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
-import io.onlink.linux.ChangeWatch;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
+import io.onlink.linux.ChangeWatch;
 import io.onlink.linux.model.KernelException;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
@@ -129,10 +129,14 @@ public final class HostChecks implements Subsystem {
         for (Hop hop : hops) {
             paths.add(report.paths().inUse(hop.peer().name(), hop.family()));
         }
-        boolean known = report != checked || !paths.equals(checkedPaths) || !problems.current().isEmpty();
+        boolean known = report != checked
+                || !paths.equals(checkedPaths)
+                || !problems.current().isEmpty();
         checked = report;
         checkedPaths = paths;
-        checksLeft = kernel.isDue(known, System.nanoTime()) ? 1 + hops.size() / HostWatch.GROUP : Math.max(0, checksLeft - 1);
+        checksLeft = kernel.isDue(known, System.nanoTime())
+                ? 1 + hops.size() / HostWatch.GROUP
+                : Math.max(0, checksLeft - 1);
         return checksLeft > 0;
     }
 

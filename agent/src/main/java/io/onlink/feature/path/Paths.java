@@ -111,7 +111,9 @@ public final class Paths implements ProbeResults {
     @Override
     public boolean isUntried(NodeName name) {
         boolean onlyTunnel = peers.isRelayed(name)
-                || peers.named(name).flatMap(entry -> entry.peer().nat().there()).isPresent();
+                || peers.named(name)
+                        .flatMap(entry -> entry.peer().nat().there())
+                        .isPresent();
         return onlyTunnel && all().stream().noneMatch(probes -> probes.hasAnswered(name));
     }
 
@@ -222,7 +224,8 @@ public final class Paths implements ProbeResults {
     /** See {@link TunnelQuestions#ends}. */
     Optional<TunnelQuestions.Ends> ends(Advertisement peer) {
         return Optional.ofNullable(families.get(Family.IPV4))
-                .flatMap(ipv4 -> ipv4.addresses(peer, addressesIfAbsent(peer)).stream().findFirst())
+                .flatMap(ipv4 ->
+                        ipv4.addresses(peer, addressesIfAbsent(peer)).stream().findFirst())
                 .map(there -> new TunnelQuestions.Ends(settings.self().address().orElseThrow(), there.v4()));
     }
 

@@ -53,7 +53,8 @@ public final class Roster implements Subsystem {
         this.file = file;
         this.clock = clock;
         this.known = new Known(
-                new PassReport.News(List.of(), List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
+                new PassReport.News(
+                        List.of(), List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
                 Status.STARTING,
                 file.last());
     }

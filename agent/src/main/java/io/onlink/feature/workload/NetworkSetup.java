@@ -58,8 +58,12 @@ public final class NetworkSetup implements AutoCloseable {
         this.sysctls = new LinkSysctls(notes);
         this.files = new NetworkFiles(config.runDir(), config.stateDir());
         this.cni = config.cni();
-        Stream.of(files.environment(), files.podman(), ContainerRuntime.PODMAN_FILE).forEach(file -> watched.add(file.toFile()));
-        cni.ifPresent(directory -> Collections.addAll(watched, directory.toFile(), directory.resolve(CniFiles.CONFLIST).toFile()));
+        Stream.of(files.environment(), files.podman(), ContainerRuntime.PODMAN_FILE)
+                .forEach(file -> watched.add(file.toFile()));
+        cni.ifPresent(directory -> Collections.addAll(
+                watched,
+                directory.toFile(),
+                directory.resolve(CniFiles.CONFLIST).toFile()));
     }
 
     /** When each file that {@link #apply} depends on was last changed, in milliseconds since 1970; 0 if it is missing. */

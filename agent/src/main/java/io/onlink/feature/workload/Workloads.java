@@ -93,7 +93,10 @@ public final class Workloads implements Subsystem {
     private void maintain() {
         WorkloadPage before = page;
         List<Long> times = setup.fileTimes();
-        boolean known = news.getAndSet(false) || before == null || !before.setup().problems().isEmpty() || !times.equals(fileTimes);
+        boolean known = news.getAndSet(false)
+                || before == null
+                || !before.setup().problems().isEmpty()
+                || !times.equals(fileTimes);
         if (!kernel.isDue(known, System.nanoTime())) {
             job.runWithin(REPAIR);
             return;

@@ -167,9 +167,7 @@ public final class ProcFiles {
         for (String line : lines) {
             int colon = line.lastIndexOf(':');
             if (colon > 0) {
-                links.put(
-                        line.substring(0, colon).strip(),
-                        counters(columns(line, colon)));
+                links.put(line.substring(0, colon).strip(), counters(columns(line, colon)));
             }
         }
         return links;

@@ -93,6 +93,7 @@ final class FakeNetwork {
         final List<String> received = new ArrayList<>();
         final List<RejectReason> refused = new ArrayList<>();
         final List<String> failures = new ArrayList<>();
+        final List<Long> waiting = new ArrayList<>();
         int opened;
 
         private Agent(int host, long boot, Keyring keys) {
@@ -126,6 +127,11 @@ final class FakeNetwork {
             if (!drop.test(datagram)) {
                 inFlight.add(datagram);
             }
+        }
+
+        @Override
+        public void waiting(InetSocketAddress source, long other) {
+            waiting.add(other);
         }
 
         @Override

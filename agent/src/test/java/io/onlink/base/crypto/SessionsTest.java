@@ -34,6 +34,7 @@ class SessionsTest {
         assertThat(a.opened + b.opened).isEqualTo(2);
         assertThat(a.refused).isEmpty();
         assertThat(b.refused).isEmpty();
+        assertThat(b.waiting).isEmpty();
     }
 
     @Test
@@ -80,6 +81,7 @@ class SessionsTest {
         a.sessions.tick(network.now);
         network.deliverAll();
         assertThat(b.received).containsExactly("101 take your time");
+        assertThat(b.waiting).containsExactly(101L);
         assertThat(a.failures).isEmpty();
     }
 

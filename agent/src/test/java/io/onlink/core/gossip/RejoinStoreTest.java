@@ -1,7 +1,12 @@
 package io.onlink.core.gossip;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.onlink.core.gossip.swim.Contact;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RejoinStoreTest extends LoopbackMesh {
@@ -25,6 +30,23 @@ class RejoinStoreTest extends LoopbackMesh {
 
     private Contact member(int n) {
         return new Contact(Node.claim(n, n, 1, port).nodeIp(), port, 0);
+    }
+
+    @Test
+    void placesAreTriedAFewAtATime() throws MembershipException {
+        ManualIo io = new ManualIo();
+        Contact[] places = IntStream.rangeClosed(10, 39).mapToObj(this::member).toArray(Contact[]::new);
+        try (GossipDriver driver = new GossipDriver(
+                Node.settings(Node.claim(2, 2, 1, port)),
+                io,
+                new InMemoryStore(places),
+                (snapshot, at) -> {},
+                new Random(1))) {
+            driver.start();
+            assertThat(driver.places()).hasSize(30);
+            assertThat(Set.copyOf(io.destinations))
+                    .hasSizeBetween(MeshSearch.FIRST_PLACES, MeshSearch.FIRST_PLACES + 1);
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import static io.onlink.core.mesh.member.Reachability.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.gossip.GossipIo;
 import io.onlink.core.gossip.GossipIo.Answer;
 import io.onlink.core.gossip.Hearing;
@@ -18,12 +19,11 @@ import io.onlink.core.gossip.swim.Message;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.KeyedClaim;
-import io.onlink.base.key.NodeKeyPair;
-import java.util.Random;
 import io.onlink.core.mesh.member.Reachability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -39,10 +39,7 @@ class SignOfLifeTest {
     private final Hearing hearing = new Hearing(io::now, () -> responseTimeout);
     private final SignOfLife hosts = new SignOfLife(io, hearing, io);
 
-    private record Asked(
-            Contact to,
-            CompletableFuture<Answer> underlay,
-            LongConsumer took) {}
+    private record Asked(Contact to, CompletableFuture<Answer> underlay, LongConsumer took) {}
 
     private record Task(long at, Runnable task) {}
 

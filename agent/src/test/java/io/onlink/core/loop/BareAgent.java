@@ -123,7 +123,9 @@ public final class BareAgent {
         PassReport report = last;
         return report == null
                 ? List.of()
-                : report.status().view().absent().stream().flatMap(host -> host.subnets().stream()).toList();
+                : report.status().view().absent().stream()
+                        .flatMap(host -> host.subnets().stream())
+                        .toList();
     }
 
     public void gossip(MembershipSnapshot snapshot) {

@@ -34,7 +34,9 @@ class LoopProblemsTest {
     private final ProblemLog problems = new ProblemLog(history);
     private final LoopProblems loop = new LoopProblems();
     private final MemberTable members = new MemberTable(
-            new MemberTable.Policy(Duration.ofMinutes(1), false, true, member -> true), KeyProofs.none(), name -> false);
+            new MemberTable.Policy(Duration.ofMinutes(1), false, true, member -> true),
+            KeyProofs.none(),
+            name -> false);
     private final LocalClaim claim =
             new LocalClaim(Claims.atA().self(), Claims.atA().rules());
 

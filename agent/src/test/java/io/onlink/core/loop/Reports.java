@@ -49,7 +49,8 @@ public final class Reports {
                 overrun,
                 repairs,
                 Optional.empty(),
-                new PassReport.News(List.of(), List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
+                new PassReport.News(
+                        List.of(), List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
                 PeerIndex.NONE,
                 PathFacts.NONE);
     }

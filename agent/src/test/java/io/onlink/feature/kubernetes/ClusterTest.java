@@ -152,7 +152,8 @@ class ClusterTest {
                 Claims.one("b 192.0.2.12 10.244.2.0/24").attached(new Attachment(List.of(), 0, 0, clusterOfB));
         cluster.afterPass(Reports.of(
                 Status.STARTING,
-                new PassReport.News(List.of(), List.of(), List.of(b), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+                new PassReport.News(
+                        List.of(), List.of(), List.of(b), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
     }
 
     private void silence(int clusterOfB) {
@@ -172,7 +173,8 @@ class ClusterTest {
                 Map.of(b.name(), PeerState.REACHABLE));
         cluster.afterPass(Reports.of(
                 status,
-                new PassReport.News(List.of(), List.of(b), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+                new PassReport.News(
+                        List.of(), List.of(b), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
     }
 
     @Test

@@ -48,7 +48,13 @@ class RosterTest {
         roster.afterPass(Reports.of(
                 Status.STARTING,
                 new PassReport.News(
-                        Claims.of(alive), Claims.of(known), List.of(), Set.of(), OptionalLong.empty(), departed, List.of())));
+                        Claims.of(alive),
+                        Claims.of(known),
+                        List.of(),
+                        Set.of(),
+                        OptionalLong.empty(),
+                        departed,
+                        List.of())));
         return roster.members().stream()
                 .map(member -> member.name() + ":" + member.kind())
                 .collect(Collectors.joining(" "));
@@ -118,7 +124,8 @@ class RosterTest {
         List<Advertisement> alive = List.of(atHome(1), atHome(2));
         roster.afterPass(Reports.of(
                 Status.STARTING,
-                new PassReport.News(alive, List.of(atHome(1)), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
+                new PassReport.News(
+                        alive, List.of(atHome(1)), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
 
         assertThat(roster.members())
                 .map(member -> member.name() + " " + member.nodeIp() + " " + member.kind())

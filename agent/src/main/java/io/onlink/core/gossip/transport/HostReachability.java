@@ -58,11 +58,7 @@ final class HostReachability {
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final List<ChannelFuture> attempts = new ArrayList<>();
 
-    private HostReachability(
-            EventLoop loop,
-            Supplier<Bootstrap> sockets,
-            InetSocketAddress host,
-            LongConsumer took) {
+    private HostReachability(EventLoop loop, Supplier<Bootstrap> sockets, InetSocketAddress host, LongConsumer took) {
         this.loop = loop;
         this.sockets = sockets;
         this.host = host;
@@ -71,10 +67,7 @@ final class HostReachability {
 
     /** Asks as {@code GossipIo.connect} says; never fails. */
     static CompletableFuture<Answer> ask(
-            EventLoop loop,
-            Supplier<Bootstrap> sockets,
-            InetSocketAddress host,
-            LongConsumer took) {
+            EventLoop loop, Supplier<Bootstrap> sockets, InetSocketAddress host, LongConsumer took) {
         HostReachability question = new HostReachability(loop, sockets, host, took);
         FatalErrors.onDone(question.answer, (answer, failure) -> question.then(0, question::close));
         question.then(0, question::attempt);

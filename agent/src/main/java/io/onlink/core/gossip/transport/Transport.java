@@ -70,7 +70,6 @@ final class Transport implements PacketSink {
         void frame(Frame frame);
     }
 
-
     final GossipStats stats;
     final ConnectionLimits limits = new ConnectionLimits();
     final Sessions sessions;

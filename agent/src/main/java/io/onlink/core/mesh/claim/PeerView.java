@@ -49,7 +49,9 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
 
     /** All hosts that need a route: the peers, and then the absent ones. */
     public List<Peer> routed() {
-        return absent.isEmpty() ? peers : Stream.concat(peers.stream(), absent.stream()).toList();
+        return absent.isEmpty()
+                ? peers
+                : Stream.concat(peers.stream(), absent.stream()).toList();
     }
 
     /** Without LANs. */

@@ -384,7 +384,9 @@ public final class MemberTable {
             entry.late = false;
             entry.reached |= entry.state == PeerState.REACHABLE;
         }
-        boolean limited = entry.state == PeerState.UNDERLAY || entry.state == PeerState.UNTRIED || (entry.state == PeerState.REACHABLE && policy.holdLimitsTunnel());
+        boolean limited = entry.state == PeerState.UNDERLAY
+                || entry.state == PeerState.UNTRIED
+                || (entry.state == PeerState.REACHABLE && policy.holdLimitsTunnel());
         entry.heldSince = limited ? OptionalLong.of(entry.heldSince.orElse(now)) : OptionalLong.empty();
         return !limited || now - entry.heldSince.getAsLong() < policy.hold().toNanos();
     }

@@ -38,7 +38,9 @@ final class CarrierChoice {
         dump.links().forEach(link -> links.put(link.name(), link));
         // By tunnel address, because an absent host keeps its carrier with a route to that address alone.
         Map<Ip, Route> routes = new HashMap<>();
-        dump.table().routes().stream().filter(Route::intact).forEach(route -> routes.putIfAbsent(route.dst().tunnelAddress(), route));
+        dump.table().routes().stream()
+                .filter(Route::intact)
+                .forEach(route -> routes.putIfAbsent(route.dst().tunnelAddress(), route));
         return plan.peers().stream()
                 .filter(one -> !one.ways().isEmpty())
                 .map(one -> hop(one, links, routes, tunnelMtu))

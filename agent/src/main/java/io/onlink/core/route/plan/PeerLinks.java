@@ -123,7 +123,10 @@ public final class PeerLinks {
 
     private Map<Ip, Installed> installedOn(Link link) {
         Map<Ip, WireGuardPeer> allowed = new HashMap<>();
-        link.tunnel().wireGuard().peers().forEach(peer -> peer.allowed().forEach(dst -> allowed.put(dst.tunnelAddress(), peer)));
+        link.tunnel()
+                .wireGuard()
+                .peers()
+                .forEach(peer -> peer.allowed().forEach(dst -> allowed.put(dst.tunnelAddress(), peer)));
         Map<Ip, Installed> found = new HashMap<>();
         for (Route route : dump.table().all()) {
             WireGuardPeer peer = allowed.get(route.dst().tunnelAddress());

@@ -108,7 +108,8 @@ public record Plan(
 
     /** The same without the ways to these hosts. */
     public Plan without(Set<NodeName> hosts) {
-        List<Candidates> others = peers.stream().filter(to -> !hosts.contains(to.peer().name())).toList();
+        List<Candidates> others =
+                peers.stream().filter(to -> !hosts.contains(to.peer().name())).toList();
         return new Plan(others, devices, kept, unreachable, guardRules);
     }
 

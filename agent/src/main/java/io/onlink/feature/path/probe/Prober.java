@@ -501,7 +501,8 @@ public final class Prober {
 
     /** The peer with this tunnel address. */
     Optional<NodeName> name(Ip address) {
-        return Optional.ofNullable(byAddress.get(address)).map(path -> path.target().name());
+        return Optional.ofNullable(byAddress.get(address))
+                .map(path -> path.target().name());
     }
 
     /** The node IP of the peer with this tunnel address. */

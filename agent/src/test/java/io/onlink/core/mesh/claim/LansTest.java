@@ -66,7 +66,9 @@ class LansTest {
     @Test
     void gatewayWithAStoppedAgentKeepsItsLan() {
         MemberTable members = new MemberTable(
-                new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true), KeyProofs.none(), name -> false);
+                new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
+                KeyProofs.none(),
+                name -> false);
         Advertisement standby = offers(B, "192.168.75.0/24");
         members.gossip(
                 new MembershipSnapshot(List.of(standby, offers(C, "192.168.75.0/24")), Set.of(), List.of(), true), 0);
@@ -79,14 +81,17 @@ class LansTest {
     @Test
     void lateGatewayLosesItsLanUntilItAnswers() {
         MemberTable members = new MemberTable(
-                new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true), KeyProofs.none(), name -> false);
+                new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
+                KeyProofs.none(),
+                name -> false);
         Advertisement standby = offers(B, "192.168.75.0/24");
         Advertisement gateway = offers(C, "192.168.75.0/24");
         members.gossip(new MembershipSnapshot(List.of(standby, gateway), Set.of(), List.of(), true), 0);
         members.gossip(new MembershipSnapshot(List.of(standby), Set.of(), List.of(), true), 0);
         assertThat(members.due(0)).containsExactly(gateway);
 
-        assertThat(members.answered(gateway.name(), gateway.boot(), Reachability.LATE, 0)).isTrue();
+        assertThat(members.answered(gateway.name(), gateway.boot(), Reachability.LATE, 0))
+                .isTrue();
         PeerView late = PeerView.of(accepting("192.168.0.0/16"), members.claims(0), members::advertised);
         assertThat(routes(late)).containsExactly("192.168.75.0/24 via b");
         assertThat(late.peers()).hasSize(2);

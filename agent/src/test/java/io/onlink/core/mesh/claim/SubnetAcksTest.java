@@ -57,7 +57,9 @@ class SubnetAcksTest {
     void laterRivalGetsAnObjection() {
         Advertisement rival = wants("b", "10.42.1.0/24");
         MemberTable members = new MemberTable(
-                new MemberTable.Policy(Duration.ofMinutes(1), false, true, any -> true), KeyProofs.none(), name -> false);
+                new MemberTable.Policy(Duration.ofMinutes(1), false, true, any -> true),
+                KeyProofs.none(),
+                name -> false);
         assertThat(due(X)).containsExactly(X);
         members.gossip(new MembershipSnapshot(List.of(X), Set.of(), List.of(), true), 0);
         assertThat(members.held(List.of(), acks.promised(), List.of())).isEmpty();

@@ -9,18 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.Claims;
-import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -38,7 +35,9 @@ class MemberTableTest {
 
     private static MemberTable table(boolean holdLimitsTunnel, boolean keepWhenIsolated) {
         return new MemberTable(
-                new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true), KeyProofs.none(), name -> false);
+                new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true),
+                KeyProofs.none(),
+                name -> false);
     }
 
     private static long at(double seconds) {
@@ -85,7 +84,8 @@ class MemberTableTest {
 
     @Test
     void silenceThroughATunnelThatHasNeverWorkedIsLimitedByHold() {
-        peers = new MemberTable(new MemberTable.Policy(HOLD, false, true, claim -> true), KeyProofs.none(), B.name()::equals);
+        peers = new MemberTable(
+                new MemberTable.Policy(HOLD, false, true, claim -> true), KeyProofs.none(), B.name()::equals);
         gossip(0, B, C, D);
         gossip(10, C, D);
         ask(10, SILENT);

@@ -97,7 +97,10 @@ class WireGuardCarriersTest implements PathFacts {
 
     private ReconcileResult pass() throws KernelException {
         ReconcileResult result = reconciler.reconcile(
-                dump -> new PeerView(peers, List.of(), List.of(), absent), dst -> !adopting, this, OptionalLong.of(now));
+                dump -> new PeerView(peers, List.of(), List.of(), absent),
+                dst -> !adopting,
+                this,
+                OptionalLong.of(now));
         assertThat(result.failures()).isEmpty();
         return result;
     }
@@ -129,7 +132,9 @@ class WireGuardCarriersTest implements PathFacts {
         absent = List.of(C.withSubnets(List.of(Prefix.parse("10.42.3.0/32"))));
         assertThat(pass().hops()).hasSize(1);
         assertThat(wg()).contains("ol-relay peer C endpoint 10.42.2.0:20000 allowed-ips 10.42.3.0/32\n");
-        assertThat(kernel.toString()).contains("10.42.3.0/32 via 192.0.2.3 dev ol-relay").doesNotContain("10.42.3.0/24");
+        assertThat(kernel.toString())
+                .contains("10.42.3.0/32 via 192.0.2.3 dev ol-relay")
+                .doesNotContain("10.42.3.0/24");
         assertThat(pass().applied()).isEmpty();
 
         peers = List.of(B, C);

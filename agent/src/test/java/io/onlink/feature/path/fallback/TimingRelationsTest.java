@@ -43,7 +43,8 @@ class TimingRelationsTest {
     @Test
     void timesOfAQuestionAreWholeSteps() {
         assertThat(LivenessTiming.HEARD_MILLIS % LivenessTiming.APART_MILLIS).isZero();
-        assertThat(LivenessTiming.PERIOD.toMillis() % LivenessTiming.APART_MILLIS).isZero();
+        assertThat(LivenessTiming.PERIOD.toMillis() % LivenessTiming.APART_MILLIS)
+                .isZero();
     }
 
     @Test

@@ -228,7 +228,10 @@ public class RecipientTest {
         assertThat(refusal(order(Step.RETIRE).setLeftBehind("c"))).isEmpty();
 
         NodeKeyCheck check = new NodeKeyCheck(
-                new MemberTable(new MemberTable.Policy(Duration.ZERO, false, true, claim -> true), KeyProofs.none(), name -> false),
+                new MemberTable(
+                        new MemberTable.Policy(Duration.ZERO, false, true, claim -> true),
+                        KeyProofs.none(),
+                        name -> false),
                 ClaimPolicies.of(List.of(), 8, Optional.empty()),
                 b.hosts().exclusions,
                 (claim, known) -> {});
