@@ -5,6 +5,7 @@ import shutil
 import signal
 import time
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from itertools import product
 from string import ascii_lowercase
 
@@ -502,13 +503,72 @@ class Kill(Event):
 class Freeze(Event):
     """its agent hangs, until all peers have found it silent"""
 
-    weight, harmless = 0, True
+    harmless = True
 
     def run(self, mesh: Mesh) -> None:
         host, text = mesh.hosts[self.a], f" {self.a}: its agent is silent"
         before = {peer: read(peer.log).count(text) for peer in mesh.judged() if peer is not host}
         host.send(signal.SIGSTOP)
         expect(mesh, "its peers notice", lambda: all(read(peer.log).count(text) > n for peer, n in before.items()))
+        host.send(signal.SIGCONT)
+
+
+@contextmanager
+def no_death(mesh: Mesh) -> Iterator[None]:
+    before = {host: read(host.log).count(" died: ") for host in mesh.judged()}
+    yield
+    for host, count in before.items():
+        if read(host.log).count(" died: ") > count:
+            mesh.fault("event", f"{host.name} has removed the routes of a live host")
+
+
+class Starve(Event):
+    """for 20 s, its agent runs for 50 ms in every 2 s"""
+
+    harmless = True
+
+    def needs(self, model: Model) -> object:
+        return not model.nodes[self.a].release
+
+    def run(self, mesh: Mesh) -> None:
+        with no_death(mesh):
+            for _ in range(10):
+                mesh.hosts[self.a].send(signal.SIGSTOP)
+                time.sleep(2)
+                mesh.hosts[self.a].send(signal.SIGCONT)
+                time.sleep(0.05)
+
+
+class Delay(Event):
+    """for 12 s, each of its packets waits for 3 s; no host removes a route"""
+
+    def needs(self, model: Model) -> object:
+        return not model.mixed()
+
+    def run(self, mesh: Mesh) -> None:
+        with no_death(mesh), mesh.hosts[self.a].netem("delay 3000ms limit 10000"):
+            time.sleep(12)
+
+    def observation(self) -> int:
+        return 5
+
+
+class Outage(Event):
+    """its agent hangs, and its network fails until its peers have removed its routes; 15 s later they have them again"""
+
+    def needs(self, model: Model) -> object:
+        return not (model.nodes[self.a].ephemeral or model.mixed())
+
+    def run(self, mesh: Mesh) -> None:
+        host, model = mesh.hosts[self.a], mesh.model
+        # A relay gives up its pairs with a public host that has lost its routes there.
+        peers = {peer.name for peer in mesh.judged() if model.adjacent(self.a, peer.name) or model.at_home(self.a)} - {self.a}
+        # A host that hears nobody else keeps its routes.
+        peers = {name for name in peers if set(model.neighbours(name)) - {self.a}}
+        host.send(signal.SIGSTOP)
+        with host.netem("loss 100%"):
+            expect(mesh, "its peers remove its routes", lambda: peers.isdisjoint(mesh.routes_to(host)))
+        expect(mesh, "its routes return without its agent", lambda: peers <= set(mesh.routes_to(host)), 15)
         host.send(signal.SIGCONT)
 
 

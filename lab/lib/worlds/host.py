@@ -10,7 +10,8 @@ import subprocess
 import threading
 import time
 from collections.abc import Mapping
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from ipaddress import IPv4Network, IPv6Network, ip_network
 from pathlib import Path
 
@@ -134,6 +135,13 @@ class Host:
     def send(self, how: int) -> None:
         assert self.agent
         self.agent.send_signal(how)
+
+    @contextmanager
+    def netem(self, words: str) -> Iterator[None]:
+        """Meanwhile, the packets that leave by its uplink pass netem with these words."""
+        self.net.run("tc", "qdisc", "add", "dev", "eth0", "root", "netem", *words.split())
+        yield
+        self.net.run("tc", "qdisc", "del", "dev", "eth0", "root")
 
     def ask(self, page: str, method: str = "GET") -> tuple[int, str]:
         """Status and text of a page of the control socket, which is much faster than a command; 0 without an agent."""
