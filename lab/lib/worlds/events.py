@@ -561,10 +561,8 @@ class Outage(Event):
 
     def run(self, mesh: Mesh) -> None:
         host, model = mesh.hosts[self.a], mesh.model
-        # A relay gives up its pairs with a public host that has lost its routes there.
-        peers = {peer.name for peer in mesh.judged() if model.adjacent(self.a, peer.name) or model.at_home(self.a)} - {self.a}
         # A host that hears nobody else keeps its routes.
-        peers = {name for name in peers if set(model.neighbours(name)) - {self.a}}
+        peers = {peer.name for peer in mesh.judged() if peer is not host and set(model.neighbours(peer.name)) - {self.a}}
         host.send(signal.SIGSTOP)
         with host.netem("loss 100%"):
             expect(mesh, "its peers remove its routes", lambda: peers.isdisjoint(mesh.routes_to(host)))

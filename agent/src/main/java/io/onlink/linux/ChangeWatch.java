@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says whether a periodic check has to run again, because nftables, a route or a routing rule has changed. It has no thread, and does
+ * Says whether a periodic check has to run again, because nftables, a route, a routing rule or IPv6 forwarding has changed. It has no thread, and does
  * not read what the notifications say. One thread at a time.
  */
 public final class ChangeWatch implements AutoCloseable {
@@ -54,7 +54,7 @@ public final class ChangeWatch implements AutoCloseable {
             NetlinkSocket routes = NetlinkSocket.open(BUFFER_BYTES);
             sockets.add(routes);
             for (int group : List.of(
-                    Uapi.RTNLGRP_IPV4_ROUTE, Uapi.RTNLGRP_IPV4_RULE, Uapi.RTNLGRP_IPV6_ROUTE, Uapi.RTNLGRP_IPV6_RULE)) {
+                    Uapi.RTNLGRP_IPV4_ROUTE, Uapi.RTNLGRP_IPV4_RULE, Uapi.RTNLGRP_IPV6_ROUTE, Uapi.RTNLGRP_IPV6_RULE, Uapi.RTNLGRP_IPV6_NETCONF)) {
                 routes.join(group);
             }
             NetlinkSocket filters = NetlinkSocket.open(Uapi.NETLINK_NETFILTER, BUFFER_BYTES);

@@ -197,7 +197,7 @@ public final class HistoryRecorder {
                 case LEFT -> "left the mesh";
                 case DELETED -> "left the mesh: its agent is silent, and its Node was deleted";
                 case SILENT -> "died: its agent and its host are silent";
-                case EXPIRED -> "was removed: its agent was silent for the hold time";
+                case EXPIRED -> "was removed: its agent was silent for the hold time, although its host answers";
                 case EXPELLED -> "was expelled: a mesh key was deleted, and it does not answer under a remaining one";
                 case REMOVED -> "was removed by a command, or left behind by a rotation";
                 case REPLACED -> "died: its agent is silent and another node has its address";

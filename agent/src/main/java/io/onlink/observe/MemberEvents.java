@@ -6,7 +6,7 @@ import io.onlink.core.mesh.member.Departure;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts the hosts that get and lose their routes. A restart of an agent is no such event. Times are nanoseconds of a monotonic clock. Any thread. */
+/** Counts the hosts that get and lose their routes. A restart of a peer's agent is no such event. Times are nanoseconds of a monotonic clock. Any thread. */
 public final class MemberEvents {
     private final Map<String, Long> counts = new HashMap<>(Map.of("join", 0L, "leave", 0L, "fail", 0L, "flap", 0L));
 

@@ -52,7 +52,7 @@ final class AbsentHosts {
         final List<Prefix> subnets;
         final boolean relayed;
 
-        /** Whether it needs its route all the time, because its underlay may never answer or its carrier would be lost. */
+        /** Whether it needs its route all the time, because its underlay may never answer or a carrier would be lost. */
         final boolean keepsRoute;
 
         long until;
@@ -61,14 +61,13 @@ final class AbsentHosts {
         /** Since when a machine answers at its node IP, but not through the tunnel. */
         OptionalLong onUnderlaySince = OptionalLong.empty();
 
-        Host(MemberTable.Silenced last, Peer peer, PeerEntry ways) {
+        Host(MemberTable.Silenced last, Peer peer, PeerEntry ways, boolean relayedHere) {
             this.last = last;
             this.subnets = peer.subnets();
             this.addresses = peer.withLanRoutes(List.of())
                     .withSubnets(subnets.stream().map(Prefix::tunnelPrefix).toList());
             this.relayed = ways.uses(Way::isRelayed);
-            this.keepsRoute =
-                    last.wasReachable() || ways.uses(way -> way.carrier().needsTrial());
+            this.keepsRoute = last.wasReachable() || relayedHere || ways.uses(way -> way.carrier().needsTrial() && !way.isDirect());
         }
 
         boolean hasRoute() {
@@ -79,11 +78,13 @@ final class AbsentHosts {
     private final MemberTable members;
     private final NodeSettings settings;
     private final Predicate<Advertisement> isOut;
+    private final Predicate<Peer> relaysFor;
     private final Map<NodeName, Host> hosts = new LinkedHashMap<>();
     private final QuestionPace pace = new QuestionPace();
 
     /** {@code isOut} says whether a host must not return: it has left, was removed, or may have only a deleted mesh key. */
-    AbsentHosts(MemberTable members, NodeSettings settings, Predicate<Advertisement> isOut) {
+    AbsentHosts(MemberTable members, NodeSettings settings, Predicate<Advertisement> isOut, Predicate<Peer> relaysFor) {
+        this.relaysFor = relaysFor;
         this.members = members;
         this.settings = settings;
         this.isOut = isOut;
@@ -102,7 +103,7 @@ final class AbsentHosts {
                     && ways != null
                     && hosts.size() < MAX_HOSTS
                     && !last.claim().isEphemeral()) {
-                Host host = new Host(last, peer, ways);
+                Host host = new Host(last, peer, ways, relaysFor.test(peer));
                 long ofHold = last.heldSince() + settings.hold().toNanos() - now;
                 host.until = now + (settings.holdLimitsTunnel() ? Math.min(ofHold, LIMIT.toNanos()) : LIMIT.toNanos());
                 host.askAt = now;
@@ -205,7 +206,8 @@ final class AbsentHosts {
             return true;
         } else if (answer == Reachability.UNDERLAY && !host.relayed) {
             host.onUnderlaySince = OptionalLong.of(host.onUnderlaySince.orElse(now));
-            host.askAt = hadRoute ? host.askAt : now;
+            // The question through the tunnel goes before those to silent hosts.
+            host.askAt = hadRoute ? host.askAt : now - LIMIT.toNanos();
             if (now - host.onUnderlaySince.getAsLong() >= settings.hold().toNanos()) {
                 hosts.remove(name);
                 return true;

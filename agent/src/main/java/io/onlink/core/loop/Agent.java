@@ -114,7 +114,7 @@ public final class Agent {
                 context.keyProofs,
                 context.probes::isUntried);
         this.admission = new Admission(self, settings, context, members, claim, problems);
-        this.absent = new AbsentHosts(members, settings, this::mustNotReturn);
+        this.absent = new AbsentHosts(members, settings, this::mustNotReturn, context.reconciler::relaysFor);
         List<Advertisement> cached = context.cachedPeers.stream()
                 .filter(peer ->
                         !peer.name().equals(self.name()) && isCredible(peer) && !context.exclusions.isRemoved(peer))

@@ -1,5 +1,6 @@
 package io.onlink.core.route;
 
+import io.onlink.base.inet.Ip;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.linux.model.KernelException;
 
@@ -17,6 +18,11 @@ public interface Protection {
 
     /** After that: covers the plan only. Protections are narrowed in reverse order. */
     default void narrow(Plan plan) throws KernelException {}
+
+    /** Whether this host forwards for the peer with this tunnel address, and would stop that without a route to it. */
+    default boolean relaysFor(Ip address) {
+        return false;
+    }
 
     /** Whether the last pass repaired a change by another program. */
     default boolean repaired() {

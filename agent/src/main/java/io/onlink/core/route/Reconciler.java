@@ -84,6 +84,12 @@ public final class Reconciler {
         return protections.stream().anyMatch(Protection::repaired);
     }
 
+    /** See {@link Protection#relaysFor}. */
+    public boolean relaysFor(Peer peer) {
+        return peer.subnets().stream()
+                .anyMatch(subnet -> protections.stream().anyMatch(one -> one.relaysFor(subnet.tunnelAddress())));
+    }
+
     /** Runs one pass without knowledge of paths. It deletes no links of carriers. */
     public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
             throws KernelException {

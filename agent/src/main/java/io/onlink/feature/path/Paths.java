@@ -36,6 +36,7 @@ import io.onlink.linux.model.Link;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,11 @@ public final class Paths implements ProbeResults {
         if (result == null) {
             return;
         }
-        absent = result.view().absent();
+        Set<Prefix> missing = result.missing().keySet();
+        // Without its route, a question would follow the default route.
+        absent = result.view().absent().stream()
+                .filter(host -> result.tunnelUp() && Collections.disjoint(missing, host.subnets()))
+                .toList();
         hasOtherLinks = !result.dump().devices().isEmpty()
                 || result.desired().all().stream()
                         .anyMatch(route -> !route.via().isTunnel());

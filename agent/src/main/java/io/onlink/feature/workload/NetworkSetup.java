@@ -8,6 +8,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.BridgeAddress;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ public final class NetworkSetup implements AutoCloseable {
     private final LinkSysctls sysctls;
     private final Runnable natRestored;
     private final List<File> watched = new ArrayList<>();
+    private final Optional<String> acceptRa;
     private boolean bridgePinned;
 
     /** Whether new workloads may get addresses. */
@@ -58,6 +60,7 @@ public final class NetworkSetup implements AutoCloseable {
         this.sysctls = new LinkSysctls(notes);
         this.files = new NetworkFiles(config.runDir(), config.stateDir());
         this.cni = config.cni();
+        this.acceptRa = config.bridge().map(ProcFiles::acceptRa);
         Stream.of(files.environment(), files.podman(), ContainerRuntime.PODMAN_FILE)
                 .forEach(file -> watched.add(file.toFile()));
         cni.ifPresent(directory -> Collections.addAll(
@@ -66,13 +69,14 @@ public final class NetworkSetup implements AutoCloseable {
                 directory.resolve(CniFiles.CONFLIST).toFile()));
     }
 
-    /** When each file that {@link #apply} depends on was last changed, in milliseconds since 1970; 0 if it is missing. */
-    List<Long> fileTimes() {
-        List<Long> times = new ArrayList<>(watched.size());
+    /** Changes when a file or the sysctl changes that {@link #apply} keeps, and of which the kernel sends no notification. */
+    List<Long> stamps() {
+        List<Long> stamps = new ArrayList<>();
+        acceptRa.ifPresent(name -> stamps.add((long) ProcFiles.read(name).orElse(0)));
         for (File file : watched) {
-            times.add(file.lastModified());
+            stamps.add(file.lastModified());
         }
-        return times;
+        return stamps;
     }
 
     /** Writes what differs; one failure does not stop the rest. Only the network's MTU may change between calls. */

@@ -54,7 +54,7 @@ public final class Workloads implements Subsystem {
     private long nextCheck;
 
     private final ChangeWatch kernel = new ChangeWatch();
-    private List<Long> fileTimes = List.of();
+    private List<Long> lastStamps = List.of();
 
     public Workloads(Config config, TunnelSettings links, Notes notes, History history) {
         this.config = config;
@@ -92,16 +92,16 @@ public final class Workloads implements Subsystem {
 
     private void maintain() {
         WorkloadPage before = page;
-        List<Long> times = setup.fileTimes();
+        List<Long> stamps = setup.stamps();
         boolean known = news.getAndSet(false)
                 || before == null
                 || !before.setup().problems().isEmpty()
-                || !times.equals(fileTimes);
+                || !stamps.equals(lastStamps);
         if (!kernel.isDue(known, System.nanoTime())) {
             job.runWithin(REPAIR);
             return;
         }
-        fileTimes = times;
+        lastStamps = stamps;
         WorkloadPage next = WorkloadPage.after(config, subnets, Objects.requireNonNull(lastPass), setup::apply);
         if (before == null
                 || !before.setup().equals(next.setup())

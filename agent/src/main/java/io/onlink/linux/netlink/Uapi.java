@@ -90,6 +90,7 @@ public final class Uapi {
     public static final int RTNLGRP_IPV6_ROUTE = 11;
     public static final int RTNLGRP_IPV6_RULE = 19;
     public static final int RTNLGRP_IPV4_NETCONF = 24;
+    public static final int RTNLGRP_IPV6_NETCONF = 25;
     public static final int RTNLGRP_NEXTHOP = 32;
     public static final int RT_TABLE_MAIN = 254;
     public static final int RT_SCOPE_UNIVERSE = 0;

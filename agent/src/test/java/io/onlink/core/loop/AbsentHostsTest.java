@@ -169,8 +169,6 @@ class AbsentHostsTest {
     void forgettingIsFinal() throws InterruptedException {
         silence(B);
         a.exclusions.forget(List.of(B.name()));
-        a.step(0);
-        a.step(30);
         assertFinal();
     }
 

@@ -12,7 +12,7 @@ public record Departure(Cause cause, long lostAt) {
         LEFT,
         /** Its host does not answer, while other peers are heard. */
         SILENT,
-        /** Its agent was silent for {@code hold}, and nothing has shown whether its host forwards. */
+        /** Its host answered on the underlay only, for longer than {@code hold}. */
         EXPIRED,
         /** A live node has its node IP. */
         REPLACED,

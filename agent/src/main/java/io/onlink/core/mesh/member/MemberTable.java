@@ -88,7 +88,7 @@ public final class MemberTable {
         /** Whether its host has answered through the tunnel since gossip lost it. */
         boolean reached;
 
-        /** Whether the peer offers a LAN, and its host is {@link Reachability#LATE}. */
+        /** Whether the peer offers a LAN, and its host is {@link Reachability#LATE} or {@link PeerState#UNTRIED}. */
         boolean late;
 
         /** Whether the peer is known only from the previous run. */
@@ -341,8 +341,9 @@ public final class MemberTable {
             return false;
         }
         boolean wasLate = entry.late;
+        boolean isGateway = !entry.advertisement.attachment().lans().isEmpty();
         if (answer == Reachability.LATE) {
-            entry.late = !entry.advertisement.attachment().lans().isEmpty();
+            entry.late = isGateway;
             return entry.late != wasLate;
         }
         boolean othersAnswer = lastAnswerAt.isPresent()
@@ -352,26 +353,35 @@ public final class MemberTable {
         PeerState after = PeerState.after(answer, !keepsRoutesAlone() || othersAnswer);
         entry.askedAt = OptionalLong.empty();
         entry.state = after == PeerState.GONE && untried.test(name) ? PeerState.UNTRIED : after;
+        entry.late |= isGateway && entry.state == PeerState.UNTRIED;
         // A failed question does not slow the next ones while gossip holds peers alive.
         alone = entry.state == PeerState.ISOLATED && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         if (entry.state == PeerState.GONE) {
-            remove(entry, Departure.Cause.SILENT, entry.answeredAt);
-            if (proofs.unprovenSince(entry.advertisement).isEmpty()) {
-                silenced.add(new Silenced(entry.advertisement, entry.reached, entry.heldSince.orElse(entry.lostAt)));
-            }
+            removeForSilence(entry);
             return true;
         }
         entry.state = keyExpiry.judge(entry.advertisement, entry.state, entry.lostAt, now);
         if (entry.state == PeerState.GONE) {
             remove(entry, Departure.Cause.EXPELLED, now);
         } else if (!updateHold(entry, now)) {
-            remove(entry, Departure.Cause.EXPIRED, entry.lostAt);
+            if (entry.state == PeerState.UNTRIED) {
+                removeForSilence(entry);
+            } else {
+                remove(entry, Departure.Cause.EXPIRED, entry.lostAt);
+            }
         } else if (entry.state != before) {
             changes.add(new Change(name, entry.state));
         } else {
             return entry.late != wasLate;
         }
         return true;
+    }
+
+    private void removeForSilence(Entry entry) {
+        remove(entry, Departure.Cause.SILENT, entry.answeredAt);
+        if (proofs.unprovenSince(entry.advertisement).isEmpty()) {
+            silenced.add(new Silenced(entry.advertisement, entry.reached, entry.heldSince.orElse(entry.lostAt)));
+        }
     }
 
     /** Records whether a lost peer's host has answered. Returns false if the peer has used up its {@code hold}. */
@@ -392,12 +402,14 @@ public final class MemberTable {
     }
 
     /**
-     * Takes back a peer whose host has answered through the tunnel, unless a member has its name or its node IP. Its claim ranks last
+     * Takes back a peer whose host has answered through the tunnel, unless it was just forgotten, or a member has its name or its node IP. Its claim ranks last
      * until gossip hears it. Returns whether it did.
      */
     public boolean takeBack(Silenced peer, long now) {
         Advertisement claim = peer.claim();
+        Departure lately = departures.get(claim.name());
         if (entries.containsKey(claim.name())
+                || (lately != null && lately.cause() != Departure.Cause.SILENT)
                 || peers().stream().anyMatch(other -> other.nodeIp().equals(claim.nodeIp()))) {
             return false;
         }

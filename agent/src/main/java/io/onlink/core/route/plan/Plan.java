@@ -73,6 +73,7 @@ public record Plan(
         Map<Device, Carrier> devices = new LinkedHashMap<>();
         carriers.list().forEach(carrier -> carrier.sharedDevice().ifPresent(device -> devices.put(device, carrier)));
         List<Peer> routed = view.routed();
+        Set<Peer> absent = Set.copyOf(view.absent());
         PeerLinks links = new PeerLinks(routed, dump);
         List<Candidates> peers = new ArrayList<>();
         for (Family family : Family.values()) {
@@ -81,6 +82,10 @@ public record Plan(
                 List<Prefix> subnets = family.among(peer.subnets());
                 if (!subnets.isEmpty()) {
                     List<Way> ways = carried ? carriers.ways(peer, family, facts, links) : List.of();
+                    if (!absent.isEmpty() && absent.contains(peer)) {
+                        // Any router at the node IP would answer a packet without a tunnel.
+                        ways = ways.stream().filter(way -> !way.isDirect()).toList();
+                    }
                     ways.forEach(way -> way.device().ifPresent(device -> devices.put(device, way.carrier())));
                     peers.add(new Candidates(peer.withSubnets(subnets), ways));
                 }

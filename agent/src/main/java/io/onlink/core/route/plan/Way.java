@@ -63,6 +63,11 @@ public record Way(
         return carrier.isRelayed();
     }
 
+    /** Whether its packets go to a neighbour without a tunnel. */
+    public boolean isDirect() {
+        return via.form() == Via.Form.GATEWAY;
+    }
+
     /** For people, such as {@code ipip} or {@code relay via c}. */
     public String text() {
         return relay().isEmpty() ? name() : name() + " via " + relay().get();

@@ -104,6 +104,11 @@ public final class Relay implements Protection {
         write();
     }
 
+    @Override
+    public synchronized boolean relaysFor(Ip address) {
+        return pairs.keySet().stream().anyMatch(pair -> address.equals(pair.one()) || address.equals(pair.other()));
+    }
+
     /** The tunnel addresses to which this node has routes. */
     private Set<Ip> routed() {
         Set<Ip> routed = new HashSet<>();

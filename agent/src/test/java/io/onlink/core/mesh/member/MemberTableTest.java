@@ -93,7 +93,8 @@ class MemberTableTest {
         assertThat(peers.lost()).containsEntry(B.name(), PeerState.UNTRIED);
 
         ask(71, SILENT);
-        assertThat(peers.departures()).containsEntry(B.name(), new Departure(Departure.Cause.EXPIRED, at(10)));
+        assertThat(peers.departures()).containsEntry(B.name(), new Departure(Departure.Cause.SILENT, at(10)));
+        assertThat(peers.silenced()).hasSize(1);
     }
 
     @Test
