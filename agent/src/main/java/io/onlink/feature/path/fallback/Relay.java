@@ -21,12 +21,15 @@ import java.util.stream.Collectors;
 
 /**
  * Forwards for pairs of other nodes. A pair stays while both have routes here, until it has not been asked for during a lease in
- * which both their agents ran. So it outlasts a stop of any agent. Any thread.
+ * which their agents and this one ran. So it outlasts a stop of any agent. Any thread.
  */
 public final class Relay implements Protection {
 
     /** Below the node ports of Kubernetes and the ephemeral ports. Only packets from {@link Device#RELAY_PORT} are forwarded. */
     private static final int FIRST_PORT = 20_000;
+
+    /** After a longer time between two calls of {@link #expire}, in nanoseconds, requests may have arrived unread. */
+    private static final long PAUSE = 4 * Fallbacks.TICK.toNanos();
 
     private final RelayKernel kernel;
     private final int limit;
@@ -48,6 +51,7 @@ public final class Relay implements Protection {
     private boolean mayBeInstalled = true;
     private String trouble = "";
     private long refused;
+    private long expiredAt;
 
     /**
      * For status and metrics.
@@ -183,7 +187,9 @@ public final class Relay implements Protection {
 
     /** Ends the pairs whose lease is over; returns whether any are left. {@code running} says whether gossip hears the agent at a tunnel address. */
     synchronized boolean expire(Predicate<Ipv4> running, long now) {
-        pairs.replaceAll((pair, askedAt) -> running.test(pair.one()) && running.test(pair.other())
+        boolean paused = now - expiredAt > PAUSE;
+        expiredAt = now;
+        pairs.replaceAll((pair, askedAt) -> !paused && running.test(pair.one()) && running.test(pair.other())
                 ? OptionalLong.of(askedAt.orElse(now))
                 : OptionalLong.empty());
         if (pairs.values().removeIf(askedAt -> now - askedAt.orElse(now) >= FallbackTiming.LEASE)) {

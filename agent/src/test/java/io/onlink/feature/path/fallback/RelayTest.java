@@ -11,6 +11,8 @@ import io.onlink.linux.model.Route;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +23,7 @@ class RelayTest implements RelayKernel {
 
     private Optional<Set<RelayedPair>> table = Optional.empty();
     private boolean refuses;
+    private long now;
 
     @Override
     public Set<RelayedPair> read() {
@@ -52,6 +55,17 @@ class RelayTest implements RelayKernel {
         return relay;
     }
 
+    /** Time passes for a running relay. Returns whether it still has pairs. */
+    private boolean run(Relay relay, int seconds, Predicate<Ipv4> running) {
+        long end = now + TimeUnit.SECONDS.toNanos(seconds);
+        boolean hasPairs = true;
+        while (now < end) {
+            now += Fallbacks.TICK.toNanos();
+            hasPairs = relay.expire(running, now);
+        }
+        return hasPairs;
+    }
+
     @Test
     void bothEndsGetTheSamePort() {
         Relay relay = start(5);
@@ -76,10 +90,22 @@ class RelayTest implements RelayKernel {
     void leaseRunsOnlyWhileBothAgentsDo() {
         Relay relay = start(5);
         relay.grant(A, C, true, 0);
-        relay.expire(A::equals, 10 * FallbackTiming.LEASE);
-        relay.expire(any -> true, 11 * FallbackTiming.LEASE);
+        run(relay, 300, A::equals);
+        run(relay, 30, any -> true);
         assertThat(read()).hasSize(1);
-        relay.expire(any -> true, 12 * FallbackTiming.LEASE);
+        run(relay, 1, any -> true);
+        assertThat(table).isEmpty();
+    }
+
+    @Test
+    void leaseBeginsAgainAfterTheRelayHasPaused() {
+        Relay relay = start(5);
+        relay.grant(A, C, true, 0);
+        run(relay, 29, any -> true);
+        now += TimeUnit.SECONDS.toNanos(2);
+        run(relay, 30, any -> true);
+        assertThat(read()).hasSize(1);
+        run(relay, 1, any -> true);
         assertThat(table).isEmpty();
     }
 
@@ -131,8 +157,8 @@ class RelayTest implements RelayKernel {
         relay.grant(A, C, true, 0);
         relay.grant(A, D, true, 0);
         assertThat(relay.state()).isEqualTo(new Relay.State(0, 1, 0, "no nf_tables"));
-        assertThat(relay.expire(any -> true, FallbackTiming.LEASE - 1)).isTrue();
-        assertThat(relay.expire(any -> true, FallbackTiming.LEASE)).isFalse();
+        assertThat(run(relay, 29, any -> true)).isTrue();
+        assertThat(run(relay, 1, any -> true)).isFalse();
     }
 
     @Test
