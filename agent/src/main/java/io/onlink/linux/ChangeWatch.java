@@ -54,7 +54,11 @@ public final class ChangeWatch implements AutoCloseable {
             NetlinkSocket routes = NetlinkSocket.open(BUFFER_BYTES);
             sockets.add(routes);
             for (int group : List.of(
-                    Uapi.RTNLGRP_IPV4_ROUTE, Uapi.RTNLGRP_IPV4_RULE, Uapi.RTNLGRP_IPV6_ROUTE, Uapi.RTNLGRP_IPV6_RULE, Uapi.RTNLGRP_IPV6_NETCONF)) {
+                    Uapi.RTNLGRP_IPV4_ROUTE,
+                    Uapi.RTNLGRP_IPV4_RULE,
+                    Uapi.RTNLGRP_IPV6_ROUTE,
+                    Uapi.RTNLGRP_IPV6_RULE,
+                    Uapi.RTNLGRP_IPV6_NETCONF)) {
                 routes.join(group);
             }
             NetlinkSocket filters = NetlinkSocket.open(Uapi.NETLINK_NETFILTER, BUFFER_BYTES);

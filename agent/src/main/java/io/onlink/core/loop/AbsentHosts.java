@@ -67,7 +67,9 @@ final class AbsentHosts {
             this.addresses = peer.withLanRoutes(List.of())
                     .withSubnets(subnets.stream().map(Prefix::tunnelPrefix).toList());
             this.relayed = ways.uses(Way::isRelayed);
-            this.keepsRoute = last.wasReachable() || relayedHere || ways.uses(way -> way.carrier().needsTrial() && !way.isDirect());
+            this.keepsRoute = last.wasReachable()
+                    || relayedHere
+                    || ways.uses(way -> way.carrier().needsTrial() && !way.isDirect());
         }
 
         boolean hasRoute() {

@@ -49,7 +49,7 @@ final class ChangeLog {
     }
 
     /** Logs what has happened to peers with silent agents since the last call. */
-    static void members(MemberTable members, Map<NodeName, Departure> departures) {
+    void members(MemberTable members, Map<NodeName, Departure> departures) {
         for (MemberTable.Change change : members.changes()) {
             switch (change.state()) {
                 case REACHABLE ->
@@ -68,7 +68,13 @@ final class ChangeLog {
                 default -> {}
             }
         }
-        departures.forEach(ChangeLog::departed);
+        departures.forEach((name, departure) -> {
+            if (departure.cause() == Departure.Cause.SILENT && !names.containsValue(name)) {
+                LOG.info("{}: neither its agent nor its host answers; it had no routes here", name);
+            } else {
+                departed(name, departure);
+            }
+        });
     }
 
     private static void departed(NodeName name, Departure departure) {

@@ -5,6 +5,8 @@ import static io.onlink.core.mesh.member.Reachability.TUNNEL;
 import static io.onlink.core.mesh.member.Reachability.UNDERLAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.log.LogLines;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.Claims;
@@ -97,6 +99,25 @@ class AbsentHostsTest {
         run(541, SILENT);
         a.step(2);
         assertFinal();
+    }
+
+    /** A relay ends the pairs of a host without a route, and the other end could not ask that host any more. */
+    @Test
+    void relayKeepsTheRouteForItsPairs() throws InterruptedException {
+        a.relayed.add(Ipv4.parse("10.42.2.0"));
+        silence(B);
+        run(60, SILENT);
+        assertThat(a.kernel).hasToString(TO_B_ALONE + TO_C);
+    }
+
+    @Test
+    void logNamesOnlyRoutesThatExisted() throws InterruptedException {
+        try (LogLines log = new LogLines(ChangeLog.class)) {
+            silence(Claims.one("b 172.16.165.2"));
+            assertThat(log.taken()).contains("INFO b: neither its agent nor its host answers; it had no routes here");
+            silence(B);
+            assertThat(log.taken()).contains("INFO b: neither its agent nor its host answers; removing its routes");
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.onlink.core.loop;
 
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.Membership;
@@ -11,6 +12,7 @@ import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.route.FakeKernel;
+import io.onlink.core.route.Protection;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.TunnelSettings;
 import java.time.Duration;
@@ -54,8 +56,18 @@ public final class DrivenAgent {
 
     final List<SubnetAcks.Conflict> objections = new ArrayList<>();
 
+    /** The tunnel addresses for which this host relays. */
+    final List<Ip> relayed = new ArrayList<>();
+
     final Agent agent;
     private long now;
+
+    private final class Relaying implements Protection {
+        @Override
+        public boolean relaysFor(Ip address) {
+            return relayed.contains(address);
+        }
+    }
 
     /** With plain routes, a hold of 60 s, a resync of 30 s, and the clock at so many nanoseconds. */
     public DrivenAgent(long start) {
@@ -110,7 +122,7 @@ public final class DrivenAgent {
                 Duration.ofSeconds(30),
                 Duration.ofHours(24));
         AgentContext context = new AgentContext(
-                        new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of()),
+                        new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of(new Relaying())),
                         new FakeMembership(),
                         events,
                         () -> now)

@@ -11,6 +11,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Advertisements;
+import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Peer;
@@ -106,6 +107,24 @@ class MemberTableTest {
 
         peers.answered(B.name(), B.boot(), SILENT, at(12));
         assertThat(peers.peers()).doesNotContain(B);
+    }
+
+    @Test
+    void gatewayGivesUpItsLanBeforeItsRoutes() {
+        Attachment lan = new Attachment(List.of(Prefix.parse("192.168.7.0/24")), 0, 0);
+        peers = new MemberTable(
+                new MemberTable.Policy(HOLD, false, true, claim -> true), KeyProofs.none(), B.name()::equals);
+        gossip(0, B.attached(lan), C, D);
+        gossip(10, C, D);
+        ask(10, Reachability.LATE);
+        assertThat(peers.late()).containsExactly(B.name());
+
+        peers.answered(B.name(), B.boot(), TUNNEL, at(12));
+        assertThat(peers.late()).isEmpty();
+
+        ask(30, SILENT);
+        assertThat(peers.lost()).containsEntry(B.name(), PeerState.UNTRIED);
+        assertThat(peers.late()).containsExactly(B.name());
     }
 
     private static Advertisement wanting(String node, String subnet) {

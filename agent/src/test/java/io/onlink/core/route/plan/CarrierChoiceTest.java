@@ -56,6 +56,18 @@ class CarrierChoiceTest {
         });
     }
 
+    /** Any router at its node IP would answer a packet without a tunnel. */
+    @Test
+    void absentHostIsNeverAskedDirectly() throws Exception {
+        inside(() -> {
+            try (CarrierHost a = new CarrierHost(Namespace.TUNNEL).start("--direct auto")) {
+                assertThat(a.probes("direct", Trial.PASSES).routes()).isEqualTo(DIRECT);
+                a.absent = true;
+                assertThat(a.routes()).isEqualTo("10.42.2.0 via 172.16.165.244 dev tunl1 onlink");
+            }
+        });
+    }
+
     @Test
     void peerBehindARouterUsesTheTunnel() throws Exception {
         inside(() -> {

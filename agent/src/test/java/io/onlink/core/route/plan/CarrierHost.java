@@ -42,6 +42,9 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
     public boolean encrypted;
     public int seconds;
 
+    /** Whether b has lost its routes for silence, and is still asked. */
+    public boolean absent;
+
     public CarrierHost(String tunnel) throws Exception {
         Namespace.feed("ip -batch -", """
                 link add eth0 up type veth peer name switch
@@ -95,7 +98,13 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
                 0,
                 peerFeatures);
         return reconciler.reconcile(
-                dump -> new PeerView(List.of(b), List.of()),
+                dump -> absent
+                        ? new PeerView(
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                List.of(b.withSubnets(List.of(Prefix.parse("10.42.2.0/32")))))
+                        : new PeerView(List.of(b), List.of()),
                 dst -> true,
                 this,
                 OptionalLong.of(TimeUnit.SECONDS.toNanos(seconds)));
