@@ -562,7 +562,9 @@ class Outage(Event):
     def run(self, mesh: Mesh) -> None:
         host, model = mesh.hosts[self.a], mesh.model
         # A host that hears nobody else keeps its routes.
-        peers = {peer.name for peer in mesh.judged() if peer is not host and set(model.neighbours(peer.name)) - {self.a}}
+        peers = {
+            peer.name for peer in mesh.judged() if peer is not host and set(model.neighbours(peer.name)) - {self.a}
+        }
         host.send(signal.SIGSTOP)
         with host.netem("loss 100%"):
             expect(mesh, "its peers remove its routes", lambda: peers.isdisjoint(mesh.routes_to(host)))

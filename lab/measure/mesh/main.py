@@ -59,7 +59,13 @@ def parse_options() -> argparse.Namespace:
         default=DEFAULT_SYSTEMS,
         help=f"'all' or some of {','.join(SYSTEMS)}; default: all except atomix",
     )
-    add("--also", action="append", default=[], metavar="NAME=LAUNCHER", help="another build of Onlink, with subnet: auto if NAME ends in -auto; may be repeated")
+    add(
+        "--also",
+        action="append",
+        default=[],
+        metavar="NAME=LAUNCHER",
+        help="another build of Onlink, with subnet: auto if NAME ends in -auto; may be repeated",
+    )
     add(
         "--figures",
         type=some_of(FIGURES),

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -141,7 +142,7 @@ final class AbsentHosts {
     }
 
     /** Owned subnets never overlap each other, so only the neighbours in order can overlap another one. */
-    private static boolean overlaps(Prefix subnet, TreeSet<Prefix> owned) {
+    private static boolean overlaps(Prefix subnet, NavigableSet<Prefix> owned) {
         Prefix below = owned.floor(subnet);
         Prefix above = owned.higher(subnet);
         return (below != null && below.overlaps(subnet)) || (above != null && above.overlaps(subnet));
