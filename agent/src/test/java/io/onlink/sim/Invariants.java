@@ -544,7 +544,7 @@ final class Invariants {
             Map<Prefix, Ipv4> want = new TreeMap<>(all);
             host.subnets.forEach(want::remove);
             world.hosts().stream()
-                    .filter(peer -> peer.power && peer.agent == null && !peer.left)
+                    .filter(peer -> peer.power && peer.agent == null && (!peer.left || peer.leftUnheard))
                     .filter(peer -> world.network().answersThroughTunnel(host, peer))
                     .forEach(peer -> host.kernel.gateways().forEach((dst, gateway) -> {
                         if (gateway.equals(peer.ip) && isClaimedFor(host, peer, dst)) {

@@ -1,7 +1,6 @@
 package io.onlink.sim;
 
 import io.onlink.base.inet.Ipv4;
-import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.GossipIo.Answer;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Member;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -248,12 +248,12 @@ final class Network {
         return peer.power && isOpen(host, peer) && isOpen(peer, host);
     }
 
-    /** Whether the peer's kernel can answer the host through the tunnel. Ignores random loss. */
+    /** Whether the peer's kernel can answer the host through the tunnel. A route to the host's tunnel address is enough. Ignores random loss. */
     boolean answersThroughTunnel(SimHost host, SimHost peer) {
-        Prefix source = host.subnet();
         return (world.plan().broken() || answers(host, peer))
-                && peer.guard.passes(host.ip, source)
-                && host.ip.equals(peer.kernel.gateways().get(source))
+                && Stream.of(host.subnet(), host.subnet().tunnelPrefix())
+                        .anyMatch(source -> peer.guard.passes(host.ip, source)
+                                && host.ip.equals(peer.kernel.gateways().get(source)))
                 && (!world.plan().hasCarriers() || world.packets().isAnswered(host, peer));
     }
 

@@ -27,7 +27,7 @@ final class Packets {
     /** Whether a packet gets a reply by the routes in use. A host that has deleted its route is taken to have it still. */
     boolean isAnswered(SimHost host, SimHost peer) {
         return arrives(host, host.kernel.lastRoute(peer.subnet()), peer)
-                && arrives(peer, peer.kernel.route(host.subnet()), host);
+                && arrives(peer, peer.kernel.toTunnel(host.subnet()), host);
     }
 
     /** Like {@link #arrives}, but the receiver learns its endpoint from a WireGuard packet. */

@@ -77,6 +77,9 @@ final class SimHost {
     /** Whether the last agent announced that it leaves. */
     boolean left;
 
+    /** Whether no other agent could hear that leave. */
+    boolean leftUnheard;
+
     /** When an agent here last left. */
     long leftAt = Long.MIN_VALUE / 2;
 
@@ -262,6 +265,9 @@ final class SimHost {
         SimAgent running = agent;
         if (running != null && !running.paused()) {
             left = true;
+            leftUnheard = world.hosts().stream()
+                    .noneMatch(other ->
+                            other != this && other.running() && world.network().answers(other, this));
             leftAt = world.time().now();
             leftBoot = running.boot();
             running.leave();
