@@ -33,6 +33,9 @@ final class Confirmations {
 
     private static final Duration WAIT = Duration.ofSeconds(1);
 
+    /** How often to wait while too few answers are there. The packets of a slow host take up to 3 s. */
+    private static final int WAITS = 4;
+
     private final GossipIo io;
     private final Site site;
     private final LongFunction<Optional<Contact>> sources;
@@ -74,6 +77,11 @@ final class Confirmations {
     private void ask(Advertisement claim, Advertisement known, Contact claimant, Contact owner) {
         List<Integer> pings = ping(claimant);
         List<Integer> checks = owner.equals(claimant) ? pings : ping(owner);
+        judgeLater(claim, known, pings, checks, WAITS);
+    }
+
+    private void judgeLater(
+            Advertisement claim, Advertisement known, List<Integer> pings, List<Integer> checks, int waits) {
         var unused = io.schedule(
                 () -> {
                     long agreed = pings.stream()
@@ -82,6 +90,10 @@ final class Confirmations {
                     boolean contradicted = checks.stream()
                             .flatMap(ping -> answers(ping).stream())
                             .anyMatch(answer -> answer.key().equals(known.key()) && !answer.equals(claim));
+                    if (agreed < NEEDED && !contradicted && waits > 1) {
+                        judgeLater(claim, known, pings, checks, waits - 1);
+                        return;
+                    }
                     pings.forEach(open::remove);
                     checks.forEach(open::remove);
                     if (agreed >= NEEDED && !contradicted) {

@@ -66,7 +66,7 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
-     * Asks the agent at the claim's address whether the claim is its own. If so, it comes to {@link Listener#confirmed} after 1 s.
+     * Asks the agent at the claim's address whether the claim is its own. If so, it comes to {@link Listener#confirmed} after 1 to 4 s.
      *
      * @param known the claim that it would replace, or itself. That run is asked too, and must not answer with another claim
      */

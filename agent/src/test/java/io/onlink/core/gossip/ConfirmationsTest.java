@@ -5,15 +5,52 @@ import static org.awaitility.Awaitility.await;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.gossip.swim.Bytes;
+import io.onlink.core.gossip.swim.Member;
+import io.onlink.core.gossip.swim.Message;
+import io.onlink.core.gossip.swim.State;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Identity;
+import io.onlink.core.mesh.Site;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Node 1 asks the agents on other loopback addresses. */
 class ConfirmationsTest {
     private final int port = Node.freePort();
+
+    /** Each run of the timers is a second. */
+    @ParameterizedTest
+    @CsvSource({"0, true", "3, true", "4, false"})
+    void slowHostHasFourSeconds(int seconds, boolean expected) {
+        Advertisement claim = Node.claim(2, 2, 1, port);
+        ManualIo io = new ManualIo();
+        List<Advertisement> confirmed = new ArrayList<>();
+        Confirmations confirmations =
+                new Confirmations(io, Site.NONE, boot -> Optional.empty(), new SplittableRandom(1), confirmed::add);
+        confirmations.ask(claim, claim);
+        IntStream.range(0, seconds).forEach(second -> io.runTimers());
+
+        for (ManualIo.Sent sent : io.sent) {
+            Member own = new Member(
+                    sent.to(),
+                    0,
+                    State.ALIVE,
+                    Bytes.of(io.encode(claim)),
+                    Bytes.of(new byte[Bytes.TOKEN_LENGTH]),
+                    List.of());
+            confirmations.receive(new Message.Ack(((Message.Ping) sent.message()).seq(), 0, List.of(own)));
+        }
+        io.runTimers();
+        assertThat(confirmed.contains(claim)).isEqualTo(expected);
+    }
 
     @Test
     void onlyTheAgentAtTheAddressConfirms() throws Exception {
