@@ -546,8 +546,12 @@ class Delay(Event):
         return not model.mixed()
 
     def run(self, mesh: Mesh) -> None:
-        with no_death(mesh), mesh.hosts[self.a].netem("delay 3000ms limit 10000"):
+        host = mesh.hosts[self.a]
+        with no_death(mesh), host.netem("delay 3000ms limit 10000"):
             time.sleep(12)
+            # The queue must be empty before it is deleted, or its packets are lost.
+            host.net.run("tc", "qdisc", "change", "dev", "eth0", "root", "netem", "delay", "0ms", "limit", "10000")
+            time.sleep(3)
 
     def observation(self) -> int:
         return 5
