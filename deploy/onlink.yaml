@@ -147,8 +147,9 @@ accept-keys: true
 #path-mtu: true
 
 # How long a peer's routes stay when its agent is silent and its host answers on the underlay but not through
-# the tunnel, or when no packet has reached a peer behind NAT or a relay yet, 1s to 1h. A host that answers
-# through the tunnel keeps its routes without limit, unless hold is set.
+# the tunnel, 1s to 1h. It also applies to a silent peer behind shared NAT or a relay, until its first answer
+# through the tunnel. A host that answers through the tunnel keeps its routes without limit, unless hold is
+# set.
 #hold: 60s
 
 # A host that hears no other node keeps all routes. With 100 it removes them instead. Other values, 1 to 99,

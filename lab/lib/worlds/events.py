@@ -565,7 +565,7 @@ class Outage(Event):
 
     def run(self, mesh: Mesh) -> None:
         host, model = mesh.hosts[self.a], mesh.model
-        # A host that hears nobody else keeps its routes.
+        # A peer without another neighbour considers itself isolated, and removes no route.
         peers = {
             peer.name for peer in mesh.judged() if peer is not host and set(model.neighbours(peer.name)) - {self.a}
         }

@@ -235,7 +235,8 @@ public enum Setting {
     HOLD(
             Form.one("TIME", "ms, s, m or h", "60s"),
             "How long a peer's routes stay when its agent is silent and its host answers on the underlay but not through"
-                    + " the tunnel, or when no packet has reached a peer behind NAT or a relay yet, 1s to 1h. A host that answers through the tunnel keeps its routes without limit, unless"
+                    + " the tunnel, 1s to 1h. It also applies to a silent peer behind shared NAT or a relay, until its first answer"
+                    + " through the tunnel. A host that answers through the tunnel keeps its routes without limit, unless"
                     + " hold is set.",
             "Leave it out, so that a stopped agent does not interrupt traffic. Set it to limit how long a stopped agent"
                     + " can keep its routes; the limit then applies to all silent agents."),

@@ -125,7 +125,7 @@ final class MeshSearch {
         step.accept(now -> swim.seeds(now, places));
     }
 
-    /** Doubles their number each second, until the view is complete. */
+    /** Doubles the number of tried places each second, until it covers all of them. */
     private void tryMorePlacesLater() {
         if (tried < rejoin.size()) {
             var unused = io.schedule(
