@@ -32,6 +32,11 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
         return way.wireGuard().isPresent() || family() == Family.IPV6;
     }
 
+    /** The largest packet in bytes that the way takes if the path has Ethernet's MTU of 1500 bytes, as most paths do. */
+    public int ethernetMtu() {
+        return Carriers.mtu(way.carrier(), 1500 - LinkPlan.OVERHEAD, encrypted);
+    }
+
     /** Whether its ways get trials. Through shared NAT, they also tell the peer's kernel a new address at once. */
     public boolean hasTrials() {
         return ways.size() > 1 || way.wireGuard().isPresent();

@@ -12,6 +12,9 @@ final class MtuSearch {
 
     private final int max;
 
+    /** The likeliest result. It is tried early, and then one byte more. */
+    private final int expected;
+
     /** Largest size that has passed. */
     private int low;
 
@@ -24,11 +27,9 @@ final class MtuSearch {
     /** MTU from an ICMP error, 0 if there was none. */
     private int reported;
 
-    /**
-     * A search between a size that passes and {@code max}, which is tried first. If that is lost and {@code passed} is
-     * an earlier result, the next size is one byte more than it, because most paths do not change.
-     */
-    MtuSearch(int passed, int max) {
+    /** A search between a size that passes and {@code max}, which is tried first. */
+    MtuSearch(int passed, int expected, int max) {
+        this.expected = expected;
         this.max = max;
         this.low = passed;
         this.high = max + 1;
@@ -69,12 +70,8 @@ final class MtuSearch {
         if (losses < maxProbes) {
             return;
         }
-        boolean first = size == max;
         high = size;
         next();
-        if (first && low >= FLOOR && !isDone()) {
-            size = low + 1;
-        }
     }
 
     /** An ICMP error reports this MTU. The search ends if no larger size than it can pass. */
@@ -95,6 +92,7 @@ final class MtuSearch {
 
     private void next() {
         losses = 0;
-        size = Math.max(FLOOR, (low + high) / 2);
+        boolean possible = low <= expected && expected < high;
+        size = Math.max(FLOOR, possible ? Math.max(low + 1, expected) : (low + high) / 2);
     }
 }

@@ -204,6 +204,11 @@ final class PathState {
         return isUnresponsive() ? !early : responder == Responder.NOBODY || outage.isSuspected();
     }
 
+    /** Whether large probes were lost although small ones pass. Large packets of workloads are then lost too, until the MTU is known. */
+    boolean losesLargePackets() {
+        return largeLosses > (outage.isSuspected() ? 1 : 0);
+    }
+
     /** When the next probe is due. */
     long dueAt() {
         return dueAt;
@@ -223,7 +228,7 @@ final class PathState {
     ProbeRequest probe(long number, boolean idle, long now, long interval) {
         outage.probeInterval(interval);
         if (phase() == Phase.WORKING && mayHaveGrown(now)) {
-            search = new MtuSearch(mtu, tunnelMtu);
+            search = new MtuSearch(mtu, mtu, tunnelMtu);
         }
         Phase phase = phase();
         boolean searching = phase == Phase.SEARCHING;
@@ -421,7 +426,7 @@ final class PathState {
             largeLosses = 0;
             mtuSource = isMtuKnown() ? mtuSource : MtuSource.MEASURED;
         } else if (largeLosses >= losses.maxProbes()) {
-            search = new MtuSearch(Packet.SMALL, mtu);
+            search = new MtuSearch(Packet.SMALL, target.hop().ethernetMtu(), mtu);
         }
     }
 

@@ -274,7 +274,7 @@ public final class Prober {
     }
 
     private void probe(PathState path, boolean idle, List<ProbeRequest> probes, long interval, long now) {
-        if (now - allowedAt() >= 0 && probeTokens.take(now)) {
+        if (now - allowedAt(path) >= 0 && probeTokens.take(now)) {
             lastProbeAt = now;
             probeNumber++;
             sentCount++;
@@ -324,13 +324,19 @@ public final class Prober {
         return rested - probeTokens.nextTokenAt() > 0 ? rested : probeTokens.nextTokenAt();
     }
 
+    /** The same for one path. The search for its MTU does not wait for the end of an overload. */
+    private long allowedAt(PathState path) {
+        return path.losesLargePackets() ? probeTokens.nextTokenAt() : allowedAt();
+    }
+
     /** Sets the time of the next tick: the next turn, a due probe or a timeout, whichever is first. */
     private void schedule(long now) {
         long tokenAt = allowedAt();
         long turn = nextTurnAt - tokenAt < 0 ? tokenAt : nextTurnAt;
         long next = all.isEmpty() ? now + TimeUnit.HOURS.toNanos(1) : turn;
         for (PathState path : busy) {
-            long probe = path.dueAt() - tokenAt < 0 ? tokenAt : path.dueAt();
+            long allowed = allowedAt(path);
+            long probe = path.dueAt() - allowed < 0 ? allowed : path.dueAt();
             next = probe - next < 0 ? probe : next;
             long timeout = path.timeoutAt();
             next = timeout != Long.MAX_VALUE && timeout - next < 0 ? timeout : next;

@@ -39,6 +39,7 @@ final class FakeNetwork {
     private final Set<Integer> withoutAgent = new HashSet<>();
     private final Set<Integer> paused = new HashSet<>();
     private final Map<Integer, List<DroppedSource>> dropped = new HashMap<>();
+    private int tunnelMtu = MTU;
     private boolean gossipFails;
     private double loss;
     private Duration delay = Duration.ofMillis(1);
@@ -86,7 +87,15 @@ final class FakeNetwork {
                 targets.add(change.apply(target(other)));
             }
         }
-        probers[node].peers(targets, MTU, now);
+        probers[node].peers(targets, tunnelMtu, now);
+    }
+
+    /** Gives all hosts and paths an MTU of 9000 bytes. */
+    void jumboFrames() {
+        tunnelMtu = 8980;
+        for (int node = 1; node < probers.length; node++) {
+            peers(node, target -> target);
+        }
     }
 
     Prober prober(int node) {
@@ -213,7 +222,7 @@ final class FakeNetwork {
 
     private void send(int from, int to, Packet packet, int size) {
         Direction direction = new Direction(from, to);
-        int mtu = mtus.getOrDefault(direction, MTU);
+        int mtu = mtus.getOrDefault(direction, tunnelMtu);
         if (size > mtu && sendsIcmp.contains(direction)) {
             later(from, () -> probers[from].tooBig(address(to), mtu, now));
         } else if (to < probers.length && size <= mtu && !cut.contains(direction) && random.nextDouble() >= loss) {

@@ -55,6 +55,39 @@ class PathMtuTest {
     }
 
     @Test
+    void hostWithJumboFramesMeasuresSixOrdinaryPathsAtOnce() {
+        FakeNetwork network = new FakeNetwork(7, 1);
+        network.jumboFrames();
+        List<Integer> peers = List.of(2, 3, 4, 5, 6, 7);
+        peers.forEach(peer -> network.blackHole(1, peer, 1480));
+        network.run(WITHIN);
+
+        assertThat(peers)
+                .allSatisfy(peer -> assertThat(network.routeMtu(1, peer)).isEqualTo(1480));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {600, 1472, 1479, 1481, 4000, 8979})
+    void hostWithJumboFramesMeasuresOtherPathsToTheByte(int mtu) {
+        FakeNetwork network = new FakeNetwork(2, 1);
+        network.jumboFrames();
+        network.blackHole(1, 2, mtu);
+        network.run(WITHIN);
+
+        assertThat(network.routeMtu(1, 2)).isEqualTo(mtu);
+    }
+
+    @Test
+    void overloadDoesNotSlowTheSearch() {
+        FakeNetwork network = new FakeNetwork(2, 1);
+        network.prober(1).minInterval(Duration.ofSeconds(4).toNanos());
+        network.blackHole(1, 2, 1280);
+        network.run(WITHIN.plusSeconds(8));
+
+        assertThat(network.routeMtu(1, 2)).isEqualTo(1280);
+    }
+
+    @Test
     void changesOfBlackHoleAreFollowed() {
         FakeNetwork network = FakeNetwork.settled(3, 1);
         network.traffic(1, 2);
