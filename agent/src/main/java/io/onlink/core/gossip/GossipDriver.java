@@ -169,6 +169,7 @@ public final class GossipDriver implements Membership {
 
     private void receive(Contact from, Message message) {
         swim.counts().received(message.kind());
+        swim.backlog(io.now(), io.backlog());
         step(now -> swim.receive(now, from, message));
     }
 

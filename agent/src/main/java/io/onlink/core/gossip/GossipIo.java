@@ -97,6 +97,11 @@ public interface GossipIo {
 
     void close();
 
+    /** For how many nanoseconds the driver's thread has been reading datagrams without a break. Its timers wait meanwhile. */
+    default long backlog() {
+        return 0;
+    }
+
     /** This process gets too little CPU time: repetitions should wait this many nanoseconds longer. 0 ends that. */
     default void overloaded(long delay) {}
 }

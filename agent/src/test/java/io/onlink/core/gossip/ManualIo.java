@@ -17,6 +17,7 @@ final class ManualIo implements GossipIo {
     final List<String> destinations = new ArrayList<>();
 
     Receiver receiver;
+    long backlog;
 
     private final List<Runnable> timers = new ArrayList<>();
 
@@ -69,6 +70,11 @@ final class ManualIo implements GossipIo {
     @Override
     public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
         return new CompletableFuture<>();
+    }
+
+    @Override
+    public long backlog() {
+        return backlog;
     }
 
     @Override

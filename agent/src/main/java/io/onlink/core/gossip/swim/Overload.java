@@ -3,7 +3,7 @@ package io.onlink.core.gossip.swim;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that this process gets too little CPU time, from how late its timers are. Work that can wait is then done less
+ * Detects that this process gets too little CPU time, from how late its timers are, and from its {@link #backlog}. Work that can wait is then done less
  * often. Otherwise agents that share a machine keep each other busy with repeated messages.
  *
  * <p>Two of three timers in a row must be late: a single one is a pause of the process. The first steps after the start
@@ -46,6 +46,16 @@ final class Overload {
         beforeLast = last;
         last = late;
         wokeAt = now;
+    }
+
+    /**
+     * Gossip has been reading messages for this long without a break. Its timers then seem punctual, because each message runs those
+     * that are due. But the pings of other members time out in the queue, and their repetitions make the queue longer.
+     */
+    void backlog(long now, long nanos) {
+        if (nanos > Timing.PROBE_TIMEOUT) {
+            woke(now, nanos);
+        }
     }
 
     /** When a timer should test whether the overload has ended. */

@@ -273,6 +273,11 @@ public final class Swim {
         return settledAt - now;
     }
 
+    /** The caller has been reading messages for this many nanoseconds without a break. */
+    public void backlog(long now, long nanos) {
+        membership.health.overload.backlog(now, nanos);
+    }
+
     /** What to add to the interval of work that can wait, in nanoseconds: 0 to 4 s. See {@link Overload}. */
     public long overloadDelay() {
         return membership.health.overload.delay();

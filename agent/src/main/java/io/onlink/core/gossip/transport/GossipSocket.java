@@ -49,6 +49,9 @@ final class GossipSocket implements NioIoHandle {
     private final ByteBuffer out = ByteBuffer.allocateDirect(FrameCodec.MAX_DATAGRAM);
     private final byte[] packet = new byte[FrameCodec.MAX_DATAGRAM + 1];
 
+    private boolean reading;
+    private long readingSince;
+
     private GossipSocket(DatagramChannel channel, Reader reader) {
         this.channel = channel;
         this.reader = reader;
@@ -83,6 +86,18 @@ final class GossipSocket implements NioIoHandle {
 
     @Override
     public void handle(IoRegistration registration, IoEvent readable) {
+        reading = true;
+        readingSince = System.nanoTime();
+        readBatch();
+        reading = false;
+    }
+
+    /** See {@code GossipIo.backlog}. */
+    long backlog() {
+        return reading ? System.nanoTime() - readingSince : 0;
+    }
+
+    private void readBatch() {
         for (int i = 0; i < MAX_BATCH; i++) {
             in.clear();
             SocketAddress source;

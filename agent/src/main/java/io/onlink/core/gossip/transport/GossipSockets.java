@@ -232,6 +232,11 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         transport.overloaded(delay);
     }
 
+    @Override
+    public long backlog() {
+        return transport.backlog();
+    }
+
     /** After {@link #close}, waits up to two minutes until the port is free. A busy host may need that. */
     public void awaitClosed() throws InterruptedException {
         boolean unused = transport.loop().awaitTermination(2, TimeUnit.MINUTES);

@@ -241,6 +241,12 @@ final class Transport implements PacketSink {
         updateTimer();
     }
 
+    /** See {@code GossipIo.backlog}. */
+    long backlog() {
+        GossipSocket socket = udp;
+        return socket == null ? 0 : socket.backlog();
+    }
+
     /** See {@code GossipIo.overloaded}. */
     void overloaded(long delay) {
         boolean ended = delay == 0 && overloadDelay > 0;

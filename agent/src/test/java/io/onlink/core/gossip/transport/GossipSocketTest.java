@@ -8,13 +8,43 @@ import io.netty.channel.nio.NioIoHandler;
 import io.onlink.base.thread.InputFaults;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class GossipSocketTest {
+    @Test
+    void backlogCountsFromTheFirstDatagramOfAQueue() throws Exception {
+        MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        CompletableFuture<GossipSocket> opened = new CompletableFuture<>();
+        List<Long> times = new CopyOnWriteArrayList<>();
+        List<Long> backlogs = new CopyOnWriteArrayList<>();
+        GossipSocket.Reader reader = (packet, length, from) -> {
+            times.add(System.nanoTime());
+            backlogs.add(opened.join().backlog());
+        };
+        InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (GossipSocket socket = GossipSocket.open(here, group.next(), reader);
+                DatagramChannel sender = DatagramChannel.open()) {
+            SocketAddress to = ((DatagramChannel) socket.selectableChannel()).getLocalAddress();
+            assertThat(sender.send(ByteBuffer.allocate(1), to)).isOne();
+            await().atMost(30, TimeUnit.SECONDS).until(() -> times.size() == 1);
+            assertThat(sender.send(ByteBuffer.allocate(1), to)).isOne();
+            opened.complete(socket);
+            await().atMost(30, TimeUnit.SECONDS).until(() -> backlogs.size() == 2);
+
+            assertThat(backlogs.get(1)).isGreaterThanOrEqualTo(times.get(1) - times.get(0));
+            assertThat(group.submit(socket::backlog).get(30, TimeUnit.SECONDS)).isZero();
+        } finally {
+            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
     @Test
     void errorDropsOnlyThatDatagram() throws Exception {
         CompletableFuture<Throwable> caught = new CompletableFuture<>();
