@@ -278,7 +278,7 @@ public final class Daemon implements ControlApi.Agent {
                 return valid;
             });
             start(loaded, sockets, driver);
-            chosen = search.run(events, () -> afterSearchStep(loaded));
+            chosen = search.run(events, () -> duringSearch(loaded));
             if (chosen.isEmpty()) {
                 driver.leave();
                 return Optional.empty();
@@ -290,7 +290,7 @@ public final class Daemon implements ControlApi.Agent {
         return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));
     }
 
-    private void afterSearchStep(Startup loaded) {
+    private void duringSearch(Startup loaded) {
         watchdog.passed(LoopWatchdog.ROUTES);
         try {
             loaded.unreachable().install(loaded.kernel());

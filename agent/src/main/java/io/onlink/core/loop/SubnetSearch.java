@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +51,9 @@ public final class SubnetSearch {
     private volatile MembershipSnapshot mesh = MembershipSnapshot.NONE;
     private volatile Optional<Prefix> told = Optional.empty();
     private volatile String problem = "starting";
+    private Collection<Prefix> used = List.of();
+    private long readAt;
+
     private long problemAt;
     private boolean reported;
     private long due;
@@ -68,14 +72,16 @@ public final class SubnetSearch {
         this.clock = clock;
         this.hadSubnet = former.isPresent();
         this.due = clock.getAsLong();
+        this.readAt = due;
     }
 
     /**
      * Runs until this node has a subnet. Empty if the agent is to stop before.
      *
-     * @param stepped called after each step
+     * @param chores called every 1 to 5 s
      */
-    public Optional<Prefix> run(EventQueue events, Runnable stepped) throws InterruptedException {
+    public Optional<Prefix> run(EventQueue events, Runnable chores) throws InterruptedException {
+        long choresAt = clock.getAsLong();
         while (true) {
             EventQueue.Batch batch = events.take(idle());
             if (batch.leave() || batch.stop()) {
@@ -88,7 +94,10 @@ public final class SubnetSearch {
                         chosen.get());
                 return chosen;
             }
-            stepped.run();
+            if (clock.getAsLong() - choresAt >= 0) {
+                choresAt = nextUseOfKernel();
+                chores.run();
+            }
         }
     }
 
@@ -125,7 +134,12 @@ public final class SubnetSearch {
         mesh = batch.gossip() == null ? mesh : batch.gossip();
         String trouble = "";
         try {
-            choice.update(mesh, usedHere.read(), now);
+            if (now - readAt >= 0) {
+                used = usedHere.read();
+                readAt = nextUseOfKernel();
+            }
+            Stream<Prefix> seeds = membership.seeds().stream().map(seed -> Prefix.of(seed, 32));
+            choice.update(mesh, Stream.concat(used.stream(), seeds).toList(), now);
             trouble = trouble();
         } catch (KernelException e) {
             trouble = e.text();
@@ -145,6 +159,11 @@ public final class SubnetSearch {
         }
         tellOthers();
         return choice.untilSettled(now) <= 0 ? choice.wanted() : Optional.empty();
+    }
+
+    /** Hosts that start together cause many steps, and reading the kernel would cost more than the rest of a step. */
+    private long nextUseOfKernel() {
+        return clock.getAsLong() + STEP.toNanos() + membership.overloadDelay();
     }
 
     private void tellOthers() {

@@ -126,15 +126,7 @@ public final class AutoSubnet implements Subsystem {
     /** Asks the mesh for a subnet. */
     public SubnetSearch search(Advertisement self, ClaimPolicy rules, Membership membership, LongSupplier clock) {
         search = new SubnetSearch(
-                new SubnetChoice.Options(self, rules, pool),
-                former,
-                membership,
-                () -> {
-                    Set<Prefix> used = usedHere();
-                    membership.seeds().forEach(seed -> used.add(Prefix.of(seed, 32)));
-                    return used;
-                },
-                clock);
+                new SubnetChoice.Options(self, rules, pool), former, membership, this::usedHere, clock);
         return search;
     }
 
