@@ -3,8 +3,8 @@ package io.onlink.core.gossip.swim;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that this process gets too little CPU time, from how late its timers are, and from its {@link #backlog}. Work that can wait is then done less
- * often. Otherwise agents that share a machine keep each other busy with repeated messages.
+ * Detects that this process gets too little CPU time, from late timers and from its {@link #backlog}. Work that can wait is then
+ * done less often. Otherwise agents that share a machine keep each other busy with repeated messages.
  *
  * <p>Two of three timers in a row must be late: a single one is a pause of the process. The first steps after the start
  * count too, so that the first messages are limited already. Times are in nanoseconds.

@@ -16,6 +16,8 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectableChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,9 @@ final class GossipSocket implements NioIoHandle {
     /** Size of the kernel's receive buffer in bytes. The kernel limits it to net.core.rmem_max. */
     private static final int RECEIVE_BUFFER = 1 << 20;
 
+    /** Most nanoseconds that one datagram adds to the backlog. So a single pause of the process is no backlog. */
+    private static final long LONGEST_READ = TimeUnit.MILLISECONDS.toNanos(200);
+
     private static final Logger LOG = LoggerFactory.getLogger(GossipSocket.class);
 
     /** Handles received datagrams, on the event loop. */
@@ -42,6 +47,7 @@ final class GossipSocket implements NioIoHandle {
 
     private final DatagramChannel channel;
     private final Reader reader;
+    private final LongSupplier clock;
 
     /** One byte longer than the maximum, so that longer datagrams can be recognised. */
     private final ByteBuffer in = ByteBuffer.allocateDirect(FrameCodec.MAX_DATAGRAM + 1);
@@ -49,16 +55,17 @@ final class GossipSocket implements NioIoHandle {
     private final ByteBuffer out = ByteBuffer.allocateDirect(FrameCodec.MAX_DATAGRAM);
     private final byte[] packet = new byte[FrameCodec.MAX_DATAGRAM + 1];
 
-    private boolean reading;
-    private long readingSince;
+    private long backlog;
 
-    private GossipSocket(DatagramChannel channel, Reader reader) {
+    private GossipSocket(DatagramChannel channel, Reader reader, LongSupplier clock) {
         this.channel = channel;
         this.reader = reader;
+        this.clock = clock;
     }
 
-    /** Binds a socket and registers it with the event loop. */
-    static GossipSocket open(InetSocketAddress local, IoEventLoop loop, Reader reader) throws IOException {
+    /** Binds a socket and registers it with the event loop. The clock counts nanoseconds. */
+    static GossipSocket open(InetSocketAddress local, IoEventLoop loop, Reader reader, LongSupplier clock)
+            throws IOException {
         DatagramChannel channel = DatagramChannel.open(StandardProtocolFamily.INET);
         try {
             channel.configureBlocking(false);
@@ -68,7 +75,7 @@ final class GossipSocket implements NioIoHandle {
             channel.close();
             throw e;
         }
-        GossipSocket socket = new GossipSocket(channel, reader);
+        GossipSocket socket = new GossipSocket(channel, reader, clock);
         EventLoops.onDone(loop.register(socket), done -> {
             if (done.isSuccess()) {
                 done.getNow().submit(NioIoOps.READ);
@@ -86,15 +93,13 @@ final class GossipSocket implements NioIoHandle {
 
     @Override
     public void handle(IoRegistration registration, IoEvent readable) {
-        reading = true;
-        readingSince = System.nanoTime();
         readBatch();
-        reading = false;
+        backlog = 0;
     }
 
     /** See {@code GossipIo.backlog}. */
     long backlog() {
-        return reading ? System.nanoTime() - readingSince : 0;
+        return backlog;
     }
 
     private void readBatch() {
@@ -113,7 +118,9 @@ final class GossipSocket implements NioIoHandle {
             in.flip();
             int length = in.remaining();
             in.get(packet, 0, length);
+            long began = clock.getAsLong();
             read(length, (InetSocketAddress) source);
+            backlog += Math.min(clock.getAsLong() - began, LONGEST_READ);
         }
     }
 

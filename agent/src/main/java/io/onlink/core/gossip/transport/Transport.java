@@ -161,7 +161,7 @@ final class Transport implements PacketSink {
                         .bind(local),
                 "TCP");
         try {
-            GossipSocket socket = GossipSocket.open(local, loop, this::datagram);
+            GossipSocket socket = GossipSocket.open(local, loop, this::datagram, System::nanoTime);
             PathMtuDiscovery.allowFragmentation(socket.selectableChannel());
             udp = socket;
         } catch (IOException e) {

@@ -15,30 +15,32 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class GossipSocketTest {
+    /** Four datagrams wait in the socket. The process is paused for a minute during the second one. */
     @Test
-    void backlogCountsFromTheFirstDatagramOfAQueue() throws Exception {
+    void backlogAddsUpTheTimesOfAQueueButNotAPause() throws Exception {
         MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        CompletableFuture<GossipSocket> opened = new CompletableFuture<>();
-        List<Long> times = new CopyOnWriteArrayList<>();
+        CompletableFuture<GossipSocket> filled = new CompletableFuture<>();
+        AtomicLong clock = new AtomicLong();
         List<Long> backlogs = new CopyOnWriteArrayList<>();
         GossipSocket.Reader reader = (packet, length, from) -> {
-            times.add(System.nanoTime());
-            backlogs.add(opened.join().backlog());
+            backlogs.add(TimeUnit.NANOSECONDS.toMillis(filled.join().backlog()));
+            clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(backlogs.size() == 2 ? 60_000 : 30));
         };
         InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (GossipSocket socket = GossipSocket.open(here, group.next(), reader);
+        try (GossipSocket socket = GossipSocket.open(here, group.next(), reader, clock::get);
                 DatagramChannel sender = DatagramChannel.open()) {
             SocketAddress to = ((DatagramChannel) socket.selectableChannel()).getLocalAddress();
-            assertThat(sender.send(ByteBuffer.allocate(1), to)).isOne();
-            await().atMost(30, TimeUnit.SECONDS).until(() -> times.size() == 1);
-            assertThat(sender.send(ByteBuffer.allocate(1), to)).isOne();
-            opened.complete(socket);
-            await().atMost(30, TimeUnit.SECONDS).until(() -> backlogs.size() == 2);
+            for (int i = 0; i < 4; i++) {
+                assertThat(sender.send(ByteBuffer.allocate(1), to)).isOne();
+            }
+            filled.complete(socket);
+            await().atMost(30, TimeUnit.SECONDS).until(() -> backlogs.size() == 4);
 
-            assertThat(backlogs.get(1)).isGreaterThanOrEqualTo(times.get(1) - times.get(0));
+            assertThat(backlogs).containsExactly(0L, 30L, 230L, 260L);
             assertThat(group.submit(socket::backlog).get(30, TimeUnit.SECONDS)).isZero();
         } finally {
             var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -58,13 +60,16 @@ class GossipSocketTest {
                 NioIoHandler.newFactory());
         InetAddress here = InetAddress.getLoopbackAddress();
         NoClassDefFoundError thrown = new NoClassDefFoundError("io/onlink/core/gossip/swim/Suspicion");
-        try (GossipSocket socket =
-                        GossipSocket.open(new InetSocketAddress(here, 0), group.next(), (packet, length, from) -> {
+        try (GossipSocket socket = GossipSocket.open(
+                        new InetSocketAddress(here, 0),
+                        group.next(),
+                        (packet, length, from) -> {
                             if (packet[0] == 0) {
                                 throw new StackOverflowError("drops only this datagram");
                             }
                             throw thrown;
-                        });
+                        },
+                        System::nanoTime);
                 DatagramChannel sender = DatagramChannel.open()) {
             InetSocketAddress to = (InetSocketAddress) ((DatagramChannel) socket.selectableChannel()).getLocalAddress();
             long before = InputFaults.GOSSIP.count();
