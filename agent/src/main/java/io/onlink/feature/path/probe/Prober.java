@@ -275,7 +275,7 @@ public final class Prober {
 
     private void probe(PathState path, boolean idle, List<ProbeRequest> probes, long interval, long now) {
         if (now - allowedAt(path) >= 0 && probeTokens.take(now)) {
-            lastProbeAt = now;
+            lastProbeAt = path.losesLargePackets() ? lastProbeAt : now;
             probeNumber++;
             sentCount++;
             probes.add(
@@ -324,7 +324,7 @@ public final class Prober {
         return rested - probeTokens.nextTokenAt() > 0 ? rested : probeTokens.nextTokenAt();
     }
 
-    /** The same for one path. The search for its MTU does not wait for the end of an overload. */
+    /** The same for one path. A path that loses large packets does not wait, even on an overloaded host. */
     private long allowedAt(PathState path) {
         return path.losesLargePackets() ? probeTokens.nextTokenAt() : allowedAt();
     }

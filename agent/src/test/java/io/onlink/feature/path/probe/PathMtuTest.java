@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.core.status.PathVerdict;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,6 +86,18 @@ class PathMtuTest {
         network.run(WITHIN.plusSeconds(8));
 
         assertThat(network.routeMtu(1, 2)).isEqualTo(1280);
+    }
+
+    @Test
+    void searchesDoNotKeepAnOverloadedHostFromOtherPaths() {
+        FakeNetwork network = new FakeNetwork(12, 1);
+        IntStream.range(2, 12).forEach(peer -> network.blackHole(1, peer, 1280));
+        network.run(Duration.ofSeconds(8));
+        network.prober(1).minInterval(Duration.ofSeconds(1).toNanos());
+        network.cut(1, 12);
+        network.run(Duration.ofSeconds(30));
+
+        assertThat(network.path(1, 12).loss()).isPositive();
     }
 
     @Test
