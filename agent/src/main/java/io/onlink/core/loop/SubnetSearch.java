@@ -133,8 +133,9 @@ public final class SubnetSearch {
         choice.waitLonger(membership.agreementDelay(), now);
         mesh = batch.gossip() == null ? mesh : batch.gossip();
         String trouble = "";
+        boolean reads = now - readAt >= 0;
         try {
-            if (now - readAt >= 0) {
+            if (reads) {
                 used = usedHere.read();
                 readAt = nextUseOfKernel();
             }
@@ -158,7 +159,12 @@ public final class SubnetSearch {
             choice.acknowledged(ack.boot, ack.subnet);
         }
         tellOthers();
-        return choice.untilSettled(now) <= 0 ? choice.wanted() : Optional.empty();
+        if (choice.untilSettled(now) > 0) {
+            return Optional.empty();
+        }
+        // A network may have appeared on this host since the kernel was read. Then the next step decides, at once.
+        readAt = now;
+        return reads ? choice.wanted() : Optional.empty();
     }
 
     /** Hosts that start together cause many steps, and reading the kernel would cost more than the rest of a step. */
