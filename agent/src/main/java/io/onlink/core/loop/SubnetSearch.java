@@ -132,20 +132,39 @@ public final class SubnetSearch {
         }
         choice.waitLonger(membership.agreementDelay(), now);
         mesh = batch.gossip() == null ? mesh : batch.gossip();
-        String trouble = "";
         boolean reads = now - readAt >= 0;
+        if (reads || batch.gossip() != null) {
+            report(choose(reads, now), now);
+            tellOthers();
+        }
+        for (Ack ack = received.poll(); ack != null; ack = received.poll()) {
+            choice.acknowledged(ack.boot, ack.subnet);
+        }
+        if (choice.untilSettled(now) > 0) {
+            return Optional.empty();
+        }
+        // A network may have appeared on this host since the kernel was read. Then the next step decides, at once.
+        readAt = now;
+        return reads ? choice.wanted() : Optional.empty();
+    }
+
+    /** Returns what keeps this node from a subnet; empty if nothing does. */
+    private String choose(boolean readKernel, long now) {
         try {
-            if (reads) {
+            if (readKernel) {
                 used = usedHere.read();
                 readAt = nextUseOfKernel();
             }
-            Stream<Prefix> seeds = membership.seeds().stream().map(seed -> Prefix.of(seed, 32));
-            choice.update(mesh, Stream.concat(used.stream(), seeds).toList(), now);
-            trouble = trouble();
         } catch (KernelException e) {
-            trouble = e.text();
             choice.restart(now);
+            return e.text();
         }
+        Stream<Prefix> seeds = membership.seeds().stream().map(seed -> Prefix.of(seed, 32));
+        choice.update(mesh, Stream.concat(used.stream(), seeds).toList(), now);
+        return trouble();
+    }
+
+    private void report(String trouble, long now) {
         if (!trouble.equals(problem)) {
             problem = trouble;
             problemAt = now;
@@ -155,16 +174,6 @@ public final class SubnetSearch {
             reported = true;
             LOG.warn("this host has no subnet yet: {}", trouble);
         }
-        for (Ack ack = received.poll(); ack != null; ack = received.poll()) {
-            choice.acknowledged(ack.boot, ack.subnet);
-        }
-        tellOthers();
-        if (choice.untilSettled(now) > 0) {
-            return Optional.empty();
-        }
-        // A network may have appeared on this host since the kernel was read. Then the next step decides, at once.
-        readAt = now;
-        return reads ? choice.wanted() : Optional.empty();
     }
 
     /** Hosts that start together cause many steps, and reading the kernel would cost more than the rest of a step. */
