@@ -180,7 +180,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         if (complete && loop.notesGone && !names.isEmpty()) {
             Problem note = Code.HOSTS_GONE.note(
                     Problem.some(names) + (names.size() == 1 ? " is" : " are") + " gone without leaving the mesh");
-            String purpose = "to forget the hosts that are gone";
+            String purpose = names.size() == 1 ? "if it is gone for good" : "if they are gone for good";
             to.problem(
                     hasAuthority()
                             ? note.advise(purpose + ", run 'onlink forget --authority DIR'")
