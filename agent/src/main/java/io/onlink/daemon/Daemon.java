@@ -133,9 +133,6 @@ public final class Daemon implements ControlApi.Agent {
     private volatile boolean reloading;
     private boolean nodeIpChanged;
 
-    /** How overloaded gossip was when this host had chosen its subnet. The next run of gossip begins at that pace. */
-    private long overloadDelay;
-
     /** A public address that a run of this process has found. The disk may be unable to store it. */
     private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
 
@@ -282,7 +279,6 @@ public final class Daemon implements ControlApi.Agent {
             });
             start(loaded, sockets, driver);
             chosen = search.run(events, () -> duringSearch(loaded));
-            overloadDelay = driver.overloadDelay();
             if (chosen.isEmpty()) {
                 driver.leave();
                 return Optional.empty();
@@ -346,7 +342,6 @@ public final class Daemon implements ControlApi.Agent {
         PeerCacheFile peerCache = new PeerCacheFile(disk);
         GossipSockets sockets = new GossipSockets(host.node.gossipSettings());
         GossipDriver driver = resources.add(host.node.gossip(sockets, new RejoinFile(disk), router));
-        driver.inheritOverload(overloadDelay);
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
 
         Advertisement self = host.node.self();

@@ -338,11 +338,6 @@ public final class GossipDriver implements Membership {
                 .ifPresent(winner -> delivery.tell(conflict.chooser(), new Message.News(List.of(winner)))));
     }
 
-    /** Begins with the {@link #overloadDelay} of the previous run in this process, in nanoseconds. Call it before {@link #start}. */
-    public void inheritOverload(long delay) {
-        swim.inheritOverload(io.now(), delay);
-    }
-
     /** Sets who learns of suspects. Call it before {@link #start}. */
     public void onSuspects(Suspects observer) {
         suspects = observer;

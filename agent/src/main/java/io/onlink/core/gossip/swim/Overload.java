@@ -58,12 +58,6 @@ final class Overload {
         }
     }
 
-    /** Takes over the delay of the previous run in this process. */
-    void inherit(long now, long previous) {
-        delay = previous;
-        wokeAt = now;
-    }
-
     /** When a timer should test whether the overload has ended. */
     long deadline() {
         return delay == 0 ? Timing.NEVER : wokeAt + (punctual > 0 ? TOLERATED : Timing.PROBE_INTERVAL);

@@ -278,11 +278,6 @@ public final class Swim {
         membership.health.overload.backlog(now, nanos);
     }
 
-    /** Begins with the {@link #overloadDelay} that the previous run in this process had. */
-    public void inheritOverload(long now, long delay) {
-        membership.health.overload.inherit(now, delay);
-    }
-
     /** What to add to the interval of work that can wait, in nanoseconds: 0 to 4 s. See {@link Overload}. */
     public long overloadDelay() {
         return membership.health.overload.delay();

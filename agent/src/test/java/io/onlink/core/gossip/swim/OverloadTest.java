@@ -85,19 +85,6 @@ class OverloadTest {
     }
 
     @Test
-    void inheritedOverloadLimitsTheFirstMessagesAndEndsOnAnIdleHost() {
-        Mesh.Host[] seeds = mesh.connected(3).hosts.toArray(Mesh.Host[]::new);
-        Mesh.Host host = mesh.add();
-        host.swim.inheritOverload(mesh.now, Overload.MAX_DELAY);
-        host.swim.seeds(mesh.now, Stream.of(seeds).map(seed -> seed.contact).toList());
-        assertThat(host.swim.drain()).hasSize(1);
-        for (int i = 0; i < 8; i++) {
-            host.swim.tick(host.swim.deadline());
-        }
-        assertThat(host.swim.overloadDelay()).isZero();
-    }
-
-    @Test
     void overloadedAgentAsksOneSeedFirst() {
         Mesh.Host[] seeds = mesh.connected(3).hosts.toArray(Mesh.Host[]::new);
         Mesh.Host host = mesh.add();
