@@ -44,7 +44,7 @@ public enum Metric {
     MEMBER_EVENTS(
             Type.COUNTER,
             "onlink_member_events_total",
-            "Hosts that got routes, left, died, updated their advertisement, returned within an hour of a death by silence, or refuted a suspicion",
+            "Hosts that joined, left, died, updated their advertisement, returned within an hour of a death by silence, or refuted a suspicion",
             Label.of("event", "join", "leave", "fail", "update", "flap", "refute")),
     MEMBERSHIP_VIEW_INFO(
             Type.INFO,
