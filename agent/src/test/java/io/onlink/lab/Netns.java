@@ -126,9 +126,9 @@ public final class Netns implements AutoCloseable {
         return run(command.toArray(String[]::new));
     }
 
-    /** The routes of Onlink on a host, as {@code ip route} prints them. */
+    /** The routes of Onlink to peers, as {@code ip route} prints them. */
     public String routes(int host) {
-        return ip(host, "-N route show proto 114")
+        return ip(host, "-N route show proto 114 type unicast")
                 .replaceAll(" nhid [0-9]+", "")
                 .replaceAll(" +\n", "\n");
     }

@@ -2,7 +2,9 @@ package io.onlink.base.inet;
 
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -179,5 +181,10 @@ public final class Prefix implements Comparable<Prefix> {
     @Override
     public String toString() {
         return base + "/" + length;
+    }
+
+    /** Whether one of these prefixes contains this one. The time does not depend on their number. */
+    public boolean isWithin(Set<Prefix> others) {
+        return IntStream.rangeClosed(0, length).anyMatch(shorter -> others.contains(of(base, shorter)));
     }
 }

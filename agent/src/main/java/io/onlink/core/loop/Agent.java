@@ -353,6 +353,7 @@ public final class Agent {
     /** Asks the hosts of lost peers, ranks this node's claim, and answers nodes that choose a subnet. Returns all claims that count now. */
     private List<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
         changeLog.members(members, departures);
+        context.reconciler.departed(departures);
         members.due(now).forEach(context.askHost);
         absent.add(members.silenced(), view.peers(), index, now);
         departures.forEach((name, departure) -> {

@@ -2,6 +2,7 @@ package io.onlink.core.route;
 
 import io.onlink.base.inet.Ip;
 import io.onlink.core.route.plan.Plan;
+import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 
 /**
@@ -10,6 +11,9 @@ import io.onlink.linux.model.KernelException;
  * times. A {@link KernelException} ends the pass, and the next one starts again.
  */
 public interface Protection {
+    /** Before each {@link #ensure}: takes this host's links. */
+    default void follow(Dump dump) {}
+
     /** Before the tunnel is up: covers at least what is installed. That plan has leftovers only. */
     default void ensure(Plan installed) throws KernelException {}
 

@@ -4,6 +4,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.DevicePlan;
 import io.onlink.core.route.plan.Hop;
@@ -22,6 +23,7 @@ import io.onlink.linux.model.Table;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -71,6 +73,11 @@ public final class Reconciler {
     public Reconciler with(UnreachableRoutes routes) {
         unreachable = routes;
         return this;
+    }
+
+    /** See {@link UnreachableRoutes#departed}. */
+    public void departed(Map<NodeName, Departure> hosts) {
+        unreachable.departed(hosts);
     }
 
     /** When unused links, unused ports or stuck WireGuard peers need the next pass, in nanoseconds. */
@@ -170,6 +177,7 @@ public final class Reconciler {
 
     private void ensure(Dump dump) throws KernelException {
         for (Protection protection : protections) {
+            protection.follow(dump);
             protection.ensure(Plan.EMPTY.keeping(dump.table().all()));
         }
     }

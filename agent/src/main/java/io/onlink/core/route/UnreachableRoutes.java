@@ -2,15 +2,18 @@ package io.onlink.core.route;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.Departure;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.Route;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -25,6 +28,9 @@ public interface UnreachableRoutes {
 
     /** The destinations for a host with this kernel state and these peers. */
     Set<Prefix> desired(Dump dump, PeerView view);
+
+    /** Takes the hosts that have left or lost their routes, before the first view without them. */
+    default void departed(Map<NodeName, Departure> hosts) {}
 
     /** Adds the placeholders of peers. Each stays until no route has it as its gateway, so that no tunnel packet follows the default route. */
     static Set<Prefix> withPlaceholders(Set<Prefix> desired, Dump dump, PeerView view) {

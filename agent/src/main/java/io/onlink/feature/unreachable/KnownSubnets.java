@@ -13,9 +13,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** The subnets of all peers that this host has had routes to, also of those that are lost or have left. Not thread-safe. */
@@ -34,7 +35,7 @@ public final class KnownSubnets {
     /** Node IPs that were inside a LAN. A lost peer in there could not return if its address were unreachable. */
     private final NavigableSet<Ip> nodesInLans = new TreeSet<>();
 
-    private Set<Prefix> routed = Set.of();
+    private Set<Prefix> routed = new LinkedHashSet<>();
 
     /** Starts with the subnets that earlier runs knew, the oldest first. */
     public KnownSubnets(Collection<Prefix> earlier) {
@@ -75,16 +76,23 @@ public final class KnownSubnets {
         Set<Prefix> refused = new HashSet<>();
         view.rejections().forEach(rejection -> refused.addAll(rejection.subnets()));
         lost.removeIf(subnet -> (present.contains(owners.get(subnet)) && !refused.contains(subnet))
-                || isWithin(subnet, routed)
-                || isWithin(subnet, networks)
+                || subnet.isWithin(routed)
+                || subnet.isWithin(networks)
                 || !underlay.subSet(subnet.base(), true, subnet.last(), true).isEmpty());
         lost.stream().limit(Math.max(0, lost.size() - maxLost)).toList().forEach(lost::remove);
         owners.keySet().removeIf(subnet -> !routed.contains(subnet) && !lost.contains(subnet));
         return Stream.concat(lost.stream(), routed.stream()).toList();
     }
 
-    private static boolean isWithin(Prefix subnet, Set<Prefix> others) {
-        return IntStream.rangeClosed(0, subnet.length())
-                .anyMatch(length -> others.contains(Prefix.of(subnet.base(), length)));
+    /** Whether a present peer has this subnet or LAN. */
+    boolean isRouted(Prefix subnet) {
+        return routed.contains(subnet);
+    }
+
+    /** Forgets some subnets. The test also gets the last owner, which is unknown for a LAN and for the subnets of earlier runs. */
+    void forget(BiPredicate<Prefix, Optional<NodeName>> which) {
+        for (Set<Prefix> subnets : List.of(lost, routed)) {
+            subnets.removeIf(subnet -> which.test(subnet, Optional.ofNullable(owners.get(subnet))));
+        }
     }
 }

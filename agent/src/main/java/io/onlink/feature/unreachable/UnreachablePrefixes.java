@@ -6,8 +6,12 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.ListFile;
@@ -31,15 +35,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The prefixes that get unreachable routes on this host: with {@code encrypt: require} the subnets of all peers, and with
- * {@code overlay-unreachable} the overlay. A live peer has its route too, so that it is there before it is needed, and
- * while no agent runs. For the loop's thread, except {@link #describe}.
+ * The prefixes that get unreachable routes on this host, so that their packets cannot follow the default route.
+ *
+ * <ul>
+ *   <li>With {@code overlay-unreachable}, the overlay.
+ *   <li>Each LAN that has had a gateway.
+ *   <li>The subnets of dead peers, unless the overlay's route covers them.
+ *   <li>With {@code encrypt: require}, the subnets of all present and former peers. The route is then there before it is needed, and while no
+ *       agent runs.
+ * </ul>
+ *
+ * <p>For the loop's thread, except {@link #describe}.
  */
 public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private static final String ADVICE =
@@ -63,6 +76,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
+    private List<Peer> peers = List.of();
 
     /** Null before the first dump. */
     private @Nullable KnownSubnets known;
@@ -84,10 +98,10 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
      * kernel refuses.
      */
     public static void restore(Config config, Kernel kernel) throws KernelException {
-        if (config.encrypt() != Config.Encrypt.REQUIRE) {
+        ListFile<Prefix> stored = ListFile.subnets(StateDirectory.of(config.stateDir()));
+        if (stored.last().isEmpty()) {
             return;
         }
-        ListFile<Prefix> stored = ListFile.subnets(StateDirectory.of(config.stateDir()));
         Dump dump = kernel.dump();
         var unused = kernel.apply(new KnownSubnets(stored.last())
                         .update(
@@ -115,41 +129,76 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         ownSubnets = subnets;
     }
 
+    /** Without {@code encrypt: require}, the subnets of a host that is gone for good are free for other networks. */
+    @Override
+    public void departed(Map<NodeName, Departure> hosts) {
+        if (required || known == null || hosts.isEmpty()) {
+            return;
+        }
+        Set<NodeName> gone = new HashSet<>(hosts.keySet());
+        gone.removeIf(name -> hosts.get(name).isDeath());
+        peers.stream()
+                .filter(peer ->
+                        hosts.containsKey(peer.name()) && peer.features().contains(Feature.EPHEMERAL))
+                .forEach(peer -> gone.add(peer.name()));
+        // The state file has no owners, but 'onlink forget' forgets all dead hosts at once.
+        boolean byCommand = hosts.values().stream().anyMatch(how -> how.cause() == Departure.Cause.REMOVED);
+        known.forget((subnet, owner) ->
+                isInOverlay(subnet) && owner.map(gone::contains).orElse(byCommand));
+    }
+
     @Override
     public Set<Prefix> desired(Dump dump, PeerView view) {
-        if (!required) {
-            forget();
-        }
-        if (!isOn()) {
-            return Set.of();
-        }
+        peers = view.peers();
         NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
-        view.peers().forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
+        peers.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
         underlay.put(links.nodeIp(), NODE_IP);
         if (known == null) {
             List<Advertisement> cached = PeerCacheFile.read(config.stateDir());
             cached.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
-            known = new KnownSubnets(required ? earlierSubnets(dump, cached) : List.of());
+            known = new KnownSubnets(earlierSubnets(dump, cached));
         }
+        Set<Prefix> networks = new HashSet<>(ownSubnets);
+        networks.addAll(networks(config, dump));
+        List<Prefix> subnets = new ArrayList<>(known.update(view, networks, underlay.navigableKeySet()));
 
-        Set<Prefix> desired = new HashSet<>();
-        if (required) {
-            Set<Prefix> networks = new HashSet<>(ownSubnets);
-            networks.addAll(networks(config, dump));
-            List<Prefix> subnets = known.update(view, networks, underlay.navigableKeySet());
-            file.keep(subnets);
-            desired.addAll(subnets);
+        Set<Prefix> overlay = overlay(underlay);
+        if (!required) {
+            KnownSubnets now = known;
+            subnets.removeIf(subnet -> isInOverlay(subnet) && (now.isRouted(subnet) || subnet.isWithin(overlay)));
         }
-        if (config.overlayUnreachable()) {
-            // These do not count above: a name server can be behind a peer, and a DNS answer must not end its
-            // protection.
-            resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
-            nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
-            config.overlay().stream()
-                    .filter(prefix -> !isExempt(prefix, underlay))
-                    .forEach(desired::add);
+        file.keep(subnets);
+        Set<Prefix> desired = new HashSet<>(subnets);
+        desired.addAll(overlay);
+        if (required && (config.overlayUnreachable() || needsAdvice())) {
+            desired.addAll(withoutRoute(dump, overlay));
         }
         return desired;
+    }
+
+    /** The prefixes of the overlay that get a route. */
+    private Set<Prefix> overlay(NavigableMap<Ip, String> underlay) {
+        if (!config.overlayUnreachable()) {
+            return Set.of();
+        }
+        // These do not count for subnets: a name server can be behind a peer, and a DNS answer must not end its
+        // protection.
+        resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
+        nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
+        return config.overlay().stream()
+                .filter(prefix -> !isExempt(prefix, underlay))
+                .collect(Collectors.toSet());
+    }
+
+    /** This host's subnets that no link has. If the default route led to them, the guard would accept their addresses from the uplink. */
+    private List<Prefix> withoutRoute(Dump dump, Set<Prefix> overlay) {
+        Set<Prefix> covered = new HashSet<>(overlay);
+        covered.addAll(dump.networksWithout(List.of()));
+        return ownSubnets.stream().filter(subnet -> !subnet.isWithin(covered)).toList();
+    }
+
+    private boolean isInOverlay(Prefix subnet) {
+        return config.overlay().stream().anyMatch(prefix -> prefix.contains(subnet));
     }
 
     private static NavigableMap<Ip, String> seedsAndGateways(Config config, Dump dump) {
@@ -164,15 +213,13 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
                 dump.networksWithout(List.of(config.tunnel(), config.bridge().orElse(""))));
     }
 
-    private boolean isOn() {
-        return required || config.overlayUnreachable();
-    }
-
     /** The kernel counts too, because the state directory may be lost or read-only. */
     private List<Prefix> earlierSubnets(Dump dump, List<Advertisement> cached) {
         List<Prefix> subnets = new ArrayList<>(file.last());
-        cached.forEach(peer -> subnets.addAll(peer.subnets()));
-        dump.table().routes().stream().filter(Route::intact).map(Route::dst).forEach(subnets::add);
+        if (required) {
+            cached.forEach(peer -> subnets.addAll(peer.subnets()));
+            dump.table().routes().stream().filter(Route::intact).map(Route::dst).forEach(subnets::add);
+        }
         dump.table().unreachable().stream()
                 .filter(dst -> !isOverlay(dst) && !(dst.isSingleAddress() && Placeholder.RANGE.contains(dst)))
                 .forEach(subnets::add);
@@ -217,9 +264,6 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
      * @throws KernelException if the kernel cannot be read, or refuses a route
      */
     public void install(Kernel kernel) throws KernelException {
-        if (!isOn()) {
-            return;
-        }
         Dump dump = kernel.dump();
         for (Failure failure : kernel.apply(UnreachableRoutes.changes(
                 dump, UnreachableRoutes.withPlaceholders(desired(dump, PeerView.EMPTY), dump, PeerView.EMPTY)))) {
@@ -230,13 +274,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /** Stores no subnets for the next run. */
-    private void forget() {
-        file.keep(List.of());
-    }
-
     @Override
     public void leave(boolean clean) {
-        forget();
+        file.keep(List.of());
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,7 +79,7 @@ public final class NetworkRules implements AutoCloseable {
         boolean deleted = natWritten && !nat.exists();
         if (nat.ensure()) {
             LOG.info("wrote the rules that masquerade {} outside {}", links.subnets(), config.overlay());
-            restartFlows(nat);
+            restartFlows(nat::restartUnanswered);
         }
         natWritten = true;
         if (deleted) {
@@ -86,9 +87,21 @@ public final class NetworkRules implements AutoCloseable {
         }
     }
 
-    private static void restartFlows(NatTable table) {
+    /** The kernel translates a flow as it did the first packet, and that packet may have come before these routes. */
+    void routesAdded(Set<Prefix> destinations) {
+        NatTable table = nat;
+        if (table != null && !destinations.isEmpty()) {
+            restartFlows(() -> table.restartUnanswered(destinations));
+        }
+    }
+
+    private interface Restart {
+        int run() throws KernelException;
+    }
+
+    private static void restartFlows(Restart restart) {
         try {
-            int flows = table.restartUnanswered();
+            int flows = restart.run();
             if (flows > 0) {
                 LOG.info("the rules now also apply to earlier flows that had got no answer: {}", flows);
             }

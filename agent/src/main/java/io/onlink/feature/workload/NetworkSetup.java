@@ -2,6 +2,7 @@ package io.onlink.feature.workload;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Prefix;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,6 +141,11 @@ public final class NetworkSetup implements AutoCloseable {
         pinBridge(network, problems);
         cni.map(directory -> CniFiles.others(directory, network)).ifPresent(problems::addAll);
         return new Result(masquerading, conflist, List.copyOf(problems));
+    }
+
+    /** See {@link NetworkRules#routesAdded}. */
+    void routesAdded(Set<Prefix> destinations) {
+        rules.routesAdded(destinations);
     }
 
     /** After a boot, the CNI plugin may have created the bridge. Containers lose packets when its address changes. */

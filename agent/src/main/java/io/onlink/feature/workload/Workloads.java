@@ -12,15 +12,19 @@ import io.onlink.core.status.NodeStatus;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.linux.ChangeWatch;
+import io.onlink.linux.model.Change;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,10 @@ public final class Workloads implements Subsystem {
     private final ProblemLog problems;
 
     private final AtomicBoolean news = new AtomicBoolean();
+
+    /** Destinations that have got a route, and whose packets may have taken the default route until then. */
+    private final Set<Prefix> newRoutes = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable PassReport lastPass;
     private volatile @Nullable WorkloadPage page;
 
@@ -82,11 +90,25 @@ public final class Workloads implements Subsystem {
         ReconcileResult result = report.result();
         if (result != null && result.workloadMtu() > 0 && !report.repeats(lastPass)) {
             lastPass = report;
+            noteNewRoutes(result);
             news.set(true);
             // The first routes come first.
             boolean joining =
                     report.trigger() == Trigger.STARTUP && !report.status().ready();
             job.runWithin(Duration.ofSeconds(joining ? 1 : 0));
+        }
+    }
+
+    /** No flow begins under the unreachable route of the overlay, so most joins need no reading of the tracked connections. */
+    private void noteNewRoutes(ReconcileResult result) {
+        Set<Prefix> closed = new HashSet<>(config.overlay());
+        closed.retainAll(result.plan().unreachable());
+        for (Change change : config.masquerade() ? result.applied() : List.<Change>of()) {
+            if (change instanceof Change.AddRoute add
+                    && !add.route().standby()
+                    && !add.route().dst().isWithin(closed)) {
+                newRoutes.add(add.route().dst());
+            }
         }
     }
 
@@ -103,6 +125,9 @@ public final class Workloads implements Subsystem {
         }
         lastStamps = stamps;
         WorkloadPage next = WorkloadPage.after(config, subnets, Objects.requireNonNull(lastPass), setup::apply);
+        Set<Prefix> routed = Set.copyOf(newRoutes);
+        newRoutes.removeAll(routed);
+        setup.routesAdded(routed);
         if (before == null
                 || !before.setup().equals(next.setup())
                 || !before.conflict().equals(next.conflict())

@@ -11,7 +11,10 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.StateDirectory;
@@ -22,11 +25,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The unreachable routes of host a, on a real kernel. */
 @Tag("netns")
@@ -145,7 +150,7 @@ class UnreachablePrefixesTest {
                     unreachable fd42::/48 dev lo metric 4294967295 pref medium""");
             agent("--overlay-cidr=10.0.0.0/8,fd42::/48 --encrypt=require", "");
             assertThat(routes()).isEqualTo(TO_B);
-            agent("--encrypt=prefer", "");
+            agent("--encrypt=prefer --overlay-cidr=10.42.1.0/24", "");
             assertThat(routes()).isEmpty();
         });
     }
@@ -191,6 +196,84 @@ class UnreachablePrefixesTest {
         Namespace.inside(() -> {
             assertThat(agent(REQUIRE)).contains("onlink set overlay-unreachable=true");
             assertThat(agent(REQUIRE + " --overlay-unreachable=false")).isEmpty();
+        });
+    }
+
+    /** One run with these views. B departs for this reason before the last one. */
+    private void departs(String flags, Departure.Cause cause, PeerView... views) throws Exception {
+        try (LinuxKernel kernel = LinuxKernel.open("tunl1");
+                UnreachablePrefixes prefixes = prefixes(flags)) {
+            prefixes.install(kernel);
+            Reconciler reconciler = reconciler(kernel).with(prefixes);
+            for (PeerView view : views) {
+                reconciler.reconcile(dump -> view, dst -> true);
+            }
+            reconciler.departed(Map.of(new NodeName("b"), new Departure(cause, 0)));
+            reconciler.reconcile(dump -> PeerView.EMPTY, dst -> true);
+        }
+    }
+
+    private static PeerView withB(String... lans) {
+        Peer b = new Peer(new NodeName("b"), Ipv4.parse("172.16.165.244"), List.of(Prefix.parse("10.42.2.0/24")));
+        return new PeerView(
+                List.of(b.withLanRoutes(Stream.of(lans).map(Prefix::parse).toList())), List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SILENT, true", "EXPIRED, true", "LEFT, false", "REMOVED, false", "DELETED, false"})
+    void deadPeerIsUnreachableWithoutEncryption(Departure.Cause cause, boolean unreachable) throws Exception {
+        Namespace.inside(() -> {
+            departs("--overlay-cidr=10.42.0.0/16", cause, withB());
+            assertThat(routes()).isEqualTo(unreachable ? TO_B : "");
+        });
+    }
+
+    @Test
+    void deadPeerStaysUnreachableUntilItIsForgotten() throws Exception {
+        Namespace.inside(() -> departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.SILENT, withB()));
+        Namespace.inside(() -> {
+            agent("--overlay-cidr=10.42.0.0/16", "");
+            assertThat(routes()).isEqualTo(TO_B);
+            departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.REMOVED);
+            assertThat(routes()).isEmpty();
+        });
+    }
+
+    @Test
+    void peerThatReturnsNeedsNoUnreachableRoute() throws Exception {
+        Namespace.inside(() -> {
+            agent("--overlay-cidr=10.42.0.0/16", B, "", B);
+            assertThat(routes()).isEqualTo("10.42.2.0/24 via 172.16.165.244 dev tunl1 onlink");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "prefer", "require"})
+    void lanWithoutGatewayIsUnreachableWhileAccepted(String encrypt) throws Exception {
+        String flags = OVERLAY + " --encrypt=" + encrypt;
+        String lan = "unreachable 192.168.75.0/24 metric 4294967295";
+        Namespace.inside(
+                () -> departs(flags + " --accept-lans=192.168.0.0/16", Departure.Cause.LEFT, withB("192.168.75.0/24")));
+        Namespace.inside(() -> {
+            agent(flags + " --accept-lans=192.168.0.0/16");
+            assertThat(routes()).contains(lan).doesNotContain("192.168.0.0/16");
+            agent(flags, "");
+            assertThat(routes()).doesNotContain(lan);
+        });
+    }
+
+    @Test
+    void ownSubnetWithoutLinkAvoidsTheDefaultRoute() throws Exception {
+        Namespace.inside(() -> {
+            try (LinuxKernel kernel = LinuxKernel.open("tunl1");
+                    UnreachablePrefixes prefixes = prefixes(REQUIRE)) {
+                prefixes.ownSubnets(List.of(Prefix.parse("10.42.1.0/24")));
+                prefixes.install(kernel);
+                assertThat(routes()).isEqualTo("unreachable 10.42.1.0/24 metric 4294967295");
+                run("ip address add 10.42.1.1/24 dev far");
+                prefixes.install(kernel);
+                assertThat(routes()).isEmpty();
+            }
         });
     }
 

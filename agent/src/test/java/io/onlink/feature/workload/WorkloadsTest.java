@@ -18,10 +18,15 @@ import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.Namespace;
+import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.model.Table;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +41,7 @@ class WorkloadsTest {
     private final History history = Statuses.history();
     private boolean masquerade;
     private Workloads workloads;
+    private List<Change> applied = List.of();
 
     @TempDir
     private Path directory;
@@ -73,7 +79,7 @@ class WorkloadsTest {
         PeerView view = new PeerView(List.of(), List.of(rejections));
         Dump dump = new Dump(List.of(), Table.EMPTY, Set.of(), false, true);
         ReconcileResult result =
-                new ReconcileResult(view, Plan.EMPTY, dump, Table.EMPTY, List.of(), List.of(), true, List.of(), mtu);
+                new ReconcileResult(view, Plan.EMPTY, dump, Table.EMPTY, applied, List.of(), true, List.of(), mtu);
         Status status = new Status(true, complete, 0, 0, 0, view, () -> 0, List.of(), 0, true, Map.of());
         workloads.afterPass(
                 Reports.of("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
@@ -134,6 +140,34 @@ class WorkloadsTest {
                     .singleElement()
                     .asString()
                     .contains("nft flush ruleset", "connections from workloads to the outside may have ended");
+        });
+    }
+
+    @Test
+    void flowThatBeganBeforeItsRouteIsTranslated() throws Exception {
+        masquerade = true;
+        running(() -> {
+            Namespace.feed("ip -batch -", """
+                    link add ol-test up type veth
+                    address add 192.0.2.1/24 dev far
+                    route add 0.0.0.0/0 dev far
+                    """);
+            Namespace.feed("nft -f -", """
+                    table inet other {
+                      chain seen { type filter hook postrouting priority 200; ip saddr 10.42.1.0 udp dport 9 counter; }
+                    }
+                    """);
+            pass(1480, true);
+            try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("192.0.2.1"))) {
+                DatagramPacket packet = new DatagramPacket(new byte[1], 1, InetAddress.getByName("10.42.2.2"), 9);
+                socket.send(packet);
+                Namespace.run("ip route add 10.42.2.0/24 dev ol-test");
+                applied = List.of(
+                        new Change.AddRoute(Route.plain(Prefix.parse("10.42.2.0/24"), Ipv4.parse("192.0.2.2"))));
+                pass(1446, true);
+                socket.send(packet);
+            }
+            assertThat(Namespace.run("nft list chain inet other seen")).contains("packets 1 ");
         });
     }
 }

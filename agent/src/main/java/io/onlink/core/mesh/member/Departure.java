@@ -6,6 +6,11 @@ package io.onlink.core.mesh.member;
  * @param lostAt when gossip lost it, or when its host stopped answering if that was later; monotonic clock, nanoseconds
  */
 public record Departure(Cause cause, long lostAt) {
+    /** Whether the host may only be out of reach. */
+    public boolean isDeath() {
+        return cause == Cause.SILENT || cause == Cause.EXPIRED;
+    }
+
     /** The event that removed the peer. */
     public enum Cause {
         /** Its agent announced that it leaves. */

@@ -212,6 +212,14 @@ public final class NatTable implements AutoCloseable {
         return Conntrack.deleteUnanswered(connection, scope::concerns);
     }
 
+    /** The same for the flows to these destinations, which may have begun on the default route. */
+    public int restartUnanswered(Set<Prefix> destinations) throws KernelException {
+        return Conntrack.deleteUnanswered(
+                connection,
+                (source, destination) ->
+                        Prefix.of(destination, destination.family().bits()).isWithin(destinations));
+    }
+
     /** Whether Podman has rules in a table of its own, as it has from netavark 1.16 on. */
     public boolean seesPodman() throws KernelException {
         return new NftReader(connection, NftUapi.NFPROTO_INET, "netavark", true).exists();
