@@ -3,6 +3,9 @@
 Each case has its own pair of hosts. A round measures all cases briefly, in random order, and divides by the case without a
 guard, so that slow changes of the machine's speed cancel out. A second case without a guard shows the remaining noise.
 
+The check of sources sees only packets that a host forwards into the mesh. So its cases send from a workload behind the sender,
+and divide by the same hosts without that check.
+
 Small packets have 64 bytes inside the tunnel. One sendmmsg(2) sends 1,024 of them, because a system call of User-Mode Linux
 costs more than a packet. They count when they reach the receiver's UDP socket, whose full buffer discards them.
 """
@@ -19,6 +22,7 @@ import time
 from collections.abc import Callable
 
 CASES = ["none", "none:again"] + [f"{b}:{n}" for b in ("nftables", "tc") for n in (3, 300, 3000)] + ["tc:300:alike"]
+FORWARDED = ["without", "without:again", "sources"]
 RECEIVER = ("10.42.1.1", 7777)
 BATCH = 1024
 CLONE_NEWNET = 0x40000000
@@ -70,6 +74,16 @@ class Pair:
             self.tcp_in = server.accept()[0]
         self.tcp_in.settimeout(30)
 
+    def send_from(self, workload: str, sender: str) -> None:
+        enter(sender)
+        ip(f"link add guest up type veth peer name eth0 netns {workload}", "address add 10.42.2.254/24 dev guest")
+        with open("/proc/sys/net/ipv4/ip_forward", "w") as switch:
+            switch.write("1")
+        enter(workload)
+        ip("address add 10.42.2.2/24 dev eth0", "link set eth0 up", "route add default via 10.42.2.254")
+        self.udp = socket.socket(type=socket.SOCK_DGRAM)
+        self.udp.connect(RECEIVER)
+
     def discarded(self) -> int:
         enter(self.receiver)
         with open("/proc/thread-self/net/udp") as sockets:
@@ -100,32 +114,36 @@ class Pair:
 def report(
     title: str, measure: Callable[[Pair, float], float], pairs: dict[str, Pair], rounds: int, seconds: float
 ) -> None:
-    order = random.Random(1)
-    rates: dict[str, list[float]] = {case: [] for case in CASES}
+    order, cases = random.Random(1), list(pairs)
+    rates: dict[str, list[float]] = {case: [] for case in cases}
     for pair in pairs.values():
         measure(pair, seconds)  # warm-up
     for _ in range(rounds):
-        for case in order.sample(CASES, len(CASES)):
+        for case in order.sample(cases, len(cases)):
             rates[case].append(measure(pairs[case], seconds))
-    print(f"\n{title}\n{'guard:peers':16}{'median':>8}   ratio to none (quartiles)")
-    for case in CASES:
-        ratios = sorted(rate / base for rate, base in zip(rates[case], rates["none"]))
+    print(f"\n{title}\n{'guard:peers':16}{'median':>8}   ratio to {cases[0]} (quartiles)")
+    for case in cases:
+        ratios = sorted(rate / base for rate, base in zip(rates[case], rates[cases[0]]))
         low, middle, high = (ratios[rounds * quarter // 4] for quarter in (1, 2, 3))
         print(f"{case:16}{statistics.median(rates[case]):8.0f}   {middle:.2f} ({low:.2f} to {high:.2f})", flush=True)
 
 
 def main() -> None:
     rounds, seconds, install = int(sys.argv[1]), float(sys.argv[2]), sys.argv[3:]
-    hosts = {case: (f"onlink-speed-{i}a", f"onlink-speed-{i}b") for i, case in enumerate(CASES)}
-    namespaces = [name for both in hosts.values() for name in both]
+    hosts = {case: (f"onlink-speed-{i}a", f"onlink-speed-{i}b") for i, case in enumerate(CASES + FORWARDED)}
+    namespaces = [name for both in hosts.values() for name in both] + [f"{hosts[case][1]}c" for case in FORWARDED]
     ip(*(f"netns add {name}" for name in namespaces))
     try:
         pairs = {case: Pair(*hosts[case]) for case in CASES}
-        subprocess.run(
-            install + [f"{hosts[case][0]}:{case}" for case in CASES if not case.startswith("none")], check=True
-        )
+        forwarding = {case: Pair(*hosts[case]) for case in FORWARDED}
+        for case, pair in forwarding.items():
+            pair.send_from(f"{hosts[case][1]}c", hosts[case][1])
+        guards = [f"{hosts[case][0]}:{case}" for case in CASES if not case.startswith("none")]
+        guards += [f"{hosts[case][0]}:nftables:3" for case in FORWARDED]
+        subprocess.run([*install, *guards, f"{hosts['sources'][1]}:sources"], check=True)
         report("Small packets, thousand per second", Pair.small, pairs, rounds, seconds)
         report("Bulk TCP, Mbit/s", Pair.bulk, pairs, rounds, seconds)
+        report("Small packets of a workload, thousand per second", Pair.small, forwarding, 5 * rounds, seconds)
     finally:
         ip(*(f"netns delete {name}" for name in namespaces))
 

@@ -3,15 +3,17 @@ package io.onlink.lab;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.feature.guard.GuardBackend;
+import io.onlink.feature.guard.nft.NftGuard;
 import io.onlink.feature.guard.rules.AllowedSource;
 import io.onlink.feature.guard.rules.Guard;
 import io.onlink.feature.guard.rules.GuardChange;
 import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.OwnSources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Installs a packet guard for lab/measure/guard-speed. Each argument is NAMESPACE:BACKEND:PEERS[:alike]. */
+/** Installs a packet guard for lab/measure/guard-speed. Each argument is NAMESPACE:BACKEND:PEERS[:alike] for a receiver, or NAMESPACE:sources for a sender. */
 final class GuardSpeed {
     private GuardSpeed() {}
 
@@ -19,6 +21,12 @@ final class GuardSpeed {
         for (String argument : args) {
             String[] parts = argument.split(":", -1);
             Wire.enter(parts[0]);
+            if (parts[1].equals("sources")) {
+                try (Guard guard = NftGuard.open("tunl0")) {
+                    guard.checkSources(new OwnSources(List.of(Prefix.parse("10.42.2.0/24")), List.of(), List.of()));
+                }
+                continue;
+            }
             GuardBackend backend = GuardBackend.ALL.stream()
                     .filter(one -> one.name().equals(parts[1]))
                     .findFirst()

@@ -55,15 +55,21 @@ public final class PacketGuard implements Subsystem, GuardReadings {
     private final Config config;
     private final @Nullable Guard guard;
     private final @Nullable GuardReconciler reconciler;
+    private final @Nullable SourceCheck sources;
 
     private Runnable changed = () -> {};
     private Guard.Watch watch = () -> {};
     private volatile Plan plan = Plan.EMPTY;
 
     private PacketGuard(
-            @Nullable Guard guard, @Nullable GuardReconciler reconciler, List<GuardBackend> others, Config config) {
+            @Nullable Guard guard,
+            @Nullable GuardReconciler reconciler,
+            List<Prefix> subnets,
+            List<GuardBackend> others,
+            Config config) {
         this.guard = guard;
         this.reconciler = reconciler;
+        this.sources = guard == null ? null : new SourceCheck(guard, config, subnets);
         this.others = List.copyOf(others);
         this.config = config;
     }
@@ -82,7 +88,7 @@ public final class PacketGuard implements Subsystem, GuardReadings {
         if (config.guard() == Config.PacketGuard.OFF) {
             LOG.warn(
                     "the packet guard is off: any host that can reach this one can send IPIP packets into the overlay");
-            return new PacketGuard(null, null, backEnds, config);
+            return new PacketGuard(null, null, subnets, backEnds, config);
         }
         Guard guard = open(config.guard().name().toLowerCase(Locale.ROOT), config.tunnel(), backEnds);
         String backend = guard.backend();
@@ -93,7 +99,7 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                 guard,
                 Stream.concat(subnets.stream(), config.lans().stream()).toList(),
                 found -> repaired(backend, found, history));
-        return new PacketGuard(guard, reconciler, others, config);
+        return new PacketGuard(guard, reconciler, subnets, others, config);
     }
 
     private static void repaired(String backend, InstalledGuard.Standing found, History history) {
@@ -168,13 +174,14 @@ public final class PacketGuard implements Subsystem, GuardReadings {
 
     /** Updates the filter in step with the routes. */
     public List<Protection> protections() {
-        return reconciler == null ? List.of() : List.of(reconciler);
+        return reconciler == null || sources == null ? List.of() : List.of(reconciler, sources);
     }
 
     @Override
     public void describe(NodeStatus.Builder to) {
         boolean active = reconciler == null || reconciler.state().installed();
         to.fact("filter", guard == null ? "off" : guard.backend() + (active ? "" : ", not active (see the log)"));
+        Optional.ofNullable(sources).flatMap(SourceCheck::problem).ifPresent(to::problem);
         boolean tc = guard != null && !guard.coversCarriers();
         if (tc && config.encrypt() != Config.Encrypt.OFF) {
             to.problem(Code.ENCRYPT

@@ -125,11 +125,25 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
 
     /** Loads the type of the packet's source address ({@code RTN_*}) into the first register. */
     public static NftExpression loadSourceType() {
+        return fib(NftUapi.NFT_FIB_RESULT_ADDRTYPE, NftUapi.NFTA_FIB_F_SADDR);
+    }
+
+    /** Loads the index of the link on which the packet arrived if the route to its source leads there, and else 0. */
+    public static NftExpression loadReversePath() {
+        return fib(NftUapi.NFT_FIB_RESULT_OIF, NftUapi.NFTA_FIB_F_SADDR | NftUapi.NFTA_FIB_F_IIF);
+    }
+
+    /** Loads the name of the link through which the route to the packet's destination leads. */
+    public static NftExpression loadRouteLink() {
+        return fib(NftUapi.NFT_FIB_RESULT_OIFNAME, NftUapi.NFTA_FIB_F_DADDR);
+    }
+
+    private static NftExpression fib(int result, int flags) {
         return new NftExpression(
                 "fib",
                 message -> message.be32(NftUapi.NFTA_FIB_DREG, NftUapi.NFT_REG_1)
-                        .be32(NftUapi.NFTA_FIB_RESULT, NftUapi.NFT_FIB_RESULT_ADDRTYPE)
-                        .be32(NftUapi.NFTA_FIB_FLAGS, NftUapi.NFTA_FIB_F_SADDR));
+                        .be32(NftUapi.NFTA_FIB_RESULT, result)
+                        .be32(NftUapi.NFTA_FIB_FLAGS, flags));
     }
 
     /** Applies a mask, given in hexadecimal, to the first register. */

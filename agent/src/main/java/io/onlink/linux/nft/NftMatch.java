@@ -53,10 +53,13 @@ public record NftMatch(List<NftExpression> steps) {
      * @param name a final {@code +} stands for any ending
      */
     public NftMatch named(int key, String name) {
+        return named(loadMeta(key), name);
+    }
+
+    /** The same for a name that the expression loads. */
+    public NftMatch named(NftExpression link, String name) {
         String bytes = name.endsWith("+") ? name.substring(0, name.length() - 1) : name + "\0";
-        return then(
-                loadMeta(key),
-                compare(Comparison.EQ, HexFormat.of().formatHex(bytes.getBytes(StandardCharsets.UTF_8))));
+        return then(link, compare(Comparison.EQ, HexFormat.of().formatHex(bytes.getBytes(StandardCharsets.UTF_8))));
     }
 
     /** Loads the source address of an IP header that starts {@code offset} bytes after the first one. */

@@ -161,8 +161,12 @@ public final class NftUapi {
     public static final int NFT_CT_STATE = 0;
     public static final int NFT_CT_STATUS = 2;
     public static final int NFT_NAT_SNAT = 0;
+    public static final int NFT_FIB_RESULT_OIF = 1;
+    public static final int NFT_FIB_RESULT_OIFNAME = 2;
     public static final int NFT_FIB_RESULT_ADDRTYPE = 3;
     public static final int NFTA_FIB_F_SADDR = 1;
+    public static final int NFTA_FIB_F_DADDR = 2;
+    public static final int NFTA_FIB_F_IIF = 8;
     public static final int NFT_REG_VERDICT = 0;
     public static final int NFT_REG_1 = 1;
     public static final int NFT_REG_4 = 4;

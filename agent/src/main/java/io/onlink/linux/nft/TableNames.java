@@ -3,6 +3,7 @@ package io.onlink.linux.nft;
 /** The names of the agent's tables in nf_tables. Later releases find the tables by them. */
 public final class TableNames {
     public static final String GUARD = "onlink";
+    public static final String SOURCES = "onlink-sources";
     public static final String NAT = "onlink-nat";
     public static final String RELAY = "onlink-relay";
 

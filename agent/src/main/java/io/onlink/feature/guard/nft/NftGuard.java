@@ -9,6 +9,7 @@ import io.onlink.feature.guard.rules.GuardCounts;
 import io.onlink.feature.guard.rules.GuardDiff;
 import io.onlink.feature.guard.rules.GuardTable;
 import io.onlink.feature.guard.rules.InstalledGuard;
+import io.onlink.feature.guard.rules.OwnSources;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.Datagrams;
@@ -36,8 +37,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packet guard in nftables: the table {@code ip onlink} for plain IPIP, and {@code inet onlink} while other carriers
- * are in use. Written over netlink, so the nft command is not needed.
+ * The packet guard in nftables: the table {@code ip onlink} for plain IPIP, {@code inet onlink} while other carriers
+ * are in use, and {@code inet onlink-sources} for packets into the mesh. Written over netlink, so the nft command is not needed.
  *
  * <p>Requires Linux 5.7 with nf_tables for IPv4, for counters in elements. The table has no
  * owner process, so it stays when the agent ends.
@@ -77,6 +78,8 @@ public final class NftGuard implements Guard {
 
     private @Nullable Cached cached;
     private @Nullable CachedCarriers cachedCarriers;
+    private @Nullable CachedSources cachedSources;
+    private NftSourceLayout sourceLayout = NftSourceLayout.FORWARD;
 
     /** The last counters of the carriers' table after its removal, so that the sums do not fall. Guarded by this. */
     private GuardCounts removedCounts = GuardCounts.NONE;
@@ -88,6 +91,9 @@ public final class NftGuard implements Guard {
 
     /** The same for the table of the carriers. */
     private record CachedCarriers(int generation, CarrierTable table) {}
+
+    /** The same for the table of this host's sources. */
+    private record CachedSources(int generation, OwnSources sources) {}
 
     NftGuard(String tunnel, NetlinkConnection connection, NetlinkConnection countsConnection) {
         this.tunnel = tunnel;
@@ -247,7 +253,30 @@ public final class NftGuard implements Guard {
     }
 
     @Override
+    public boolean checkSources(OwnSources sources) throws KernelException {
+        CachedSources asked = new CachedSources(reader.generation(), sources);
+        if (asked.equals(cachedSources)) {
+            return false;
+        }
+        // A refused table is not sent again in each pass, because the kernel would run modprobe each time.
+        cachedSources = asked;
+        try {
+            return OwnedTable.of(connection, TableNames.SOURCES).ensure(sourceLayout.of(tunnel, sources));
+        } catch (KernelException e) {
+            if (!e.errno().equals("EOPNOTSUPP") || sourceLayout == NftSourceLayout.PREROUTING) {
+                throw e;
+            }
+            sourceLayout = NftSourceLayout.PREROUTING;
+            cachedSources = null;
+            return checkSources(sources);
+        }
+    }
+
+    @Override
     public synchronized void remove() throws KernelException {
+        if (OwnedTable.of(connection, TableNames.SOURCES).exists()) {
+            OwnedTable.transact(connection, TableNames.SOURCES, "remove", NftBatch.FIXED_BYTES, NftBatch::delete);
+        }
         if (!hasCarriers(CarrierTable.NONE)) {
             replaceCarriers(CarrierTable.NONE);
         }
@@ -296,7 +325,9 @@ public final class NftGuard implements Guard {
     public synchronized GuardCounts counts(boolean peers) throws KernelException {
         return new GuardReader(new NftReader(countsConnection, NftUapi.NFPROTO_IPV4, TABLE, true))
                 .counts(peers)
-                .plus(carrierCounts(peers));
+                .plus(carrierCounts(peers))
+                .plus(new GuardReader(new NftReader(countsConnection, NftUapi.NFPROTO_INET, TableNames.SOURCES, true))
+                        .counts(false));
     }
 
     private synchronized GuardCounts carrierCounts(boolean peers) throws KernelException {
@@ -339,7 +370,7 @@ public final class NftGuard implements Guard {
         AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
         return attributes.next()
                 && attributes.type() == NftUapi.NFTA_TABLE
-                && attributes.text(NftUapi.MAX_NAME_BYTES).equals(TABLE);
+                && Set.of(TABLE, TableNames.SOURCES).contains(attributes.text(NftUapi.MAX_NAME_BYTES));
     }
 
     private static NetlinkSocket openMonitorSocket() throws KernelException {

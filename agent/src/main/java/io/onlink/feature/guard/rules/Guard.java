@@ -59,6 +59,17 @@ public interface Guard extends AutoCloseable {
     }
 
     /**
+     * Drops the packets that this host would forward into the mesh with one of these sources, unless they come from there. Only nftables
+     * can do that. After a refusal, nothing is tried until the sources or the host's firewall change.
+     *
+     * @return whether the rules had to be written
+     * @throws KernelException if the kernel refuses them
+     */
+    default boolean checkSources(OwnSources sources) throws KernelException {
+        return false;
+    }
+
+    /**
      * Removes the guard, if there is one, and nothing of other programs.
      *
      * @throws KernelException if the kernel refuses it

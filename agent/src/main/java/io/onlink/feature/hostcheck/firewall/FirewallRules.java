@@ -165,8 +165,8 @@ final class FirewallRules {
             return;
         }
         Table table = new Table(message.u8(0), NftUapi.findName(attributes, NftUapi.NFTA_TABLE));
-        // The guard has a chain for each peer, and the relay one for each pair.
-        if (table.name().equals(TableNames.GUARD) || table.name().equals(TableNames.RELAY)) {
+        // These drop no packet of the mesh. The guard has a chain for each peer, and the relay one for each pair.
+        if (List.of(TableNames.GUARD, TableNames.SOURCES, TableNames.RELAY).contains(table.name())) {
             return;
         }
         switch (message.type()) {
