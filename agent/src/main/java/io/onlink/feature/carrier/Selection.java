@@ -31,7 +31,8 @@ public final class Selection {
             Fou.FALLBACK,
             SharedGre.KIND,
             WireGuardDirect.FALLBACK,
-            Relayed.KIND);
+            Relayed.KIND,
+            DeadEnd.KIND);
 
     private Selection() {}
 

@@ -52,6 +52,11 @@ public interface Carrier {
         return false;
     }
 
+    /** Whether it discards all packets; see {@link NeighbourProof}. */
+    default boolean isDeadEnd() {
+        return false;
+    }
+
     /** The settings of its link, if that is WireGuard's. Such a carrier encrypts without ESP. */
     default Optional<WireGuardState.Settings> wireGuard() {
         return Optional.empty();

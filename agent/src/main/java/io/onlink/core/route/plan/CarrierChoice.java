@@ -25,8 +25,10 @@ final class CarrierChoice {
     private final Carriers carriers;
     private final TunnelSettings settings;
     private final PathFacts facts;
+    private final NeighbourProof proof;
 
-    CarrierChoice(Carriers carriers, TunnelSettings settings, PathFacts facts) {
+    CarrierChoice(Carriers carriers, TunnelSettings settings, PathFacts facts, NeighbourProof proof) {
+        this.proof = proof;
         this.carriers = carriers;
         this.settings = settings;
         this.facts = facts;
@@ -53,9 +55,16 @@ final class CarrierChoice {
         Optional<Route> installed = firstRoute(one, routes);
         List<Way> ready = ready(one.ways(), links);
         List<Way> ways = peer.nat().separates() ? throughNat(ready, installed) : ready;
-        Way way = ways.size() == 1
-                ? ways.get(0)
-                : choose(peer, family, ways, installed.map(route -> route.via().link()));
+        List<Way> allowed = peer.nat().beside() && !carriers.required()
+                ? proof.allowed(peer, ways, other -> trial(peer, family, other).passes())
+                : ways;
+        Way way = allowed.size() == 1
+                ? allowed.get(0)
+                : choose(
+                        peer,
+                        family,
+                        allowed,
+                        installed.map(route -> route.via().link()));
         Link link = links.get(way.via().linkOr(settings.tunnel()));
         boolean encrypted = way.takesEsp() && facts.encrypted(way.endpoint());
         int linkMtu = link == null ? 0 : link.mtu();
@@ -139,13 +148,16 @@ final class CarrierChoice {
         // WireGuard and the relay are tried at the same time, and the relay may pass a moment earlier.
         boolean undecided = false;
         for (Way way : ways) {
-            Trial trial =
-                    facts.trial(peer.name(), family, way.carrier().format().id());
+            Trial trial = trial(peer, family, way);
             if (way.equals(present) ? trial != Trial.FAILS : trial.passes() && !(undecided && way.isRelayed())) {
                 return way;
             }
             undecided |= trial == Trial.UNKNOWN && way.wireGuard().isPresent();
         }
         return present;
+    }
+
+    private Trial trial(Peer peer, Family family, Way way) {
+        return facts.trial(peer.name(), family, way.carrier().format().id());
     }
 }

@@ -62,8 +62,9 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
 
     /** What the underlay must allow, for people. */
     public String needs() {
+        Carrier carrier = (way.carrier().isDeadEnd() ? base() : way).carrier();
         Optional<Outer> outer =
-                encrypted ? Optional.of(Outer.ESP) : way.carrier().format().outer();
+                encrypted ? Optional.of(Outer.ESP) : carrier.format().outer();
         return outer.map(Outer::toString)
                 .orElse(way.isRelayed() ? "the relay's packets" : "packets between the subnets");
     }

@@ -75,6 +75,7 @@ public record Plan(
         List<Peer> routed = view.routed();
         Set<Peer> absent = Set.copyOf(view.absent());
         PeerLinks links = new PeerLinks(routed, dump);
+        NeighbourProof proof = new NeighbourProof(dump, settings);
         List<Candidates> peers = new ArrayList<>();
         for (Family family : Family.values()) {
             boolean carried = settings.subnet(family).isPresent();
@@ -83,11 +84,16 @@ public record Plan(
                 if (!subnets.isEmpty()) {
                     List<Way> ways = carried ? carriers.ways(peer, family, facts, links) : List.of();
                     if (!absent.isEmpty() && absent.contains(peer)) {
-                        // Any router at the node IP would answer a packet without a tunnel.
-                        ways = ways.stream().filter(way -> !way.isDirect()).toList();
+                        // Any router at the node IP would answer a packet without a tunnel. The question is its own
+                        // trial.
+                        ways = ways.stream()
+                                .filter(way -> !way.isDirect() && !way.carrier().isDeadEnd())
+                                .toList();
                     }
+                    Peer ofFamily = peer.withSubnets(subnets);
+                    ways = proof.needed(ofFamily, ways);
                     ways.forEach(way -> way.device().ifPresent(device -> devices.put(device, way.carrier())));
-                    peers.add(new Candidates(peer.withSubnets(subnets), ways));
+                    peers.add(new Candidates(ofFamily, ways));
                 }
             }
         }
@@ -96,7 +102,7 @@ public record Plan(
 
     /** Chooses among the ways whose links are ready; see {@link CarrierChoice}. */
     public List<Hop> hops(Carriers carriers, TunnelSettings settings, PathFacts facts, Dump dump) {
-        return new CarrierChoice(carriers, settings, facts)
+        return new CarrierChoice(carriers, settings, facts, new NeighbourProof(dump, settings))
                 .hops(this, dump, dump.link(settings.tunnel()).map(Link::mtu).orElse(0));
     }
 

@@ -52,6 +52,9 @@ final class Trials {
     /** Most quick trials of one carrier in a row. */
     private static final int MAX_QUICK = 30;
 
+    /** Between the first trials to a neighbour whose traffic waits for them. */
+    private static final long FIRST_PACE = SECOND / 10;
+
     /** Most carriers that get quick trials at a time. */
     private static final int MAX_QUICK_CARRIERS = 32;
 
@@ -135,6 +138,7 @@ final class Trials {
     /** Replaces the peers. A carrier keeps its result while the peer keeps its addresses. Returns the peers with a new fallback. */
     Set<NodeName> peers(List<Target> targets, long now) {
         Set<NodeName> withNewFallback = new LinkedHashSet<>();
+        Set<NodeName> waiting = new LinkedHashSet<>();
         Map<Key, State> before = new HashMap<>(states);
         states.clear();
         byAddress.clear();
@@ -145,6 +149,9 @@ final class Trials {
             addSources(target.hop());
             List<Way> ways = target.hop().ways();
             for (Way way : target.hop().hasTrials() ? ways : List.<Way>of()) {
+                if (way.carrier().isDeadEnd()) {
+                    continue;
+                }
                 Key key = new Key(target.name(), way.carrier().format().id());
                 State state = before.get(key);
                 if (state == null
@@ -157,6 +164,9 @@ final class Trials {
                     if (way.carrier().isFallback()) {
                         withNewFallback.add(target.name());
                     }
+                    if (target.hop().way().carrier().isDeadEnd()) {
+                        waiting.add(target.name());
+                    }
                 }
                 if (target.alive() && !state.target.alive() && state.result() == Trial.FAILS) {
                     state.dueAt = now;
@@ -165,6 +175,7 @@ final class Trials {
                 states.put(key, state);
             }
         }
+        waiting.forEach(peer -> speedUp(peer, FIRST_PACE, now));
         return withNewFallback;
     }
 

@@ -24,6 +24,7 @@ import io.onlink.feature.carrier.LocalHost;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Neighbours;
 import io.onlink.linux.model.UdpEndpoint;
 import java.util.ArrayList;
@@ -379,5 +380,61 @@ class WireGuardCarriersTest implements PathFacts {
         assertThat(wg())
                 .isEqualTo("ol-wg peer C endpoint 192.0.2.3:5118 persistent-keepalive 4 allowed-ips 10.42.3.0/24\n");
         assertThat(pass().applied()).isEmpty();
+    }
+
+    @Test
+    void neighbourGetsPlainPacketsOnlyAfterATrial() throws Exception {
+        throughNat("192.0.2.3", SharedNat.BESIDE);
+        assertThat(carrier()).isEqualTo("none");
+        assertThat(wg()).isEmpty();
+        assertThat(routesToC()).containsExactly("ol-wg", "tunl0 standby");
+
+        trials.put(1, Trial.PASSES);
+        assertThat(carrier()).isEqualTo("ipip");
+        restart("--wireguard=auto", "--relay=auto");
+        assertThat(carrier()).as("the route is the proof").isEqualTo("ipip");
+        assertThat(routesToC()).containsExactly("tunl0");
+    }
+
+    private List<String> routesToC() {
+        return kernel.state().table().all().stream()
+                .filter(route -> C.subnets().contains(route.dst()))
+                .map(route -> route.via().linkOr("tunl0") + (route.standby() ? " standby" : ""))
+                .toList();
+    }
+
+    private void provenNeighbour() throws Exception {
+        throughNat("192.0.2.3", SharedNat.BESIDE);
+        pass();
+        trials.put(1, Trial.PASSES);
+        assertThat(carrier()).isEqualTo("ipip");
+    }
+
+    @Test
+    void neighbourAtAnotherAddressNeedsANewTrial() throws Exception {
+        provenNeighbour();
+        throughNat("192.0.2.57", SharedNat.BESIDE);
+        trials.clear();
+        assertThat(carrier()).isEqualTo("none");
+
+        agreed = Optional.of(new Fallback(Need.RELAY, false, KEY, AT_B));
+        pass();
+        trials(Trial.FAILS, Trial.FAILS, Trial.PASSES);
+        assertThat(carrier()).isEqualTo("relay via b");
+    }
+
+    @Test
+    void hostWithoutItsNodeIpSendsNothingPlain() throws Exception {
+        provenNeighbour();
+        Link.Address nodeIp =
+                kernel.state().link("eth0").orElseThrow().addresses().get(0);
+        kernel.apply(List.of(new Change.DeleteAddress("eth0", nodeIp)));
+        assertThat(carrier()).isEqualTo("none");
+    }
+
+    @Test
+    void neighbourThatMayNotAnswerTrialsKeepsTheTunnel() throws Exception {
+        peers = List.of(B, new Peer(C.name(), C.nodeIp(), C.subnets(), 0, Set.of(), 0, List.of(), SharedNat.BESIDE));
+        assertThat(carrier()).isEqualTo("ipip");
     }
 }

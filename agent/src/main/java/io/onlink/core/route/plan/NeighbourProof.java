@@ -1,0 +1,79 @@
+package io.onlink.core.route.plan;
+
+import io.onlink.base.inet.Ip;
+import io.onlink.core.mesh.Peer;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Route;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps unencrypted packets from a machine that only has the address of a neighbour. A host behind shared NAT may move to another LAN, and
+ * many LANs use the same addresses.
+ *
+ * <p>A neighbour gets such packets after a trial has passed. The installed route is the record of that proof, so it lasts while either agent is
+ * stopped. It ends when the neighbour's address changes, or when this host loses its link or its node IP.
+ */
+final class NeighbourProof {
+    private final Dump dump;
+    private final boolean attached;
+
+    /** By tunnel address, because an absent host has a route to that address alone. Null until a neighbour needs it. */
+    private @Nullable Map<Ip, Route> routes;
+
+    NeighbourProof(Dump dump, TunnelSettings settings) {
+        this.dump = dump;
+        this.attached = LinkPlan.underlay(dump, settings)
+                .filter(link -> link.up() && !dump.noCarrier().contains(link.name()))
+                .isPresent();
+    }
+
+    /** The same ways, with a dead end only if the traffic may need it. A WireGuard way on the same link takes its place. */
+    List<Way> needed(Peer peer, List<Way> ways) {
+        Way last = ways.isEmpty() ? null : ways.get(ways.size() - 1);
+        if (last == null || !last.carrier().isDeadEnd()) {
+            return ways;
+        }
+        List<Way> others = ways.subList(0, ways.size() - 1);
+        boolean spare = others.stream()
+                .anyMatch(way -> way.via().link().equals(last.via().link()) || (isPlain(way) && holds(peer, way)));
+        return spare ? List.copyOf(others) : ways;
+    }
+
+    /** The ways that the traffic to a peer may take. All of them if none is safe, which only a refused link or an absent host causes. */
+    List<Way> allowed(Peer peer, List<Way> ways, Predicate<Way> passes) {
+        List<Way> safe = ways.stream()
+                .filter(way -> !isPlain(way) || holds(peer, way) || (attached && passes.test(way)))
+                .toList();
+        return safe.isEmpty() ? ways : safe;
+    }
+
+    /** ESP counts too: its policies name the node IP, which a host loses when it moves. */
+    private static boolean isPlain(Way way) {
+        return way.carrier().wireGuard().isEmpty();
+    }
+
+    private boolean holds(Peer peer, Way way) {
+        return attached
+                && peer.subnets().stream()
+                        .map(subnet -> routes().get(subnet.tunnelAddress()))
+                        .anyMatch(route -> route != null
+                                && route.gateway().equals(way.endpoint())
+                                && route.via().link().equals(way.via().link()));
+    }
+
+    private Map<Ip, Route> routes() {
+        if (routes == null) {
+            routes = new HashMap<>();
+            for (Route route : dump.table().routes()) {
+                if (route.intact()) {
+                    routes.putIfAbsent(route.dst().tunnelAddress(), route);
+                }
+            }
+        }
+        return routes;
+    }
+}
