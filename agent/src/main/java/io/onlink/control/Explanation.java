@@ -44,7 +44,7 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
         Map<String, Object> facts;
         try {
             Ip parsed = isName ? addressOf(address).orElseThrow() : Ip.parse(address);
-            facts = facts(parsed);
+            facts = facts(parsed, json);
             workloads.ifPresent(page -> page.explain(parsed, facts));
         } catch (IllegalArgumentException e) {
             return Response.text(400, String.valueOf(e.getMessage()));
@@ -65,12 +65,12 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
                         .stream().map(value -> new NodeStatus.Line(fact.getKey(), value.toString()))));
     }
 
-    private Map<String, Object> facts(Ip address) {
+    private Map<String, Object> facts(Ip address, boolean json) {
         Map<String, Object> facts = Json.object("address", address);
         for (PeerStatus peer : status.peers()) {
             for (Prefix subnet : peer.peer().destinations()) {
                 if (subnet.contains(address)) {
-                    addRoute(facts, address, peer, subnet);
+                    addRoute(facts, address, peer, subnet, json);
                     addHostProblems(facts);
                     return facts;
                 }
@@ -105,10 +105,15 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
         }
     }
 
-    private void addRoute(Map<String, Object> facts, Ip address, PeerStatus peer, Prefix subnet) {
+    private void addRoute(Map<String, Object> facts, Ip address, PeerStatus peer, Prefix subnet, boolean json) {
         Family family = subnet.family();
-        facts.putAll(
-                Json.object("owner", peer.peer().name(), "node_ip", peer.peer().realIp(), "subnet", subnet));
+        facts.putAll(Json.object(
+                "owner",
+                peer.peer().name(),
+                "node_ip",
+                peer.peer().hostAddress().shown(),
+                "subnet",
+                subnet));
         PeerStatus.Route route = peer.routes().stream()
                 .filter(one -> one.family() == family)
                 .findFirst()
@@ -127,7 +132,9 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
             facts.put("reason", problem);
             return;
         }
-        facts.put("route", subnet + " " + route.words());
+        // The gateway in a route to a host behind NAT is no address of that host.
+        boolean whole = json || !peer.peer().hostAddress().behindNat();
+        facts.put("route", subnet + (whole ? " " + route.words() : " dev " + route.link()));
         facts.put("carrier", route.carrier());
         if (route.mtu() > 0) {
             facts.put("mtu", route.mtu());
@@ -160,10 +167,7 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
         }
         for (PeerStatus peer : status.peers()) {
             if (peer.peer().nodeIp().equals(address)) {
-                return peer.peer().nat().there().isPresent()
-                        ? "the placeholder of " + peer.peer().name()
-                                + ", which is behind NAT: packets to it are refused"
-                        : "the node IP of " + peer.peer().name() + ": packets to it do not use the tunnel";
+                return peer.peer().explainNodeIp();
             }
         }
         if (refused) {

@@ -7,7 +7,6 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Survey.Host;
 import io.onlink.core.mesh.Feature;
-import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus.Line;
 import io.onlink.core.status.Problem;
@@ -43,9 +42,7 @@ final class MembersPage {
             MemberStatus member = host.member();
             rows.add(Stream.of(
                             host.name(),
-                            member.isBehindNat()
-                                    ? Placeholder.text(member.nodeIp())
-                                    : member.nodeIp().toString(),
+                            member.address().toString(),
                             subnets(member),
                             member.version(),
                             state(host),
@@ -196,7 +193,7 @@ final class MembersPage {
                 .map(host -> host.name()
                         + host.report()
                                 .filter(any -> host.member().kind() == MemberStatus.Kind.ALIVE)
-                                .map(report -> "\t" + host.member().reachedAt()
+                                .map(report -> "\t" + host.member().address().reachedAt()
                                         + report.settings().entrySet().stream()
                                                 .map(one -> "\t" + one.getKey() + "=" + one.getValue())
                                                 .collect(Collectors.joining()))
@@ -223,12 +220,12 @@ final class MembersPage {
                 "name",
                 member.name(),
                 "node_ip",
-                member.nodeIp(),
+                member.address().shown(),
                 "subnets",
                 member.subnets(),
                 "state",
                 host.state().label());
-        if (member.isBehindNat()) {
+        if (member.address().behindNat()) {
             object.put("behind_nat", true);
         }
         member.deadSince()

@@ -210,7 +210,7 @@ public final class MeshApi implements Subsystem {
         Set<String> addresses = otherKeys.get();
         all.stream()
                 .filter(member -> member.kind() == MemberStatus.Kind.SILENT || member.kind() == MemberStatus.Kind.DEAD)
-                .filter(member -> addresses.contains(member.nodeIp().toString()))
+                .filter(member -> addresses.contains(member.address().shown().toString()))
                 .forEach(member -> known.put(
                         member.name().text(),
                         Code.WRONG_KEY.error("it has used a mesh key that this host does not have")));
@@ -245,11 +245,11 @@ public final class MeshApi implements Subsystem {
     private CompletionStage<Response> statusOf(String name, Page page) {
         List<MemberStatus> all = roster.members();
         List<MemberStatus> found = all.stream()
-                .filter(one ->
-                        one.name().isCalled(name) || one.nodeIp().toString().equals(name))
+                .filter(one -> one.name().isCalled(name)
+                        || one.address().shown().toString().equals(name))
                 .toList();
         List<NodeName> names = found.stream().map(MemberStatus::name).distinct().toList();
-        if (names.size() > 1 && found.stream().anyMatch(MemberStatus::isBehindNat)) {
+        if (names.size() > 1 && found.stream().anyMatch(one -> one.address().behindNat())) {
             return now(Response.text(
                     409, "several hosts have that address; give one of the names " + Problem.some(names)));
         }
@@ -277,7 +277,7 @@ public final class MeshApi implements Subsystem {
                             Response.text(
                                     504,
                                     "the agent of " + name + " is silent; run 'systemctl status onlink' on "
-                                            + member.nodeIp());
+                                            + member.address());
                         case CHOOSING -> Response.text(409, name + " has no subnet yet; run 'onlink status' there");
                         default ->
                             Response.text(

@@ -56,8 +56,10 @@ public final class StatusJson {
     private static Map<String, Object> peer(PeerStatus status) {
         Peer peer = status.peer();
         Map<String, Object> object =
-                Json.object("name", peer.name(), "node_ip", peer.realIp(), "subnets", peer.subnets());
-        peer.nat().there().ifPresent(any -> object.put("behind_nat", true));
+                Json.object("name", peer.name(), "node_ip", peer.hostAddress().shown(), "subnets", peer.subnets());
+        if (peer.hostAddress().behindNat()) {
+            object.put("behind_nat", true);
+        }
         object.put("silent", status.lost().isPresent());
         addEncryption(object, status);
         status.routes().stream().findFirst().ifPresent(route -> object.put("carrier", route.carrier()));

@@ -151,7 +151,8 @@ public final class StatusPage {
                 .filter(problem -> !problem.code().line().isEmpty())
                 .forEach(problem -> lines.add(new Line(problem.code().line(), problem.toString())));
         int names = 2 + width(status, peer -> peer.peer().name().text());
-        int addresses = 2 + width(status, peer -> peer.peer().realIp().toString());
+        int addresses =
+                2 + width(status, peer -> peer.peer().hostAddress().shown().toString());
         int carriers = 2 + width(status, PeerStatus::carrier);
         for (PeerStatus one : status.peers()) {
             String name = pad(one.peer().name().text(), names);
@@ -161,9 +162,9 @@ public final class StatusPage {
             lines.add(new Line(
                     "peer",
                     name
-                            + pad(one.peer().realIp().toString(), addresses)
+                            + pad(one.peer().hostAddress().shown().toString(), addresses)
                             + Prefix.joined(one.peer().subnets())
-                            + (one.peer().nat().there().isPresent() ? "  (behind NAT)" : "")
+                            + (one.peer().hostAddress().behindNat() ? "  (behind NAT)" : "")
                             + lost));
             lines.add(new Line("carrier", name + pad(one.carrier(), carriers) + "rtt " + roundTrip(one)));
         }

@@ -63,7 +63,7 @@ final class StatusTable {
                 List.of(List.of("PEER", "ADDRESS", "SUBNETS", "PING", "CARRIER", "ROUND TRIP", "STATE")));
         shown.forEach(one -> rows.add(List.of(
                 one.peer().name().text(),
-                one.peer().place(),
+                one.peer().hostAddress().toString(),
                 Prefix.joined(one.peer().subnets()),
                 one.address().toString(),
                 one.carrier(),

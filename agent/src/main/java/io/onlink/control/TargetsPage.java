@@ -3,7 +3,6 @@ package io.onlink.control;
 import io.onlink.base.config.Listen;
 import io.onlink.base.http.Json;
 import io.onlink.base.http.Response;
-import io.onlink.base.inet.Family;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.MemberStatus;
@@ -29,11 +28,11 @@ final class TargetsPage {
                 .orElse(Listen.METRICS.port());
         return Json.lines(members.stream()
                 .filter(member -> member.kind() != MemberStatus.Kind.REFUSED && member.httpPort() != 0)
-                .filter(member -> !member.isBehindNat()
-                        || !Family.IPV4.among(member.subnets()).isEmpty())
+                .filter(member -> member.address().service().isPresent())
                 .map(member -> Json.object(
                         "targets",
-                                List.of(member.reachedAt() + ":" + (member.httpPort() < 0 ? usual : member.httpPort())),
+                                List.of(member.address().reachedAt() + ":"
+                                        + (member.httpPort() < 0 ? usual : member.httpPort())),
                         "labels", Json.object("instance", member.name())))
                 .toList());
     }
@@ -51,7 +50,8 @@ final class TargetsPage {
                     "this host serves no metrics at its node IP; to turn them on for the mesh before you repeat this command, run: onlink set http="
                             + Listen.METRICS);
         }
-        StringBuilder text = new StringBuilder("http://" + self.reachedAt() + ":" + self.httpPort() + "/targets\n");
+        StringBuilder text =
+                new StringBuilder("http://" + self.address().reachedAt() + ":" + self.httpPort() + "/targets\n");
         if (self.features().contains(Feature.EPHEMERAL)) {
             text.append(
                     "this host is short-lived, and Prometheus finds no new hosts after its end; run this command on a lasting host\n");

@@ -160,10 +160,10 @@ public final class HistoryRecorder {
             history.addAndLog(What.JOINED, name, "peer " + name + " joined: " + describe(now), details(now));
             return;
         }
-        if (!before.realIp().equals(now.realIp())) {
+        if (!before.hostAddress().shown().equals(now.hostAddress().shown())) {
             Map<String, String> details = details(now);
-            details.put("node_ip_before", before.realIp().toString());
-            String text = "peer " + name + " moved from " + before.place() + " to " + now.place();
+            details.put("node_ip_before", before.hostAddress().shown().toString());
+            String text = "peer " + name + " moved from " + before.hostAddress() + " to " + now.hostAddress();
             history.addAndLog(What.READDRESSED, name, text, details);
         }
         if (!before.subnets().equals(now.subnets())) {
@@ -295,13 +295,13 @@ public final class HistoryRecorder {
 
     private static Map<String, String> details(Peer peer) {
         Map<String, String> details = new LinkedHashMap<>();
-        details.put("node_ip", peer.realIp().toString());
+        details.put("node_ip", peer.hostAddress().shown().toString());
         details.put("subnets", join(peer.subnets()));
         return details;
     }
 
     private static String describe(Peer peer) {
-        return peer.place() + " with " + join(peer.subnets());
+        return peer.hostAddress() + " with " + join(peer.subnets());
     }
 
     private static String join(List<Prefix> subnets) {

@@ -12,6 +12,7 @@ import io.onlink.control.Survey.Host;
 import io.onlink.core.gossip.transport.Requests;
 import io.onlink.core.gossip.wire.ReportCodec;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.DeadHost;
 import io.onlink.core.status.MemberStatus;
@@ -38,7 +39,7 @@ class MeshPagesTest {
     private static MemberStatus member(int number, Kind kind, Set<Feature> features, int httpPort) {
         return new MemberStatus(
                 new NodeName("h" + number),
-                Ipv4.parse("192.0.2." + number),
+                HostAddress.of(Ipv4.parse("192.0.2." + number)),
                 kind,
                 number,
                 List.of(Prefix.parse("10.42." + number + ".0/24")),

@@ -95,9 +95,13 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return isBehindSharedNat() && nodeIp().equals(publicIp());
     }
 
-    /** The node IP for people. */
-    public String place() {
-        return hasPlaceholder() ? Placeholder.text(privateIp()) : nodeIp().toString();
+    /** The {@link #nodeIp} as the subject of a message about a conflict. */
+    public String describeNodeIp() {
+        return hasPlaceholder() ? "the placeholder of " + address() : "node IP " + nodeIp();
+    }
+
+    public HostAddress address() {
+        return isBehindSharedNat() ? HostAddress.behindNat(privateIp(), subnets()) : HostAddress.of(nodeIp());
     }
 
     /** The address at which this host reaches the node's gossip. */

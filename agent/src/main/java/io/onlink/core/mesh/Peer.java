@@ -46,14 +46,21 @@ public record Peer(
         lanRoutes = List.copyOf(lanRoutes);
     }
 
-    /** The node IP, or the private address in place of a {@link Placeholder}. */
-    public Ipv4 realIp() {
-        return nat.there().orElse(nodeIp);
+    /** A neighbour counts as not behind NAT, because this host reaches it at its private address. */
+    public HostAddress hostAddress() {
+        return nat.there().map(ip -> HostAddress.behindNat(ip, subnets)).orElseGet(() -> HostAddress.of(nodeIp));
     }
 
-    /** The node IP for people. */
-    public String place() {
-        return nat.there().map(Placeholder::text).orElseGet(nodeIp::toString);
+    /** See {@link Advertisement#describeNodeIp}. */
+    public String describeNodeIp() {
+        return nat.there().isPresent() ? "the placeholder of " + hostAddress() : "node IP " + nodeIp;
+    }
+
+    /** What becomes of packets to its {@link #nodeIp}, for a person who has found that address in a route. */
+    public String explainNodeIp() {
+        return nat.there().isPresent()
+                ? "the placeholder of " + name + ", which is behind NAT: packets to it are refused"
+                : "the node IP of " + name + ": packets to it do not use the tunnel";
     }
 
     /** The destinations of all routes to it. They are also the sources that it may send from. */

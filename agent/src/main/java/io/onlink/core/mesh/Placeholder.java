@@ -15,9 +15,4 @@ public final class Placeholder {
     public static Ipv4 of(NodeKey key) {
         return new Ipv4(RANGE.base().v4().bits() | Integer.parseInt(key.fingerprint(), 0, 4, 16));
     }
-
-    /** What people see in place of a placeholder. */
-    public static String text(Ipv4 privateIp) {
-        return privateIp + " behind NAT";
-    }
 }

@@ -1,10 +1,9 @@
 package io.onlink.core.status;
 
-import io.onlink.base.inet.Family;
-import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.DeadHost;
 import java.time.Instant;
@@ -15,7 +14,7 @@ import java.util.Set;
 /**
  * A host of the mesh as this one knows it, without asking.
  *
- * @param nodeIp never a placeholder: for a host behind shared NAT its private address, or {@link #reachedAt} once it is dead
+ * @param address of a dead host, only the one at which it was reached
  * @param boot of its agent's last known run; 0 for a dead host
  * @param version empty for a dead host
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not, -1 if its agent does not tell
@@ -23,7 +22,7 @@ import java.util.Set;
  */
 public record MemberStatus(
         NodeName name,
-        Ipv4 nodeIp,
+        HostAddress address,
         Kind kind,
         long boot,
         List<Prefix> subnets,
@@ -51,7 +50,7 @@ public record MemberStatus(
                 node.features().contains(Feature.REPORTS) ? node.attachment().httpPort() : -1;
         return new MemberStatus(
                 node.name(),
-                node.hasPlaceholder() ? node.privateIp() : node.nodeIp(),
+                node.address(),
                 kind,
                 node.boot(),
                 node.subnets(),
@@ -64,7 +63,7 @@ public record MemberStatus(
     public static MemberStatus of(DeadHost host) {
         return new MemberStatus(
                 host.name(),
-                host.nodeIp(),
+                HostAddress.of(host.nodeIp()),
                 Kind.DEAD,
                 0,
                 List.of(),
@@ -72,19 +71,6 @@ public record MemberStatus(
                 Set.of(),
                 host.httpPort(),
                 Optional.of(host.since()));
-    }
-
-    public boolean isBehindNat() {
-        return features.contains(Feature.BEHIND_SHARED_NAT);
-    }
-
-    /** Where other members can connect to it: its node IP, or its tunnel address if it is behind shared NAT. */
-    public Ipv4 reachedAt() {
-        return Family.IPV4.among(subnets).stream()
-                .filter(any -> isBehindNat())
-                .map(subnet -> subnet.tunnelAddress().v4())
-                .findFirst()
-                .orElse(nodeIp);
     }
 
     /** Whether it is another host whose agent is heard and answers requests. */

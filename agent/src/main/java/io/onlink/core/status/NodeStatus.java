@@ -66,7 +66,7 @@ public record NodeStatus(
 
     private Optional<PeerStatus> behindNatAt(String address) {
         List<PeerStatus> found = peers.stream()
-                .filter(one -> one.peer().nat().there().map(Ipv4::toString).equals(Optional.of(address)))
+                .filter(one -> one.peer().hostAddress().shown().toString().equals(address))
                 .toList();
         return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
     }

@@ -77,7 +77,7 @@ final class PathProblems {
 
     /** Empty if the path is good, or the loop reports the reason. {@code path} is judged already. */
     static Optional<Problem> of(PathStatus path, Peer peer, boolean routesGetMtu) {
-        Ipv4 endpoint = peer.realIp();
+        Ipv4 endpoint = peer.hostAddress().shown();
         String text = path.peer() + (path.address().family() == Family.IPV6 ? " (IPv6): " : ": ");
         String doctor = "check the firewalls between this host and " + endpoint + "; 'onlink doctor' on " + path.peer()
                 + " checks its own";

@@ -4,6 +4,7 @@ import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.route.ReconcileResult;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,9 @@ public final class Relaying implements Subsystem {
 
     /** One for each peer whose traffic a relay forwards, unless shared NAT explains that. */
     private volatile Map<NodeName, Hop> relayed = Map.of();
+
+    /** The peers that have this host's setting {@code private-network}. */
+    private volatile Set<NodeName> neighbours = Set.of();
 
     private volatile boolean lacksModule;
 
@@ -68,6 +73,11 @@ public final class Relaying implements Subsystem {
             return;
         }
 
+        config.privateNetwork()
+                .ifPresent(network -> neighbours = report.news().known().stream()
+                        .filter(peer -> peer.attachment().site().network().equals(network))
+                        .map(Advertisement::name)
+                        .collect(Collectors.toSet()));
         warn(result.hops());
         lacksModule = config.probe()
                 && !settings.hasWireGuard()
@@ -97,13 +107,21 @@ public final class Relaying implements Subsystem {
                 .note("no carrier passes between this host and " + peer + ", so their traffic goes via "
                         + hop.way().relay().map(NodeName::text).orElse("a relay"))
                 .about(peer)
-                .advise("unless that is intended, check the routes and firewalls between this host and "
-                        + hop.peer().place()
-                        + config.privateNetwork()
-                                .map(name ->
-                                        "; if " + peer + " is in the same private network, it needs 'private-network: "
-                                                + name + "' too")
-                                .orElse(""));
+                .advise(advice(hop));
+    }
+
+    private String advice(Hop hop) {
+        String check = "check the routes and firewalls between this host and "
+                + hop.peer().hostAddress();
+        if (hop.peer().nat().beside()) {
+            return "one of the two hosts may have moved to another LAN, which needs no action; otherwise " + check;
+        }
+        return "unless that is intended, " + check
+                + config.privateNetwork()
+                        .filter(any -> !neighbours.contains(hop.peer().name()))
+                        .map(name -> "; if " + hop.peer().name()
+                                + " is in the same private network, it needs 'private-network: " + name + "' too")
+                        .orElse("");
     }
 
     @Override

@@ -153,7 +153,7 @@ public final class LoopStatus implements Subsystem {
                 .error(peer.name() + ": " + PeerStatus.silence(state))
                 .about(peer.name())
                 .advise(
-                        "check the host " + peer.place()
+                        "check the host " + peer.hostAddress()
                                 + ", and run 'systemctl status onlink' there; if its agent runs, let the gossip port pass the firewalls in between, UDP and TCP");
         return state == PeerState.REACHABLE ? problem.asNote() : problem;
     }

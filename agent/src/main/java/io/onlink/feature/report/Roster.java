@@ -16,7 +16,6 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,8 +29,6 @@ import java.util.stream.Stream;
 
 /** Knows all hosts of the mesh, also those without routes and those that have died lately. */
 public final class Roster implements Subsystem {
-    private static final Set<Departure.Cause> DEATHS = EnumSet.of(Departure.Cause.SILENT, Departure.Cause.EXPIRED);
-
     /** Most members that a new host asks for its address, and most private networks. */
     private static final int MAX_ASKED = 4;
 
@@ -73,11 +70,11 @@ public final class Roster implements Subsystem {
         Stream<DeadHost> died = known.news.known().stream()
                 .filter(node -> !node.isEphemeral() && !leftUnseen.contains(node.boot()))
                 .filter(node -> Optional.ofNullable(news.departed().get(node.name()))
-                        .filter(how -> DEATHS.contains(how.cause()))
+                        .filter(Departure::isDeath)
                         .isPresent())
                 .map(node -> new DeadHost(
                         node.name(),
-                        MemberStatus.of(node, MemberStatus.Kind.DEAD).reachedAt(),
+                        node.address().reachedAt(),
                         MemberStatus.of(node, MemberStatus.Kind.DEAD).httpPort(),
                         now));
         List<DeadHost> dead = Stream.concat(
@@ -86,13 +83,10 @@ public final class Roster implements Subsystem {
                 .toList();
         Set<Object> unused = new HashSet<>();
         dead.forEach(host -> Collections.addAll(unused, host.name(), host.nodeIp()));
-        unused.removeAll(List.of(self.name(), self.nodeIp()));
+        unused.removeAll(List.of(self.name(), claim.nodeIp()));
         for (Advertisement node : news.known()) {
             unused.remove(node.name());
-            unused.remove(
-                    node.isBehindSharedNat()
-                            ? MemberStatus.of(node, MemberStatus.Kind.ALIVE).reachedAt()
-                            : node.nodeIp());
+            unused.remove(node.address().reachedAt());
         }
         return dead.stream()
                 .filter(host -> host.isListed(now) && unused.contains(host.name()) && unused.contains(host.nodeIp()))
@@ -107,7 +101,7 @@ public final class Roster implements Subsystem {
         // Two homes may have the same private address, so their placeholders tell them apart.
         BiConsumer<Advertisement, MemberStatus.Kind> add =
                 (node, kind) -> hosts.putIfAbsent(List.of(node.name(), node.nodeIp()), MemberStatus.of(node, kind));
-        hosts.put(List.of(self.name(), self.nodeIp()), self);
+        hosts.put(List.of(self.name(), claim.nodeIp()), self);
         for (Advertisement node : now.news.known()) {
             boolean silent = now.status.lost().containsKey(node.name());
             if (!silent || !leftUnseen.contains(node.boot())) {
@@ -130,7 +124,7 @@ public final class Roster implements Subsystem {
         return hosts.values().stream()
                 .sorted(Comparator.comparing(MemberStatus::name)
                         .thenComparing(MemberStatus::kind)
-                        .thenComparing(MemberStatus::nodeIp))
+                        .thenComparing(member -> member.address().shown()))
                 .toList();
     }
 

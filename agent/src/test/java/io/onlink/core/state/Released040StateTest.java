@@ -6,7 +6,6 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.grant.Authority;
-import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.FactsFile.Fact;
 import io.onlink.released.Recorded;
 import io.onlink.released.Recorded040;
@@ -45,7 +44,7 @@ class Released040StateTest {
     @Test
     void placeholderOfKnownHostIsRecognized() {
         assertThat(roundTrip("nodes", ListFile.nodes(STATE)))
-                .filteredOn(KnownNode::isBehindNat)
+                .filteredOn(node -> node.address().isEmpty())
                 .extracting(node -> node.name() + " " + node.nodeIp())
                 .containsExactly("h5 198.19.130.16");
     }

@@ -128,7 +128,7 @@ class RosterTest {
                         alive, List.of(atHome(1)), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
 
         assertThat(roster.members())
-                .map(member -> member.name() + " " + member.nodeIp() + " " + member.kind())
+                .map(member -> member.name() + " " + member.address().shown() + " " + member.kind())
                 .containsExactly("a 192.0.2.1 SELF", "pi 192.168.1.10 ALIVE", "pi 192.168.1.10 REFUSED");
     }
 

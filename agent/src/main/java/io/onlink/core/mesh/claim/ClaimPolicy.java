@@ -69,12 +69,17 @@ public record ClaimPolicy(
 
     private static Optional<Rejection> unsigned(Advertisement claim, Authority signer) {
         if (claim.grant().isNone()) {
-            return refused(claim, Reason.GRANT_MISSING, "node IP " + claim.place() + " has no grant");
+            return refused(claim, Reason.GRANT_MISSING, "node IP " + claim.address() + " has no grant");
         }
         Authority.Verdict verdict = signer.verify(claim.grant());
         Grant grant = verdict.grant();
         if (grant == null) {
             return refused(claim, Reason.GRANT_BAD, verdict.problem());
+        }
+        if (claim.isBehindSharedNat()
+                && grant.node().equals(claim.name().text())
+                && !grant.nodeIps().contains(claim.publicIp())) {
+            return refused(claim, Reason.GRANT_EXCEEDED, "the grant lacks the placeholder of " + claim.address());
         }
         String excess = grant.excess(claim.name().text(), claim.nodeIp(), claim.subnets(), claim.key());
         excess = excess.isEmpty() ? grant.excess(claim.name().text(), claim.publicIp(), List.of()) : excess;

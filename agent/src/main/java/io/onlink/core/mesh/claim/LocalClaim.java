@@ -1,9 +1,9 @@
 package io.onlink.core.mesh.claim;
 
-import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Reservations.Held;
@@ -66,16 +66,16 @@ public final class LocalClaim {
     }
 
     /** The address of the host that has or may have this node's name; empty if this node has it. */
-    public Optional<Ipv4> nameUsedBy() {
+    public Optional<HostAddress> nameUsedBy() {
         Advertisement keeper = nameKeeper();
         if (!keeper.nodeIp().equals(now.nodeIp())) {
             return now.subnets().isEmpty() || (keepsName && !now.established())
-                    ? Optional.of(keeper.nodeIp())
+                    ? Optional.of(keeper.address())
                     : Optional.empty();
         }
         return now.established()
                 ? Optional.empty()
-                : recent.stream().map(Advertisement::nodeIp).findFirst();
+                : recent.stream().map(Advertisement::address).findFirst();
     }
 
     /**

@@ -111,7 +111,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
                 reject(
                         other,
                         Reason.DUPLICATE_NAME,
-                        "two hosts have this name, " + keeper.place() + " and " + other.place()
+                        "two hosts have this name, " + keeper.address() + " and " + other.address()
                                 + "; only the first is used. Give the other one another --node-name");
             }
             return List.copyOf(names.keepers().values());
@@ -120,11 +120,11 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
         private boolean claimNodeIp(Advertisement claim) {
             Map.Entry<Prefix, NodeName> around = subnetOwners.floorEntry(new Prefix(claim.nodeIp(), 32));
             if (around != null && around.getKey().contains(claim.nodeIp())) {
-                String text = "node IP " + claim.nodeIp() + " is inside " + claimedFirst(around);
+                String text = claim.describeNodeIp() + " is inside " + claimedFirst(around);
                 return reject(claim, Reason.NODE_IP, text);
             }
             NodeName first = nodeIps.putIfAbsent(claim.nodeIp(), claim.name());
-            return first == null || reject(claim, Reason.NODE_IP, "node IP " + claim.nodeIp() + " belongs to " + first);
+            return first == null || reject(claim, Reason.NODE_IP, claim.describeNodeIp() + " belongs to " + first);
         }
 
         private boolean claimSubnet(Advertisement claim, Prefix subnet) {

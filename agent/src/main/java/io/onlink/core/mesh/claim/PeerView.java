@@ -113,7 +113,8 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 rejections.add(new Rejection(
                         claim.name().text(),
                         Reason.OWN_NAME,
-                        "the host at " + claim.place() + " has this host's name; give one of them another --node-name",
+                        "the host at " + claim.address()
+                                + " has this host's name; give one of them another --node-name",
                         claim.subnets()));
             }
         }
@@ -123,16 +124,12 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 return List.of();
             }
             if (owner.nodeIp().equals(here.self().nodeIp()) || here.local().contains(owner.nodeIp())) {
-                reject(owner, owner.subnets(), Reason.NODE_IP, "node IP " + owner.nodeIp() + " belongs to this host");
+                reject(owner, owner.subnets(), Reason.NODE_IP, owner.describeNodeIp() + " belongs to this host");
                 return List.of();
             }
             if (broadcasts.contains(owner.nodeIp())) {
                 // The kernel would refuse it as a gateway, and this host would never be ready.
-                reject(
-                        owner,
-                        owner.subnets(),
-                        Reason.NODE_IP,
-                        "node IP " + owner.nodeIp() + " is a broadcast address here");
+                reject(owner, owner.subnets(), Reason.NODE_IP, owner.describeNodeIp() + " is a broadcast address here");
                 return List.of();
             }
             List<Prefix> usable = new ArrayList<>(owner.subnets());

@@ -1,8 +1,8 @@
 package io.onlink.core.mesh.claim;
 
-import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Reservations.Held;
@@ -55,7 +55,7 @@ public final class SubnetChoice {
     private final Set<Prefix> held = new HashSet<>();
 
     private Optional<Prefix> wanted = Optional.empty();
-    private Optional<Ipv4> nameUsedBy = Optional.empty();
+    private Optional<HostAddress> nameUsedBy = Optional.empty();
 
     /** Whether no other node has been heard. */
     private boolean alone = true;
@@ -103,7 +103,7 @@ public final class SubnetChoice {
     }
 
     /** The address of another host with this node's name. As long as there is one, this node gets no subnet. */
-    public Optional<Ipv4> nameUsedBy() {
+    public Optional<HostAddress> nameUsedBy() {
         return nameUsedBy;
     }
 
@@ -192,7 +192,7 @@ public final class SubnetChoice {
             } else if (member.nodeIp().equals(options.self().nodeIp())) {
                 member.subnets().forEach(this::remember);
             } else {
-                nameUsedBy = Optional.of(member.nodeIp());
+                nameUsedBy = Optional.of(member.address());
             }
         }
         if ((alone && !others.isEmpty()) || complete != mesh.complete()) {

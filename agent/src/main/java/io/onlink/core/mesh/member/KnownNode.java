@@ -3,6 +3,7 @@ package io.onlink.core.mesh.member;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKey;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.GrantToken;
@@ -47,9 +48,11 @@ public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Grant
                 Long.parseLong(words[4]));
     }
 
-    /** Whether the node IP is a {@link Placeholder}, which people should not see. */
-    public boolean isBehindNat() {
-        return key.map(Placeholder::of).equals(Optional.of(nodeIp));
+    /** Empty behind shared NAT: only the {@link Placeholder} of such a host is stored. */
+    public Optional<HostAddress> address() {
+        return key.map(Placeholder::of).equals(Optional.of(nodeIp))
+                ? Optional.empty()
+                : Optional.of(HostAddress.of(nodeIp));
     }
 
     /** One line of ASCII. */

@@ -272,7 +272,7 @@ public final class NodeKeyCheck {
             boolean replaces = confirmOrAsk(
                     claim,
                     known,
-                    "the agent at " + known.nodeIp() + " is known by the node key "
+                    "the agent at " + known.address() + " is known by the node key "
                             + known.key().map(NodeKey::fingerprint).orElseThrow()
                             + ", and does not confirm this claim");
             if (replaces && !sameName) {
@@ -290,7 +290,7 @@ public final class NodeKeyCheck {
                     || isSuccessor(claim, known)) {
                 return true;
             }
-            String reason = "the host at " + known.place() + " has this name; give the one at " + claim.place()
+            String reason = "the host at " + known.address() + " has this name; give the one at " + claim.address()
                     + " another --node-name, or run 'onlink remove " + known.name() + " --keep-key'";
             if (isHeard(known)
                     && claim.boot() != known.boot()

@@ -1,5 +1,6 @@
 package io.onlink.feature.rotation.protocol;
 
+import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.KnownNode;
@@ -45,8 +46,10 @@ final class Forget {
                 OrderCodec.names(receipt.getOthers()).forEach(name -> gone.put(name, witness + " remembers it")));
         parts.hosts()
                 .gone()
-                .forEach(node ->
-                        gone.put(node.name(), "it was " + (node.isBehindNat() ? "behind NAT" : "at " + node.nodeIp())));
+                .forEach(node -> gone.put(
+                        node.name(),
+                        "it was "
+                                + node.address().map(address -> "at " + address).orElse(HostAddress.BEHIND_NAT)));
         Stream.concat(members(), parts.hosts().refused().stream()).forEach(host -> gone.remove(host.name()));
         if (gone.isEmpty()) {
             out.say("No host is gone.");

@@ -2,6 +2,7 @@ package io.onlink.feature.rotation.protocol;
 
 import io.onlink.base.http.Json;
 import io.onlink.base.key.NodeKey;
+import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.proto.v1.Receipt;
 import java.time.Duration;
@@ -49,9 +50,7 @@ final class KeyTable {
         List<String> cells() {
             return List.of(
                     host.name().text(),
-                    host.node().isBehindNat()
-                            ? "behind NAT"
-                            : host.node().nodeIp().toString(),
+                    host.node().address().map(HostAddress::toString).orElse(HostAddress.BEHIND_NAT),
                     host.node().key().map(NodeKey::fingerprint).orElse("-"),
                     age().map(KeyTable::text).orElse("-"),
                     meshKeys().isEmpty() ? "-" : String.join(",", meshKeys()),

@@ -11,6 +11,7 @@ import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claim;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
@@ -169,7 +170,7 @@ class LocalClaimTest {
     void newHostYieldsNameToRunningHost() {
         LocalClaim claim = joined(namesake("172.16.165.9", 7, true));
         assertThat(claim.now().subnets()).isEmpty();
-        assertThat(claim.nameUsedBy()).hasValue(Ipv4.parse("172.16.165.9"));
+        assertThat(claim.nameUsedBy()).hasValue(HostAddress.of(Ipv4.parse("172.16.165.9")));
         claim.others(Claims.alive(""), List.of());
         assertThat(claim.reconsider(List.of(), true)).isTrue();
         assertThat(claim.now().subnets()).isEqualTo(SELF.subnets());
@@ -185,7 +186,7 @@ class LocalClaimTest {
         claim.reconsider(List.of(), true);
         assertThat(claim.now().subnets()).isEqualTo(SELF.subnets());
         assertThat(claim.now().established()).isFalse();
-        assertThat(claim.nameUsedBy()).hasValue(Ipv4.parse("172.16.165.9"));
+        assertThat(claim.nameUsedBy()).hasValue(HostAddress.of(Ipv4.parse("172.16.165.9")));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Reservations;
@@ -185,7 +186,7 @@ class SubnetChoiceTest {
     @Test
     void aSecondHostWithTheNameGetsNone() {
         hear(0, Claims.one("m 172.16.0.99 10.42.1.0/24"));
-        assertThat(choice.nameUsedBy()).contains(Ipv4.parse("172.16.0.99"));
+        assertThat(choice.nameUsedBy()).contains(HostAddress.of(Ipv4.parse("172.16.0.99")));
         assertThat(settlesIn(60)).isGreaterThan(1e6);
     }
 

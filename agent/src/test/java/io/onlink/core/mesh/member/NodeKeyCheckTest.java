@@ -244,7 +244,7 @@ class NodeKeyCheckTest {
         hear(first);
 
         assertThat(hear(first, second))
-                .map(Advertisement::place)
+                .map(claim -> claim.address().toString())
                 .containsExactly("192.168.1.10 behind NAT", "192.168.7.7 behind NAT");
     }
 

@@ -1,0 +1,45 @@
+package io.onlink.core.mesh;
+
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How people and Prometheus address a host. Pages, commands and messages print this value in place of the node IP, which may be a
+ * {@link Placeholder}.
+ *
+ * @param shown the node IP; behind shared NAT, the address on the host's link. Hosts in two homes can have the same one
+ * @param service where other members can connect to the host: its node IP, or behind shared NAT its IPv4 tunnel address. Empty while such a
+ *     host has no subnet
+ */
+public record HostAddress(Ipv4 shown, Optional<Ipv4> service, boolean behindNat) {
+    /** In place of an address that is not known, or after one that is only valid there. */
+    public static final String BEHIND_NAT = "behind NAT";
+
+    /** Of a host that is reached at this address. */
+    public static HostAddress of(Ipv4 nodeIp) {
+        return new HostAddress(nodeIp, Optional.of(nodeIp), false);
+    }
+
+    static HostAddress behindNat(Ipv4 privateIp, List<Prefix> subnets) {
+        return new HostAddress(
+                privateIp,
+                Family.IPV4.among(subnets).stream()
+                        .findFirst()
+                        .map(subnet -> subnet.tunnelAddress().v4()),
+                true);
+    }
+
+    /** The {@link #service} address, or else the {@link #shown} one. */
+    public Ipv4 reachedAt() {
+        return service.orElse(shown);
+    }
+
+    /** Such as {@code 192.0.2.11} or {@code 192.168.1.10 behind NAT}. */
+    @Override
+    public String toString() {
+        return behindNat ? shown + " " + BEHIND_NAT : shown.toString();
+    }
+}
