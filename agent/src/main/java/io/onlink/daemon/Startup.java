@@ -269,7 +269,7 @@ public record Startup(
     Node node(String version, List<Prefix> subnets, Kernel through, Platform.Routing routing) {
         NodeSettings settings = new NodeSettings(
                 new NodeName(config.nodeName()),
-                config.bind().orElse(links.nodeIp()),
+                config.bind().orElse(host.isBesideRoute() ? Ipv4.ANY : links.nodeIp()),
                 config.gossipPort(),
                 memory.seeds(),
                 keys.keyring(),

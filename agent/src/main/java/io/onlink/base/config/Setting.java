@@ -27,7 +27,7 @@ public enum Setting {
             "This host's IPv4 address on the underlay. Peers send their tunnel packets to it.",
             "auto takes the source address of the route to the first seed that resolves, or else of the routes to most"
                     + " peers of the previous run. A node without seeds and peers takes that of the default route. Set it"
-                    + " if that is not the address at which peers reach this host."),
+                    + " if that is not the address at which peers reach this host. Behind shared NAT, auto prefers the network card to a VPN."),
     PUBLIC_IP(
             Form.one("ADDRESS", "", "none"),
             "The address that a 1:1 NAT translates to this host's node IP. It is advertised in place of the node IP. With auto, the agent asks other members for it. shared is for a host behind a home router or a NAT gateway.",
@@ -72,7 +72,7 @@ public enum Setting {
                     + " mistake."),
     OVERLAY_UNREACHABLE(
             Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, UNREPORTED).init("true"),
-            "Whether packets for overlay-cidr that have no route into the mesh are refused. With false they follow the"
+            "Whether packets for overlay-cidr that have no route into the mesh are refused. With false, those for addresses that no known peer has follow the"
                     + " default route, unencrypted. Needs overlay-cidr.",
             "true, if only this mesh uses overlay-cidr. A prefix that contains a node IP, a seed, the default gateway"
                     + " or a name server is left out."),

@@ -23,6 +23,7 @@ import io.onlink.core.state.AtomicFiles;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
+import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.carrier.LocalHost;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.hostcheck.NetworkdFiles;
@@ -43,7 +44,10 @@ import java.net.InetAddress;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +90,11 @@ public final class HostSetup {
     /** The links from which the node IP has moved to its present one. */
     private List<String> cards = List.of();
 
+    /** Behind shared NAT, all links that have had the node IP, the latest one first. */
+    private List<String> latestCards = List.of();
+
+    private boolean besideRoute;
+
     public HostSetup(Config config, Kernel kernel, LinuxKernel linux, OriginalState before) {
         this.config = config;
         this.kernel = kernel;
@@ -95,7 +104,36 @@ public final class HostSetup {
 
     /** The node IP that is set, or the one that fits the seeds. */
     public Ipv4 nodeIp(List<Seed> seeds) throws ExitException, KernelException {
-        return config.nodeIp().isPresent() ? config.nodeIp().get() : detectNodeIp(seeds);
+        if (config.nodeIp().isPresent()) {
+            return config.nodeIp().get();
+        }
+        Ipv4 source = detectNodeIp(seeds);
+        Ipv4 nodeIp = source;
+        if (config.sharedNat()) {
+            latestCards = new ArrayList<>(new FactsFile(StateDirectory.of(config.stateDir())).get(FactsFile.Fact.CARD));
+            Collections.reverse(latestCards);
+            nodeIp = onCard(source, kernel.dump());
+        }
+        besideRoute = !nodeIp.equals(source);
+        if (besideRoute) {
+            LOG.info("a tunnel or a routing rule has that route; the node IP is {}, on the network card", nodeIp);
+        }
+        return nodeIp;
+    }
+
+    private Ipv4 onCard(Ipv4 source, Dump dump) throws KernelException {
+        if (!config.sharedNat() || detectedBy == null) {
+            return source;
+        }
+        boolean byRule = linux.exit(detectedBy, new HashMap<>())
+                .filter(LinuxKernel.Exit::byRule)
+                .isPresent();
+        return NetworkCard.address(source, byRule, dump, latestCards);
+    }
+
+    /** Whether packets to the seed have another source than the detected node IP. A VPN would drop packets from the node IP. */
+    public boolean isBesideRoute() {
+        return besideRoute;
     }
 
     /** The host whose route gave the node IP; empty if the node IP is set. */
@@ -344,6 +382,7 @@ public final class HostSetup {
                 .takeWhile(name -> !name.equals(present))
                 .limit(MAX_CARDS)
                 .toList();
+        latestCards = Stream.concat(Stream.of(present), latestCards.stream()).toList();
         facts.keep(
                 FactsFile.Fact.CARD,
                 Stream.concat(cards.stream(), Stream.of(present)).toList());
@@ -366,8 +405,11 @@ public final class HostSetup {
         if (target == null || (card.isPresent() && onFormerCards.isEmpty())) {
             return Optional.empty();
         }
-        return sourceFor(target, dump, linux)
-                .filter(now -> !now.equals(links.nodeIp()) && (card.isEmpty() || onFormerCards.contains(now)));
+        Optional<Ipv4> source = sourceFor(target, dump, linux);
+        return source.isEmpty()
+                ? source
+                : Optional.of(onCard(source.get(), dump))
+                        .filter(now -> !now.equals(links.nodeIp()) && (card.isEmpty() || onFormerCards.contains(now)));
     }
 
     /** The address that this host has for good and from which it sends to another host. */
