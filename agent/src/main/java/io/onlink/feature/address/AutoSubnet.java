@@ -164,9 +164,8 @@ public final class AutoSubnet implements Subsystem {
         Set<Prefix> used = new HashSet<>(dump.networksWithout(own));
         dump.gateways().forEach(gateway -> used.add(Prefix.of(gateway, 32)));
         dump.table().routes().forEach(route -> used.add(route.dst()));
-        linux.foreignDestinations(own).stream()
-                .filter(dst -> ranges.stream().anyMatch(range -> range.contains(dst)))
-                .forEach(used::add);
+        linux.foreignRoutes(own, dst -> ranges.stream().anyMatch(range -> range.contains(dst)))
+                .forEach(route -> used.add(route.dst()));
         return used;
     }
 }

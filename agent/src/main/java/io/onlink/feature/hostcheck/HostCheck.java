@@ -29,10 +29,7 @@ final class HostCheck {
                 (peer, source) -> problems.add(Code.SOURCE
                         .error("packets from " + facts.tunnel() + " to the peer " + peer + " have the source " + source
                                 + ", not the node IP: the peer's packet guard drops them")
-                        .advise((facts.fixed().contains(source)
-                                        ? "run 'onlink set node-ip=" + source + "', or set"
-                                        : "set")
-                                + " the node IP as src of the route to " + peer)));
+                        .advise(otherNodeIp(facts, source) + "set the node IP as src of the route to " + peer)));
         first(facts.shadowed(), (subnet, shadow) -> problems.add(shadowed(subnet, shadow, facts)));
         if (facts.tracked() >= ALMOST_FULL) {
             String max = "net.netfilter.nf_conntrack_max";
@@ -50,6 +47,17 @@ final class HostCheck {
                                     + facts.tunnel()));
         }
         return problems;
+    }
+
+    /** An address from DHCP must not be set: the agent would not start without it. */
+    private static String otherNodeIp(HostFacts facts, Ipv4 source) {
+        if (!facts.fixed().contains(source)) {
+            return "";
+        }
+        return facts.detectsNodeIp()
+                ? "if the route to the seed has the source " + source
+                        + " too, restart the agent, which then takes that node IP; otherwise "
+                : "run 'onlink set node-ip=" + source + "', or ";
     }
 
     private static <K, V> void first(Map<K, V> byPeer, BiConsumer<K, V> action) {

@@ -27,6 +27,7 @@ import java.util.Set;
  * @param legacyFilter whether legacy iptables has a filter table that drops packets
  * @param tracked how full the connection tracking table is, in percent; 0 if there is none
  * @param fixed addresses of this host that do not move to other hosts
+ * @param detectsNodeIp whether the setting {@code node-ip} is {@code auto}
  */
 record HostFacts(
         String tunnel,
@@ -44,7 +45,8 @@ record HostFacts(
         Set<Outer> inUse,
         boolean legacyFilter,
         int tracked,
-        Set<Ipv4> fixed) {
+        Set<Ipv4> fixed,
+        boolean detectsNodeIp) {
     /** The one switch for all links. */
     static final String IPV6_FORWARDING = "../ipv6/conf/all/forwarding";
 

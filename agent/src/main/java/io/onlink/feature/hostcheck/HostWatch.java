@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.LinkPlan;
@@ -54,6 +55,8 @@ public final class HostWatch {
     private final int gossipPort;
     private final boolean forwardRules;
     private final List<Prefix> overlay;
+    private final boolean detectsNodeIp;
+    private final HiddenRoutes hidden;
 
     private @Nullable Firewall firewall;
     private int nextGroup;
@@ -69,6 +72,8 @@ public final class HostWatch {
         this.gossipPort = config.gossipPort();
         this.forwardRules = config.forwardRules();
         this.overlay = config.overlay();
+        this.detectsNodeIp = config.nodeIp().isEmpty();
+        this.hidden = new HiddenRoutes(kernel, config);
     }
 
     /**
@@ -105,6 +110,7 @@ public final class HostWatch {
         }
         troubled = withProblems;
         forwarding = new Forwarding(forwarded, Optional.empty(), found.containsKey(Code.SHADOWED), cutOff);
+        hidden.find(hops).forEach(problem -> found.put(problem, problem));
         return Stream.concat(found.values().stream(), rules.unjudged().stream().map(Code.UNJUDGED::note))
                 .toList();
     }
@@ -183,7 +189,7 @@ public final class HostWatch {
             if (strict && !underlay.isEmpty() && !link.isEmpty() && !link.equals(underlay)) {
                 detours.put(peer, link);
             }
-            if (anySource) {
+            if (anySource && needsNodeIp(hop)) {
                 kernel.sourceFor(peer)
                         .filter(source -> !source.equals(settings.nodeIp()))
                         .ifPresent(source -> sources.put(peer, source));
@@ -225,7 +231,15 @@ public final class HostWatch {
                 dump.links().stream()
                         .flatMap(link -> link.fixedAddresses().stream())
                         .map(Link.Address::local)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                detectsNodeIp);
+    }
+
+    /** WireGuard accepts any source. It is no fault that a host behind shared NAT uses it. */
+    private static boolean needsNodeIp(Hop hop) {
+        SharedNat nat = hop.peer().nat();
+        return !nat.separates()
+                && !(nat.beside() && hop.way().carrier().wireGuard().isPresent());
     }
 
     /** The agent's forward rules overcome the policy of iptables, even if they are not written yet. They may not cover direct routes. */

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,10 +130,20 @@ public final class LinuxKernel implements Kernel, Links {
     }
 
     /**
-     * Destinations of other programs' routes in the main table, without default routes and those through these links. A
-     * router can have a million.
+     * Another program's route.
+     *
+     * @param metric {@code RTA_PRIORITY}; the lowest one wins
+     * @param forwards false for a route that discards its packets, such as {@code blackhole}
      */
-    public List<Prefix> foreignDestinations(Collection<String> without) throws KernelException {
+    public record ForeignRoute(Prefix dst, long metric, boolean forwards) {}
+
+    /**
+     * Other programs' routes in the main table, without default routes and those through these links.
+     *
+     * @param wanted selects by destination while the table is read. A router can have a million routes
+     */
+    public List<ForeignRoute> foreignRoutes(Collection<String> without, Predicate<Prefix> wanted)
+            throws KernelException {
         Set<Integer> excluded = new HashSet<>();
         for (String link : without) {
             links.index(link).ifPresent(excluded::add);
@@ -143,13 +154,14 @@ public final class LinuxKernel implements Kernel, Links {
                 Uapi.RTM_NEWROUTE,
                 message -> RouteMessage.isMain(message)
                                 && RouteMessage.destination(message).length() > 0
+                                && wanted.test(RouteMessage.destination(message))
                         ? RouteMessage.decode(message)
                         : null);
         return routes.orThrow("list the routes").stream()
                 .filter(route -> route.protocol() != Route.PROTOCOL && !excluded.contains(route.oif()))
                 // A route of this type around the overlay keeps its packets off the default route.
                 .filter(route -> route.type() != Uapi.RTN_UNREACHABLE)
-                .map(RouteMessage::dst)
+                .map(route -> new ForeignRoute(route.dst(), route.metric(), route.type() == Uapi.RTN_UNICAST))
                 .toList();
     }
 

@@ -29,6 +29,7 @@ class HostCheckTest {
     private Set<Ipv4> fixed = Set.of();
     private String bridge = "";
     private boolean legacy;
+    private boolean detectsNodeIp;
     private int tracked = 94;
 
     private List<Problem> problems(BlockingRule... rules) {
@@ -48,7 +49,8 @@ class HostCheckTest {
                 Set.of(Outer.IPIP, Outer.ESP),
                 legacy,
                 tracked,
-                fixed));
+                fixed,
+                detectsNodeIp));
     }
 
     private List<String> texts(BlockingRule... rules) {
@@ -227,6 +229,19 @@ class HostCheckTest {
                         "source: packets from tunl0 to the peer 172.16.168.113 have the source 192.0.2.7, not the"
                                 + " node IP: the peer's packet guard drops them; " + advice
                                 + " the node IP as src of the route to 172.16.168.113");
+    }
+
+    /** The address may come from DHCP, and the agent would not start without it. */
+    @Test
+    void detectedNodeIpIsNotToBeFixed() {
+        sources = Map.of(PEER, Ipv4.parse("192.0.2.7"));
+        fixed = Set.of(Ipv4.parse("192.0.2.7"));
+        detectsNodeIp = true;
+        assertThat(texts())
+                .singleElement()
+                .asString()
+                .contains("restart the agent")
+                .doesNotContain("onlink set");
     }
 
     @Test

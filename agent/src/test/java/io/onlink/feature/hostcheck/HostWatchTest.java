@@ -2,6 +2,7 @@ package io.onlink.feature.hostcheck;
 
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
@@ -13,6 +14,7 @@ import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.Reconciler;
@@ -28,6 +30,7 @@ import io.onlink.linux.model.Change;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Neighbours;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,6 +114,60 @@ class HostWatchTest {
                             .check(result.dump(), result.hops(), paths, true))
                     .hasSize(problems)
                     .allMatch(problem -> !problem.isNote() && problem.command().contains("--dport 5117"));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        10.42.0.0/20 dev far            | error: the subnet 10.42.2.0/24 of b hides a part of another route, to 10.42.0.0/20
+        10.42.2.0/24 dev far metric 100 | note: the subnet 10.42.2.0/24 of b hides another route, to 10.42.2.0/24
+        192.168.0.0/16 dev far          | note: the LAN 192.168.75.0/24 of b hides a part of another route, to 192.168.0.0/16
+        10.0.0.0/8 dev far              | ""
+        10.42.0.0/16 dev far            | ""
+        128.0.0.0/1 dev far             | ""
+        10.42.16.0/20 dev far           | ""
+        blackhole 10.42.0.0/20          | ""
+        """)
+    void routeThatTheMeshHidesIsNamed(String route, String expected) throws Exception {
+        Config config = FreshHost.reader()
+                .read(
+                        List.of("--subnet=10.42.1.0/24", "--overlay-cidr=10.42.0.0/16", "--accept-lans=192.168.0.0/16"),
+                        Map.of());
+        Peer b = B_AND_C.peers().get(0).withLanRoutes(List.of(Prefix.parse("192.168.75.0/24")));
+        onAHost(() -> {
+            pass(LINKS, new PeerView(List.of(b), List.of()));
+            watch = new HostWatch(kernel, LINKS, Carriers.PLAIN, config);
+            assertThat(check(true)).isEmpty();
+            run("ip route add " + route);
+            await().pollInSameThread()
+                    .atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(
+                                    watch.check(result.dump(), result.hops(), PathFacts.NONE, true).stream()
+                                            .map(problem -> (problem.isNote() ? "note: " : "error: ") + problem.text())
+                                            .collect(Collectors.joining("\n")))
+                            .isEqualTo(expected));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void secondCardIsNoProblemThroughSharedNat(boolean behindNat, int problems) throws Exception {
+        Peer b = new Peer(
+                new NodeName("b"),
+                Ipv4.parse("172.16.165.244"),
+                List.of(Prefix.parse("10.42.2.0/24")),
+                0,
+                Set.of(),
+                0,
+                List.of(),
+                new SharedNat(behindNat, Optional.empty(), false, false));
+        onAHost(() -> {
+            run("ip address add 172.16.166.11/24 dev far");
+            run("ip route add 172.16.165.244 dev far src 172.16.166.11");
+            pass(LINKS, new PeerView(List.of(b), List.of()));
+            assertThat(watch.check(result.dump(), result.hops(), PathFacts.NONE, true))
+                    .hasSize(problems)
+                    .noneMatch(problem -> problem.advice().contains("node-ip="));
         });
     }
 
