@@ -67,6 +67,7 @@ final class CommandTable {
             settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.EPHEMERAL, Setting.LAN, Setting.CONFIG),
             Options.OPEN_FIREWALL,
             Options.METRICS,
+            Options.OVERLAPPING,
             Option.of(Setting.PUBLIC_IP, "Default: auto."),
             Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),
             Option.of(Setting.SUBNET, "Default: auto."),
@@ -269,6 +270,10 @@ final class CommandTable {
                         Update the lines NAME.onlink in /etc/hosts. The service runs it.
                         Without systemd, run it regularly as root. To turn names on: onlink set names=true
                         $ onlink names"""),
+                new Command("bridge", BY_HAND, ALL, HostCommands::bridge, """
+                        Create the bridge before the agent starts. The service runs it at boot.
+                        Guests can then attach to the bridge. The agent adds the address when it has a subnet.
+                        $ onlink bridge"""),
                 new Command("kubernetes", BY_HAND, List.of(), HostCommands::kubernetes, """
                         Prepare the agent's start in a Kubernetes pod. The manifests run it.
                         Creates the mesh key of a new cluster, and writes subnet and pod network to kubernetes.yaml in the state directory. \

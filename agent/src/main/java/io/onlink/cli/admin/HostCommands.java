@@ -25,6 +25,7 @@ import io.onlink.feature.kubernetes.Preparation;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.preflight.EarlyBridge;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.NamespaceLock;
@@ -57,6 +58,11 @@ public final class HostCommands {
         new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
         Preparation.run(call.environment(), call.out());
         return 0;
+    }
+
+    public static int bridge(Invocation call) throws ConfigException, ExitException {
+        call.out().println(EarlyBridge.create(call.config()));
+        return call.written(0);
     }
 
     public static int names(Invocation call) throws ConfigException, ExitException {

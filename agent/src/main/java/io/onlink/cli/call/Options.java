@@ -58,6 +58,8 @@ public final class Options {
             optional("--dry-run", "", "Check and describe the change, but do not make it.");
     public static final Option ANYWAY =
             optional("--force", "", "Make the change even if it may cut off peers or lose packets.");
+    public static final Option OVERLAPPING =
+            optional("--force", "", "Join even if this host uses a network inside the mesh's overlay.");
     public static final Option BRIEF = optional("--brief", "", "Say nothing about other hosts and invitations.");
     public static final Option MEMBER = required("", "NAME", "The name of the host.");
     public static final Option GRANT = required("", "FILE", "The grant file.");

@@ -23,6 +23,7 @@ public final class Service {
 
     private static final List<String> UNITS = List.of(
             "onlink.service",
+            "onlink-bridge.service",
             "onlink-key.path",
             "onlink-key.service",
             "onlink-names.path",

@@ -7,6 +7,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.thread.Job;
 import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.status.Code;
@@ -55,7 +56,7 @@ public final class HostNames implements Subsystem {
     private final Peer self;
     private final HostsFile system;
     private final Supplier<List<PathStatus>> paths;
-    private volatile List<Peer> peers = List.of();
+    private volatile Status status = Status.STARTING;
     private volatile Optional<Problem> problem = Optional.empty();
 
     private volatile @Nullable List<String> wanted;
@@ -72,13 +73,10 @@ public final class HostNames implements Subsystem {
         this.paths = paths;
     }
 
-    /** The names of the previous run stay until this one knows the mesh. */
     @Override
     public void afterPass(PassReport report) {
-        if (report.status().viewComplete()) {
-            peers = report.status().view().peers();
-            job.runWithin(Duration.ofMillis(500));
-        }
+        status = report.status();
+        job.runWithin(Duration.ofMillis(500));
     }
 
     /** The files that an agent writes into this run directory. */
@@ -87,13 +85,30 @@ public final class HostNames implements Subsystem {
     }
 
     private void update() {
-        List<String> lines = lines(self, peers, paths);
+        Status now = status;
         try {
+            List<String> lines = lines(self, now.view().peers(), paths);
+            lines = now.viewComplete() ? lines : withEarlier(lines);
             write(FILE, lines);
             problem = offer(config.names() ? lines : List.of()) ? Optional.empty() : Optional.of(NOT_COPIED);
         } catch (IOException e) {
             problem = Optional.of(Code.NAMES.note("cannot update the names of the hosts: " + IoErrors.text(e)));
         }
+    }
+
+    /** The names of the previous run stay until this one knows the mesh. */
+    private List<String> withEarlier(List<String> lines) throws IOException {
+        Path own = config.runDir().resolve(FILE);
+        List<String> earlier = config.names() ? system.read() : Files.exists(own) ? Files.readAllLines(own) : List.of();
+        Set<String> names = lines.stream().map(HostNames::name).collect(Collectors.toSet());
+        List<String> all = Stream.concat(lines.stream(), earlier.stream().filter(line -> !names.contains(name(line))))
+                .toList();
+        // Another order alone is no reason to write the files.
+        return Set.copyOf(all).equals(Set.copyOf(earlier)) ? earlier : all;
+    }
+
+    private static String name(String line) {
+        return line.substring(line.indexOf(' ') + 1);
     }
 
     /** Returns false if systemd has had its time, and has not copied the lines. */
@@ -145,7 +160,7 @@ public final class HostNames implements Subsystem {
         return lines;
     }
 
-    /** The lines that {@code /etc/hosts} should have; empty until the agent knows the mesh. Any thread. */
+    /** The lines that {@code /etc/hosts} should have; empty before the first pass. Any thread. */
     public Optional<List<String>> wanted() {
         return Optional.ofNullable(wanted);
     }

@@ -77,6 +77,12 @@ public final class OriginalState implements Notes {
         return index.isPresent() && Integer.toString(index.getAsInt()).equals(notes.get("made " + link));
     }
 
+    /** Whether the latest notes, also of an earlier boot, show that agents have run without creating this link. */
+    public static boolean hasFound(Path stateDirectory, String link) {
+        Map<String, String> latest = NotesFile.read(stateDirectory);
+        return !latest.isEmpty() && !latest.containsKey("made " + link);
+    }
+
     /** Notes that an agent has created a link. Replaces the note of an earlier link with that name. */
     public synchronized void noteMade(String link, int index) {
         put("made " + link, Integer.toString(index));

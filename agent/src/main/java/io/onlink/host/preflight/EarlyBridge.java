@@ -1,0 +1,69 @@
+package io.onlink.host.preflight;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.host.restore.RecordingKernel;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.Kernel;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.linux.rtnetlink.ProcFiles;
+import java.io.IOException;
+import java.util.List;
+
+/** Creates the bridge at boot, so that guests can attach to it. The agent adds the address once it has a subnet. */
+public final class EarlyBridge {
+    private EarlyBridge() {}
+
+    /**
+     * Creates the bridge of these settings, unless it exists or belongs to another program. Returns a sentence for the user.
+     *
+     * @throws ExitException if the kernel refuses it
+     */
+    public static String create(Config config) throws ExitException {
+        String bridge = config.bridge().orElse(null);
+        if (bridge == null) {
+            return "the setting bridge is not set";
+        }
+        try (LinuxKernel linux = LinuxKernel.open(config.tunnel())) {
+            if (linux.index(bridge).isPresent()) {
+                return bridge + " exists";
+            }
+            // A network manager may not configure a link that it has not created.
+            if (OriginalState.hasFound(config.stateDir(), bridge)) {
+                return "another program created " + bridge
+                        + " last time, so it is left to that program or to the agent";
+            }
+            Kernel kernel = new RecordingKernel(linux, linux, OriginalState.in(config.stateDir()));
+            apply(kernel, new Change.CreateLink(bridge, "bridge", Ipv4.ANY));
+            if (refusesRouters(bridge)) {
+                apply(kernel, new Change.SetUp(bridge));
+            }
+            return "created " + bridge;
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
+        }
+    }
+
+    /** No guest may become the host's router. If that cannot be ruled out, the bridge stays down until the agent runs. */
+    private static boolean refusesRouters(String bridge) {
+        String sysctl = ProcFiles.acceptRa(bridge);
+        try {
+            if (ProcFiles.read(sysctl).orElse(0) != 0) {
+                ProcFiles.write(sysctl, 0);
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static void apply(Kernel kernel, Change change) throws KernelException, ExitException {
+        for (Failure failure : kernel.apply(List.of(change))) {
+            throw ExitException.of(failure.errno(), failure.toString());
+        }
+    }
+}

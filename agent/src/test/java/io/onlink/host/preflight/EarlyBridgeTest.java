@@ -1,0 +1,54 @@
+package io.onlink.host.preflight;
+
+import static io.onlink.linux.Namespace.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.config.FreshHost;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.linux.Namespace;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each namespace is one boot. */
+@Tag("netns")
+class EarlyBridgeTest {
+    @TempDir
+    Path state;
+
+    private String create() throws Exception {
+        return EarlyBridge.create(FreshHost.reader()
+                .read(
+                        List.of(
+                                "--subnet=auto",
+                                "--overlay-cidr=10.42.0.0/16",
+                                "--bridge=mybr0",
+                                "--state-dir=" + state),
+                        Map.of()));
+    }
+
+    @Test
+    void bridgeReturnsAtEachBootWithoutAnAddress() throws Exception {
+        for (int boot = 0; boot < 2; boot++) {
+            Namespace.inside(() -> {
+                assertThat(create()).isEqualTo("created mybr0");
+                assertThat(run("ip link show up type bridge")).contains("mybr0");
+                assertThat(run("ip -4 address show dev mybr0")).isEmpty();
+                assertThat(run("sysctl -n net.ipv6.conf.mybr0.accept_ra")).isEqualTo("0");
+                assertThat(create()).isEqualTo("mybr0 exists");
+            });
+        }
+    }
+
+    @Test
+    void bridgeOfAnotherProgramIsLeftToIt() throws Exception {
+        Namespace.inside(() -> OriginalState.in(state).noteSysctl("ip_forward", 0));
+        Namespace.inside(() -> {
+            assertThat(create()).startsWith("another program created mybr0");
+            assertThat(run("ip link show type bridge")).isEmpty();
+        });
+    }
+}
