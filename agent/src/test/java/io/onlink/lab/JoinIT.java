@@ -75,6 +75,26 @@ class JoinIT extends OnHosts {
     }
 
     @Test
+    void joinRefusesToHideAnotherNetwork() throws Exception {
+        assertThat(shell(command(1, "init") + " --overlay-cidr 10.42.0.0/16 --subnet 10.42.97.0/24"))
+                .startsWith("0: ");
+        agent(1);
+        net.awaitLog(1, "connected to the mesh");
+        net.ip(2, "route add 10.0.0.0/8 via 172.31.7.254");
+        net.ip(2, "route add 10.42.96.0/20 via 172.31.7.254");
+        String join = command(1, "invite") + " | " + command(2, "join");
+
+        assertThat(shell(join)).startsWith("78: ").contains("contains 10.42.96.0/20", "--force");
+        assertThat(shell(join + " --force")).startsWith("0: ");
+        assertThat(shell(join)).as("a member may repeat it").startsWith("0: ");
+        agent(2);
+        String hidden = "hides a part of another route, to 10.42.96.0/20";
+        net.awaitLog(2, hidden);
+        assertThat(shell(command(2, "status"))).contains(hidden).doesNotContain("10.0.0.0/8");
+        assertThat(shell(command(2, "doctor"))).contains(hidden);
+    }
+
+    @Test
     void hostsTakeTheirSubnetsWithoutATimer() throws Exception {
         assertThat(shell(command(1, "init") + " --overlay-cidr 10.42.0.0/16")).startsWith("0: ");
         agent(1);

@@ -9,19 +9,24 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.cli.admin.Invitation;
 import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.call.Streams;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.gossip.MembershipException;
+import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** {@code onlink join}: reads an {@link Invitation} and makes this host a member of its mesh. */
 public final class JoinCommand {
@@ -189,22 +194,50 @@ public final class JoinCommand {
         }
     }
 
-    /** The mesh would take these addresses from connections that use them now. */
-    private static void checkOverlay(Config config) throws ExitException {
+    /** The mesh would take addresses that this host uses now. An overlay around a seed contains other networks on purpose. */
+    private void checkOverlay(Config config) throws ExitException {
+        if (!config.isSet(Setting.OVERLAY_CIDR) || call.has(Options.OVERLAPPING)) {
+            return;
+        }
         UsedNetworks used = UsedNetworks.of(Path.of("/"));
-        for (Prefix overlay : config.isSet(Setting.OVERLAY_CIDR) ? config.overlay() : List.<Prefix>of()) {
+        Set<Prefix> own = ownNetworks(config);
+        for (Prefix overlay : config.overlay()) {
+            if (config.seeds().stream().flatMap(seed -> seed.address().stream()).anyMatch(overlay::contains)) {
+                continue;
+            }
+            Optional<Prefix> network = used.routedWithin(overlay, own);
+            if (network.isPresent()) {
+                throw ExitException.config(
+                        "overlay-cidr: the mesh's " + overlay + " contains " + network.get()
+                                + ", which this host already uses, and a peer's subnet could hide it. Remove that route or address,"
+                                + " or start the mesh with another --overlay-cidr. To join anyway, add --force\nNothing was changed.");
+            }
             Optional<Prefix> partner = used.partnerWithin(overlay);
-            if (partner.isPresent()
-                    && config.overlayUnreachable()
-                    && config.seeds().stream()
-                            .flatMap(seed -> seed.address().stream())
-                            .noneMatch(overlay::contains)) {
+            if (partner.isPresent() && config.overlayUnreachable()) {
                 throw ExitException.config(
                         "overlay-cidr: this host has a connection with "
                                 + partner.get().base() + ", which is in the mesh's " + overlay
                                 + " and would be cut off; start the mesh with another --overlay-cidr, or give --overlay-unreachable false");
             }
         }
+    }
+
+    /** This host's subnets, and what an earlier agent has left. */
+    private static Set<Prefix> ownNetworks(Config config) {
+        Set<Prefix> own = new HashSet<>(config.subnets());
+        try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
+            Dump dump = kernel.dump();
+            dump.table().all().forEach(route -> own.add(route.dst()));
+            dump.links().stream()
+                    .filter(link -> link.name().equals(config.tunnel())
+                            || link.name().equals(config.bridge().orElse(""))
+                            || link.tunnel().device().isPresent())
+                    .flatMap(Link::allAddresses)
+                    .forEach(address -> own.add(address.prefix()));
+        } catch (KernelException e) {
+            // The checks of the host report that.
+        }
+        return own;
     }
 
     private Invitation readInvitation() throws ExitException {

@@ -26,9 +26,10 @@ import java.util.stream.Stream;
  * The networks that a host uses: those of its addresses and routes, also of Docker and VPNs, its name servers, and the hosts that it has TCP connections with.
  *
  * @param networks all of them that a mesh could use too; the public routes of a router are left out
+ * @param routed the same without the hosts of connections
  * @param partners the hosts of established connections to which only a default route leads
  */
-record UsedNetworks(List<Prefix> networks, List<Prefix> partners) {
+record UsedNetworks(List<Prefix> networks, List<Prefix> routed, List<Prefix> partners) {
     /** Shorter prefixes are default routes. Some VPNs divide theirs in two. */
     private static final int MIN_LENGTH = 8;
 
@@ -106,6 +107,7 @@ record UsedNetworks(List<Prefix> networks, List<Prefix> partners) {
         });
         return new UsedNetworks(
                 List.copyOf(found),
+                Stream.concat(routes.stream(), servers.stream()).toList(),
                 partners.stream()
                         .filter(partner -> routes.stream().noneMatch(route -> route.contains(partner)))
                         .toList());
@@ -176,5 +178,12 @@ record UsedNetworks(List<Prefix> networks, List<Prefix> partners) {
     /** A network that lies within the prefix; empty if there is none. */
     Optional<Prefix> within(Prefix prefix) {
         return networks.stream().filter(prefix::contains).findFirst();
+    }
+
+    /** A route, an address or a name server within the prefix that lies in none of the exceptions; empty if there is none. */
+    Optional<Prefix> routedWithin(Prefix prefix, Set<Prefix> exceptions) {
+        return routed.stream()
+                .filter(network -> prefix.contains(network) && !network.isWithin(exceptions))
+                .findFirst();
     }
 }

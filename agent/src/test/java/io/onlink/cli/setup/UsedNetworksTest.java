@@ -101,7 +101,7 @@ class UsedNetworksTest {
                 .filter(text -> !text.isEmpty())
                 .map(Prefix::parse)
                 .toList();
-        assertThat(new UsedNetworks(networks, List.of()).freePrefix().map(Prefix::toString))
+        assertThat(new UsedNetworks(networks, networks, List.of()).freePrefix().map(Prefix::toString))
                 .isEqualTo(java.util.Optional.ofNullable(free));
     }
 }
