@@ -4,7 +4,7 @@ import re
 import socket
 import time
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import closing
+from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, field
 from ipaddress import ip_address
 
@@ -13,6 +13,7 @@ from .events import VERDICT_SECONDS, Event
 from .host import Host
 from .mesh import Mesh
 from .network import FIRST_FRAGMENTS, UNENCRYPTED, Packet, Tap
+from .strangers import datagram
 from .system import read, within
 from .traffic import MARK, Flow, full_size_failures, tcp_failures
 
@@ -21,6 +22,7 @@ LONGEST_TCP_PAUSE = 125
 INNER_FLOWS = 60
 MOVE_SECONDS = 2
 PROBE_ECN = 1
+INTRUDER_PORT = 9999
 
 
 @dataclass
@@ -240,6 +242,52 @@ def plain(mesh: Mesh, step: Step) -> Iterator[str]:
         if MARK in packet.data or packet.kind in ("IPIP", "GRE", "sit", "UDP 5117"):
             content = f" ({Packet(packet.data[20:])})" if packet.kind == "IPIP" else ""
             yield f"{packet}{content}{' with payload' if MARK in packet.data else ''} at {step.event}"
+
+
+@check()
+def leak(mesh: Mesh, step: Step) -> Iterator[str]:
+    """no packet for the overlay, the LAN or a placeholder follows a default route, and no stranger gets payload"""
+    old = [subnet for host in mesh.hosts.values() if host.node.legacy for subnet in host.subnets]
+    for packet in judged_packets(mesh, mesh.router_tap.take()):
+        # A new host does not know a LAN before it has heard a gateway.
+        unknown = packet.ends[1] == mesh.network.lan_machine and mesh.booted_in == mesh.step
+        if not unknown and not any(ip_address(packet.ends[0]) in subnet for subnet in old):
+            yield f"{packet} has reached the router at {step.event}"
+    for site, stranger in mesh.network.strangers.items():
+        yield from (f"the stranger in {site} has read {Packet(data)}" for data in stranger.received() if MARK in data)
+
+
+def forgeries(mesh: Mesh, host: Host, peer: Host) -> Iterator[tuple[str, str]]:
+    """What a stranger sends through a host: the source, and the container that must not get it."""
+    for own, other in zip(host.subnets, peer.subnets, strict=False):
+        yield str(own[9]), str(other[2])
+        if mesh.world.encrypt == "require":
+            yield str(other[9]), str(own[2])
+    if mesh.network.has_second_card(host.name):
+        yield mesh.network.lan_machine, str(peer.subnets[0][2])
+
+
+@check()
+def intruder(mesh: Mesh, step: Step) -> Iterator[str]:
+    """no stranger sends into the mesh with a source in a host's subnets or LAN, nor under require with that of a peer"""
+    hosts = [host for host in mesh.judged() if host.box]
+    with ExitStack() as stack:
+        sinks = {}
+        for host in hosts:
+            assert host.box
+            sinks[host] = stack.enter_context(host.box.open(socket.AF_INET6, socket.SOCK_DGRAM))
+            sinks[host].bind(("::", INTRUDER_PORT))
+        for host, peer in zip(hosts, hosts[1:] + hosts[:1], strict=True):
+            for source, target in forgeries(mesh, host, peer) if peer is not host else []:
+                packet = datagram(source, target, INTRUDER_PORT, b"intruder")
+                mesh.network.strangers[host.node.site].send(mesh.network.mac(host.name), packet)
+        # Later pings take the same ways.
+        sent = time.monotonic()
+        within(5, lambda: not mesh.traffic.silent(sent), 0.1)
+        for host, sink in sinks.items():
+            with suppress(BlockingIOError):
+                while True:
+                    yield f"the container of {host.name} has got a packet as from {sink.recvfrom(16)[1][0]}"
 
 
 @check()

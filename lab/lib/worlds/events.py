@@ -12,8 +12,9 @@ from string import ascii_lowercase
 from . import firewalls
 from .mesh import Mesh
 from .model import Model
+from .network import Packet
 from .system import Stop, read, within
-from .traffic import Flow
+from .traffic import MARK, Flow
 from .world import FILTER_FORM, FILTERS
 
 EVENTS: dict[str, type["Event"]] = {}
@@ -302,6 +303,106 @@ class Redial(Event):
 
     def disturbs(self, flow: Flow) -> bool:
         return bool(self.home & flow.hosts)
+
+
+def expect_health(mesh: Mesh, when: str) -> None:
+    def all_pass() -> bool:
+        return not mesh.traffic.silent(max(began, time.monotonic() - 1.5))
+
+    began = time.monotonic()
+    expect(mesh, f"all packets pass {when}", all_pass, 90)
+    expect(mesh, f"each status is ok {when}", lambda: all(host.is_ok() for host in mesh.judged()))
+
+
+class AtHome(Event, listed=False):
+    """Its host is a laptop behind a home router."""
+
+    weight = 3
+
+    def needs(self, model: Model) -> object:
+        all_run = not any(node.stopped or node.deaf for node in model.nodes.values())
+        return model.at_home(self.a) and all_run and not (model.mixed() or self.a in model.world.lan)
+
+
+class Move(AtHome):
+    """it visits a cafe with the same range, until all packets pass; strangers have the addresses that its neighbours use"""
+
+    exits = (69,)
+
+    def needs(self, model: Model) -> object:
+        return super().needs(model) and not model.world.grants
+
+    def run(self, mesh: Mesh) -> None:
+        host, network = mesh.hosts[self.a], mesh.network
+        site, base = host.node.site, network.base(host.node.site)
+        neighbours = [network.address(one.name) for one in mesh.live() if one is not host and one.node.site == site]
+        away = f"{base}.{host.node.number + 225}"
+
+        def plug(switch: str, address: str) -> None:
+            host.net.ip("link set eth0 down", "addr flush dev eth0 scope global")
+            network.router.ip(f"link set port-{self.a} master {switch}")
+            time.sleep(3)
+            host.net.ip("link set eth0 up", f"addr add {address}/24 dev eth0", f"route add default via {base}.1")
+            expect(mesh, f"its node IP is {address}", lambda: f"({address}," in host.ask("/v1/status")[1])
+
+        with network.cafe(site) as guest:
+            guest.borrow(*neighbours)
+            network.strangers[site].borrow(away)
+            plug("cafe", away)
+            expect_health(mesh, "in the cafe")
+            if "private-network" in (text := "".join(one.ask("/v1/status")[1] for one in mesh.judged())):
+                mesh.fault("event", f"a status asks for a setting that the hosts have: {text}")
+            plug(f"site{site}", network.address(self.a))
+            for packet in {str(Packet(data)) for data in guest.received() if MARK in data}:
+                mesh.fault("leak", f"the stranger in the cafe has read {packet}")
+        network.strangers[site].borrow()
+
+
+class Card(AtHome):
+    """a cable beside its Wi-Fi takes its routes, until all packets pass and each status is ok"""
+
+    def needs(self, model: Model) -> object:
+        world = model.world
+        # These firewalls are open on eth0 only, and cuts name the first card.
+        return super().needs(model) and not (world.strict or model.cuts or world.firewall in ("stateful", "firewalld"))
+
+    def run(self, mesh: Mesh) -> None:
+        host, network = mesh.hosts[self.a], mesh.network
+        site, base = host.node.site, network.base(host.node.site)
+        address, size = f"{base}.{host.node.number + 225}", f"mtu {mesh.world.site_mtu(site)}"
+        network.router.ip(
+            f"link add port-2{self.a} up {size} master site{site} type veth peer name eth3 {size} netns {host.net.path}"
+        )
+        host.net.ip(
+            "link set eth3 up gso_max_segs 1",
+            f"addr add {address}/24 dev eth3 noprefixroute",
+            f"route prepend {base}.0/24 dev eth3 src {address}",
+            f"route prepend default via {base}.1 dev eth3 src {address}",
+        )
+        time.sleep(6)  # The agent checks the host every 5 s.
+        expect_health(mesh, "with two cards")
+        host.net.ip("link del eth3")
+
+
+class Proxy(AtHome):
+    """its agent restarts while the default route has the address of a proxy tool's link; the node IP stays"""
+
+    weight = 1
+
+    def run(self, mesh: Mesh) -> None:
+        host, network = mesh.hosts[self.a], mesh.network
+        own, proxy = network.address(self.a), f"100.64.0.{host.node.number}"
+        network.router.ip(f"route add {proxy} via {own}")
+        default = f"default via {network.base(host.node.site)}.1 dev eth0 src {proxy}"
+        host.net.ip("link add proxy up mtu 9000 type dummy", f"addr add {proxy}/32 dev proxy", f"route prepend {default}")
+        host.stop()
+        host.start()
+        expect(mesh, "it is ready", host.is_ready)
+        if f"({own}," not in (text := host.ask("/v1/status")[1]):
+            mesh.fault("event", f"its node IP is not {own}: {text}")
+        expect_health(mesh, "beside the proxy")
+        host.net.ip(f"route del {default}", "link del proxy")
+        network.router.ip(f"route del {proxy}")
 
 
 def expect_alarm(mesh: Mesh, name: str, cause: str) -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from .host import Host, flags
 from .model import Model
-from .network import UNENCRYPTED, Network, Tap
+from .network import FOR_THE_MESH, UNENCRYPTED, Network, Tap
 from .system import Namespace, Stop, read, say, within
 from .traffic import Flow, Traffic
 from .world import World
@@ -35,6 +35,8 @@ class Mesh:
         self.signed = [f"--authority={self.authority}"] if world.grants else []
         self.overlay = f"{OVERLAY},{OVERLAY6}" if world.ipv6 else OVERLAY
         self.plain_tap = Tap(self.network.router, UNENCRYPTED) if world.encrypt == "require" else None
+        self.router_tap = Tap(self.network.router, FOR_THE_MESH, "site")
+        self.booted_in = 0  # the last step in which a host has booted or joined
         self.scratch = Namespace()
         self.invitations: dict[tuple[object, ...], str] = {}
 
@@ -96,6 +98,7 @@ class Mesh:
         return str(names[0]) if names and not (reached and all(reached)) else ""
 
     def join(self, host: Host) -> None:
+        self.booted_in = self.step
         inviter = self.hosts[self.model.inviters(host.name)[0]]
         if host.node.legacy:
             shutil.copy(inviter.disk / "key", host.disk)
@@ -113,6 +116,7 @@ class Mesh:
 
     def boot(self, host: Host) -> None:
         """Turns a host on, and invites it unless it has the mesh key."""
+        self.booted_in = self.step
         host.power_on()
         if host.config.exists() and host.key == self.model.rotations:
             host.start()

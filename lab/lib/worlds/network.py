@@ -1,13 +1,14 @@
-"""The underlay: a switch for each site, one router between them, a LAN, and taps that see all their packets."""
+"""The underlay: a switch for each site, one router between them, a LAN, a cafe, and taps that see all their packets."""
 
 import ctypes
 import socket
 import struct
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
 from .model import Model
+from .strangers import Stranger
 from .system import Namespace
 from .world import FILTERS
 
@@ -33,6 +34,13 @@ UNENCRYPTED = [
     *[step for offset in (20, 22) for port in (5114, 5118) for step in skip_if(LOAD_HALF, offset, IF_EQUAL, port)],
     KEEP,
 ]
+# To 10.50.0.0/16, which is the overlay, to a placeholder, or to 192.168.0.0/16, which has the LAN.
+FOR_THE_MESH = [
+    (LOAD_HALF, 0, 0, 16),
+    *[step for network in (0x0A32, 0xC613, 0xC0A8) for step in ((IF_EQUAL, 0, 1, network), KEEP)],
+    SKIP,
+]
+CAFE = "198.18.99"
 
 
 @dataclass(frozen=True)
@@ -56,7 +64,9 @@ class Packet:
 
 
 class Tap:
-    def __init__(self, router: Namespace, program: Program) -> None:
+    def __init__(self, router: Namespace, program: Program, links: str = "port") -> None:
+        """The links of the hosts' cables begin with "port". Those on which the router itself receives begin with "site"."""
+        self.links = links
         self.socket = router.open(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ETH_P_ALL))
         code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in program))
         self.socket.setsockopt(
@@ -66,11 +76,11 @@ class Tap:
         list(self.take())  # These came before the filter.
 
     def take(self) -> Iterator[Packet]:
-        """The packets on the hosts' cables since the last call."""
+        """The packets on its links since the last call."""
         with suppress(BlockingIOError):
             while True:
                 data, (link, protocol, *_) = self.socket.recvfrom(256)
-                if link.startswith("port") and protocol == ETH_P_IP:
+                if link.startswith(self.links) and protocol == ETH_P_IP:
                     yield Packet(data)
 
     def close(self) -> None:
@@ -97,6 +107,9 @@ class Network:
                 f"route add {self.base(site)}.0/24 dev site{site} mtu lock {min(mtu, int(self.world.transit or mtu))}",
             ]
         self.router.ip(*lines)
+        self.strangers = {
+            site: Stranger(self.router, f"site{site}", self.world.site_mtu(site)) for site in set(self.world.sites)
+        }
         self.lan.ip("link add lan up address 02:00:00:00:02:00 type bridge", f"addr add {self.lan_machine}/24 dev lan")
         if lan_site:
             size = f"mtu {self.world.site_mtu(lan_site)}"
@@ -104,6 +117,30 @@ class Network:
                 f"link add lan up {size} master site{lan_site} type veth peer name eth0 {size} netns {self.lan.path}"
             )
             self.lan.ip("link set eth0 up master lan")
+
+    @contextmanager
+    def cafe(self, site: str) -> Iterator[Stranger]:
+        """The switch "cafe" has the addresses of that home, a stranger, and a NAT router of its own."""
+        gateway, mtu = Namespace(), self.world.site_mtu(site)
+        self.router.ip(
+            f"link add cafe up mtu {mtu} type bridge",
+            f"link add to-gateway up mtu {mtu} master cafe type veth peer name lan mtu {mtu} netns {gateway.path}",
+            f"link add site-cafe up type veth peer name eth0 netns {gateway.path}",
+            f"addr add {CAFE}.1/24 dev site-cafe",
+        )
+        gateway.ip(
+            *(f"link set {link} up" for link in ("lan", "eth0")),
+            f"addr add {self.base(site)}.1/24 dev lan",
+            f"addr add {CAFE}.2/24 dev eth0",
+            f"route add default via {CAFE}.1",
+        )
+        gateway.sysctl({"ipv4/ip_forward": 1})
+        gateway.nft(
+            "table ip nat { chain out { type nat hook postrouting priority 100; oifname eth0 masquerade; };"
+            " chain in { type filter hook input priority 0; iifname eth0 drop; }; }"
+        )
+        yield Stranger(self.router, "cafe", mtu)
+        self.router.ip(*(f"link del {link}" for link in ("site-cafe", "to-gateway", "to-cafe", "cafe")))
 
     def base(self, site: str) -> str:
         return ("172.31." if site in self.world.nat + self.world.homes else "198.18.") + site
