@@ -30,6 +30,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Runs reconcile passes: reads the kernel's state, compares it with the desired one and applies the difference. */
 public final class Reconciler {
@@ -131,8 +132,7 @@ public final class Reconciler {
                 view,
                 dump,
                 UnreachableRoutes.withPlaceholders(unreachable.desired(dump, view), dump, view));
-        apply(UnreachableRoutes.changes(dump, plan.unreachable()), applied, failures);
-        failures.removeIf(UnreachableRoutes::isHarmless);
+        List<Change> spare = addUnreachable(dump, plan, applied, failures);
         int tunnelMtu = dump.link(settings.tunnel()).map(Link::mtu).orElse(0);
         boolean up = tunnelUp;
         if (up) {
@@ -163,6 +163,7 @@ public final class Reconciler {
             plan = (deletions.isEmpty() ? plan : plan.over(dump(), carriers)).keeping(remaining);
             narrow(plan);
         }
+        apply(spare, applied, failures);
         int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);
         if (view.absent().isEmpty()) {
             return new ReconcileResult(view, plan, dump, desired, applied, failures, up, hops, workloadMtu);
@@ -173,6 +174,19 @@ public final class Reconciler {
                 hops.stream().filter(hop -> !absent.contains(hop.peer().name())).toList();
         return new ReconcileResult(
                 view, plan.without(absent), dump, desired, applied, failures, up, ofPeers, workloadMtu);
+    }
+
+    /** Returns the deletions. They come last, so that no packet follows the default route before its own route is there. */
+    private List<Change> addUnreachable(Dump dump, Plan plan, List<Change> applied, List<Failure> failures)
+            throws KernelException {
+        Map<Boolean, List<Change>> changes = Stream.concat(
+                        UnreachableRoutes.changes(dump, plan.unreachable()).stream(),
+                        UnreachableRoutes.changesOfSinks(dump, tunnelUp ? unreachable.sinks() : Set.of()).stream())
+                .collect(Collectors.partitioningBy(
+                        change -> change instanceof Change.SetUnreachable route && route.present()));
+        apply(changes.getOrDefault(true, List.of()), applied, failures);
+        failures.removeIf(UnreachableRoutes::isHarmless);
+        return changes.getOrDefault(false, List.of());
     }
 
     private void ensure(Dump dump) throws KernelException {

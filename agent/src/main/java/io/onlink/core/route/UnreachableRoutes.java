@@ -8,9 +8,12 @@ import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Change.SetUnreachable.Form;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.Route;
+import io.onlink.linux.model.Sinks;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,11 @@ public interface UnreachableRoutes {
 
     /** The destinations for a host with this kernel state and these peers. */
     Set<Prefix> desired(Dump dump, PeerView view);
+
+    /** Those of the last {@link #desired} destinations that also get {@link Sinks}. */
+    default Set<Prefix> sinks() {
+        return Set.of();
+    }
 
     /** Takes the hosts that have left or lost their routes, before the first view without them. */
     default void departed(Map<NodeName, Departure> hosts) {}
@@ -60,25 +68,42 @@ public interface UnreachableRoutes {
     /** The changes that lead to them, additions first. */
     static List<Change> changes(Dump dump, Set<Prefix> desired) {
         Set<Prefix> installed = dump.table().unreachable();
-        return Stream.concat(
-                        desired.stream().filter(dst -> !installed.contains(dst)).sorted(),
-                        installed.stream().filter(dst -> !desired.contains(dst)).sorted())
+        return Stream.concat(except(desired, installed), except(installed, desired))
                 .<Change>map(dst -> new Change.SetUnreachable(dst, desired.contains(dst)))
                 .toList();
     }
 
     /** The changes that delete all of them. */
     static List<Change> deleteAll(Dump dump) {
-        return changes(dump, Set.of());
+        return Stream.concat(changesOfSinks(dump, Set.of()).stream(), changes(dump, Set.of()).stream())
+                .toList();
+    }
+
+    /** The changes that lead to these {@link Sinks}. */
+    static List<Change> changesOfSinks(Dump dump, Set<Prefix> desired) {
+        Sinks installed = dump.table().sinks();
+        List<Change> changes = new ArrayList<>();
+        except(desired, installed.thrown())
+                .forEach(dst -> changes.add(new Change.SetUnreachable(dst, true, Form.THROW)));
+        except(desired, installed.ended()).forEach(dst -> changes.add(new Change.SetUnreachable(dst, true, Form.END)));
+        except(installed.ended(), desired).forEach(dst -> changes.add(new Change.SetUnreachable(dst, false, Form.END)));
+        except(installed.thrown(), desired)
+                .forEach(dst -> changes.add(new Change.SetUnreachable(dst, false, Form.THROW)));
+        return changes;
+    }
+
+    private static Stream<Prefix> except(Set<Prefix> all, Set<Prefix> others) {
+        return all.stream().filter(dst -> !others.contains(dst)).sorted();
     }
 
     /**
      * Whether a refusal only says that the route is not needed. Another program has the same one, because IPv6 ignores that
-     * the protocols differ; or the kernel has no IPv6.
+     * the protocols differ; the kernel has no IPv6; or the second route of a sink has outlasted the first.
      */
     static boolean isHarmless(Failure failure) {
         return failure.change() instanceof Change.SetUnreachable route
-                && route.dst().family() == Family.IPV6
-                && Set.of("EEXIST", "EOPNOTSUPP").contains(failure.errno());
+                && (route.dst().family() == Family.IPV6
+                        ? Set.of("EEXIST", "EOPNOTSUPP").contains(failure.errno())
+                        : route.form() == Form.END && failure.errno().equals("EEXIST"));
     }
 }

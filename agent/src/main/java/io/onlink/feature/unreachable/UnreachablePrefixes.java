@@ -2,6 +2,7 @@ package io.onlink.feature.unreachable;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -77,6 +78,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
     private List<Peer> peers = List.of();
+    private Set<Prefix> sinks = Set.of();
 
     /** Null before the first dump. */
     private @Nullable KnownSubnets known;
@@ -149,6 +151,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     @Override
     public Set<Prefix> desired(Dump dump, PeerView view) {
+        List<Peer> before = peers;
         peers = view.peers();
         NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
         peers.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
@@ -167,6 +170,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             KnownSubnets now = known;
             subnets.removeIf(subnet -> isInOverlay(subnet) && (now.isRouted(subnet) || subnet.isWithin(overlay)));
         }
+        sinks = required ? Set.of() : withoutGateway(subnets, known, before, dump);
         file.keep(subnets);
         Set<Prefix> desired = new HashSet<>(subnets);
         desired.addAll(overlay);
@@ -174,6 +178,30 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             desired.addAll(withoutRoute(dump, overlay));
         }
         return desired;
+    }
+
+    /**
+     * The IPv4 LANs that have no gateway now. A program such as a log client connects its UDP socket only once, so that must not fail. A
+     * route of the previous run still leads to its gateway.
+     */
+    private Set<Prefix> withoutGateway(List<Prefix> subnets, KnownSubnets now, List<Peer> before, Dump dump) {
+        Set<Prefix> lans = subnets.stream()
+                .filter(dst -> dst.family() == Family.IPV4 && !isInOverlay(dst) && !now.isRouted(dst))
+                .collect(Collectors.toCollection(HashSet::new));
+        if (!lans.isEmpty()) {
+            Set<Prefix> lately =
+                    before.stream().flatMap(peer -> peer.lanRoutes().stream()).collect(Collectors.toSet());
+            dump.table().routes().stream()
+                    .map(Route::dst)
+                    .filter(dst -> !lately.contains(dst))
+                    .forEach(lans::remove);
+        }
+        return lans;
+    }
+
+    @Override
+    public Set<Prefix> sinks() {
+        return sinks;
     }
 
     /** The prefixes of the overlay that get a route. */

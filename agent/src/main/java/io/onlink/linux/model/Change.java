@@ -81,11 +81,26 @@ public sealed interface Change {
     }
 
     /** Adds or deletes one of the {@code UnreachableRoutes}. Other routes to the destination stay. */
-    record SetUnreachable(Prefix dst, boolean present) implements Change {
+    record SetUnreachable(Prefix dst, boolean present, Form form) implements Change {
+        /** The last two are the routes of {@link Sinks}. */
+        public enum Form {
+            UNREACHABLE,
+            THROW,
+            END
+        }
+
+        public SetUnreachable(Prefix dst, boolean present) {
+            this(dst, present, Form.UNREACHABLE);
+        }
+
         @Override
         public String toString() {
-            return "ip route " + (present ? "add" : "del") + " unreachable " + dst + " metric "
-                    + Route.UNREACHABLE_METRIC;
+            return "ip route " + (present ? "add " : "del ")
+                    + switch (form) {
+                        case UNREACHABLE -> "unreachable " + dst + " metric " + Route.UNREACHABLE_METRIC;
+                        case THROW -> "throw " + dst + " metric " + Route.THROW_METRIC;
+                        case END -> dst + " table default metric " + Route.UNREACHABLE_METRIC;
+                    };
         }
     }
 

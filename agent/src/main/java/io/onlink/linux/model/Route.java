@@ -26,6 +26,9 @@ public record Route(Prefix dst, Ipv4 gateway, long nexthop, int mtu, boolean int
     /** The worst metric: {@code RTA_PRIORITY} has 32 bits (rtnetlink(7)). */
     public static final long UNREACHABLE_METRIC = 0xffff_ffffL;
 
+    /** Of a route of the type {@code throw}, which has priority over an unreachable one; see {@link Sinks}. */
+    public static final long THROW_METRIC = UNREACHABLE_METRIC - 1;
+
     /** Above the default metric of both families: 0 and 1024. */
     public static final int STANDBY_METRIC = 2000;
 

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * @param standby routes for probes of carriers that are not in use
  * @param unreachable destinations of the {@code UnreachableRoutes}
  */
-public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> standby, Set<Prefix> unreachable) {
+public record Table(
+        List<Route> routes, List<Nexthop> nexthops, List<Route> standby, Set<Prefix> unreachable, Sinks sinks) {
     public static final Table EMPTY = of(List.of(), List.of());
 
     public Table {
@@ -35,11 +36,15 @@ public record Table(List<Route> routes, List<Nexthop> nexthops, List<Route> stan
         Collections.sort(active);
         Collections.sort(standby);
         Collections.sort(byId);
-        return new Table(active, byId, standby, Set.of());
+        return new Table(active, byId, standby, Set.of(), Sinks.NONE);
     }
 
     public Table withUnreachable(Set<Prefix> destinations) {
-        return new Table(routes, nexthops, standby, destinations);
+        return new Table(routes, nexthops, standby, destinations, sinks);
+    }
+
+    public Table with(Sinks others) {
+        return new Table(routes, nexthops, standby, unreachable, others);
     }
 
     /** The routes in use, and then the standby routes. */

@@ -92,11 +92,13 @@ public final class Uapi {
     public static final int RTNLGRP_IPV4_NETCONF = 24;
     public static final int RTNLGRP_IPV6_NETCONF = 25;
     public static final int RTNLGRP_NEXTHOP = 32;
+    public static final int RT_TABLE_DEFAULT = 253;
     public static final int RT_TABLE_MAIN = 254;
     public static final int RT_SCOPE_UNIVERSE = 0;
     public static final int RT_SCOPE_LINK = 253;
     public static final int RTN_UNICAST = 1;
     public static final int RTN_UNREACHABLE = 7;
+    public static final int RTN_THROW = 9;
     public static final int RTPROT_KERNEL = 2;
     public static final int RTNH_F_ONLINK = 4;
     public static final int RTA_DST = 1;

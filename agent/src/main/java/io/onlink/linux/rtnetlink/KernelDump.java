@@ -10,6 +10,7 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Nexthop;
 import io.onlink.linux.model.Route;
+import io.onlink.linux.model.Sinks;
 import io.onlink.linux.model.Table;
 import io.onlink.linux.model.Via;
 import io.onlink.linux.netlink.Errno;
@@ -95,7 +96,12 @@ record KernelDump(
         List<RouteMessage> messages = new ArrayList<>(routes(connection, Family.IPV4));
         messages.addAll(routes(connection, Family.IPV6));
         Set<Prefix> unreachable = new HashSet<>();
+        Set<Prefix> thrown = new HashSet<>();
         for (RouteMessage message : messages) {
+            if (message.isThrowRoute()) {
+                thrown.add(message.dst());
+                continue;
+            }
             if (message.isUnreachableRoute()) {
                 unreachable.add(message.dst());
                 continue;
@@ -108,7 +114,8 @@ record KernelDump(
                 altered.computeIfAbsent(route, any -> new ArrayDeque<>()).add(message);
             }
         }
-        Table table = Table.of(routes, ours.values()).withUnreachable(unreachable);
+        Table table =
+                Table.of(routes, ours.values()).withUnreachable(unreachable).with(sinks(connection, thrown));
         return new KernelDump(
                 new Dump(
                         withAddresses,
@@ -130,6 +137,21 @@ record KernelDump(
                 altered,
                 groups,
                 indexes);
+    }
+
+    /** The second route of a sink is added after the first and deleted before it. So most passes need no further request. */
+    private static Sinks sinks(NetlinkConnection connection, Set<Prefix> thrown) throws KernelException {
+        if (thrown.isEmpty()) {
+            return Sinks.NONE;
+        }
+        RouteMessage.requestDumpOfDefaultTable(connection.request());
+        List<Prefix> ended = connection
+                .dump(
+                        Uapi.RTM_NEWROUTE,
+                        message ->
+                                RouteMessage.isOursInDefaultTable(message) ? RouteMessage.destination(message) : null)
+                .orThrow("list the routes", Errno.ENOENT);
+        return new Sinks(thrown, Set.copyOf(ended));
     }
 
     /**

@@ -17,7 +17,7 @@ public final class OwnershipMark {
 
     /**
      * Whether the agent manages the route that the message is about: a route of the main table with the mark. Marked
-     * routes in other tables are not managed, because no agent writes there. Reads only the fixed header.
+     * routes in other tables are not managed, except for the {@code Sinks}. Reads only the fixed header.
      */
     public static boolean isManaged(MessageReader route) throws NetlinkException {
         return RouteMessage.isMain(route) && route.u8(RouteMessage.PROTOCOL_OFFSET) == Route.PROTOCOL;

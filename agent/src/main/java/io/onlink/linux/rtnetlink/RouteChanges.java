@@ -209,7 +209,7 @@ final class RouteChanges {
         } else if (change instanceof Change.DeleteRoute delete) {
             kernelRoute(delete.route()).writeDelete(to);
         } else if (change instanceof Change.SetUnreachable set) {
-            RouteMessage.writeUnreachable(to, set.dst(), set.present());
+            RouteMessage.writeUnreachable(to, set, oif);
         } else if (change instanceof Change.AddNexthop add) {
             NexthopMessage.write(to, ADD, add.nexthop(), oif);
         } else if (change instanceof Change.ReplaceNexthop replace) {

@@ -5,6 +5,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Ipv6;
 import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Route;
 import io.onlink.linux.model.Via;
 import io.onlink.linux.netlink.AttributeReader;
@@ -321,14 +322,44 @@ public record RouteMessage(
                 && scope == Uapi.RT_SCOPE_UNIVERSE;
     }
 
+    /** Whether it has the form of the first route of the {@code Sinks}. */
+    boolean isThrowRoute() {
+        return type == Uapi.RTN_THROW && metric == Route.THROW_METRIC && tos == 0 && dst.family() == Family.IPV4;
+    }
+
+    /** Requests the IPv4 routes of the table {@code default}, as {@link #requestDump} does. */
+    static void requestDumpOfDefaultTable(MessageWriter writer) {
+        writer.start(Uapi.RTM_GETROUTE, Uapi.NLM_F_DUMP)
+                .bytes(Uapi.AF_INET, 0, 0, 0)
+                .bytes(Uapi.RT_TABLE_DEFAULT, Route.PROTOCOL, 0, 0)
+                .u32(0);
+    }
+
+    /** Whether the message is about one of our routes in that table. Reads only the fixed header. */
+    static boolean isOursInDefaultTable(MessageReader message) throws NetlinkException {
+        message.requirePayload(RTMSG_BYTES);
+        return message.u8(4) == Uapi.RT_TABLE_DEFAULT && message.u8(PROTOCOL_OFFSET) == Route.PROTOCOL;
+    }
+
     /** Writes the addition or deletion of an unreachable route. A foreign route may have the same metric. */
-    static void writeUnreachable(MessageWriter writer, Prefix dst, boolean add) {
+    static void writeUnreachable(MessageWriter writer, Change.SetUnreachable route, int tunnel) {
+        boolean add = route.present();
+        boolean end = route.form() == Change.SetUnreachable.Form.END;
+        int type = switch (route.form()) {
+            case UNREACHABLE -> Uapi.RTN_UNREACHABLE;
+            case THROW -> Uapi.RTN_THROW;
+            case END -> Uapi.RTN_UNICAST;
+        };
+        Prefix dst = route.dst();
         writer.start(add ? Uapi.RTM_NEWROUTE : Uapi.RTM_DELROUTE, add ? Uapi.NLM_F_CREATE | Uapi.NLM_F_APPEND : 0)
                 .bytes(Uapi.af(dst.family()), dst.length(), 0, 0)
-                .bytes(Uapi.RT_TABLE_MAIN, Route.PROTOCOL, Uapi.RT_SCOPE_UNIVERSE, Uapi.RTN_UNREACHABLE)
+                .bytes(end ? Uapi.RT_TABLE_DEFAULT : Uapi.RT_TABLE_MAIN, Route.PROTOCOL, Uapi.RT_SCOPE_UNIVERSE, type)
                 .u32(0)
                 .address(Uapi.RTA_DST, dst.base())
-                .u32(Uapi.RTA_PRIORITY, (int) Route.UNREACHABLE_METRIC);
+                .u32(Uapi.RTA_PRIORITY, (int) (type == Uapi.RTN_THROW ? Route.THROW_METRIC : Route.UNREACHABLE_METRIC));
+        if (end && add) {
+            writer.u32(Uapi.RTA_OIF, tunnel);
+        }
     }
 
     /** Writes a route without a nexthop object. */

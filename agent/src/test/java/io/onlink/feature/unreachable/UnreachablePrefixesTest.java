@@ -20,6 +20,8 @@ import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -259,6 +261,25 @@ class UnreachablePrefixesTest {
             assertThat(routes()).contains(lan).doesNotContain("192.168.0.0/16");
             agent(flags, "");
             assertThat(routes()).doesNotContain(lan);
+        });
+    }
+
+    @Test
+    void socketCanConnectToALanWithoutGateway() throws Exception {
+        String flags = OVERLAY + " --accept-lans=192.168.75.0/24";
+        Namespace.inside(() -> {
+            run("ip route add default via 10.52.0.1 dev far onlink");
+            departs(flags, Departure.Cause.SILENT, withB("192.168.75.0/24"));
+            assertThat(run("ip route get 192.168.75.20")).contains("dev tunl1 table default src 10.42.1.0");
+            try (DatagramSocket socket = new DatagramSocket()) {
+                socket.connect(InetAddress.getByName("192.168.75.20"), 514);
+                assertThat(socket.getLocalAddress().getHostAddress()).isEqualTo("10.42.1.0");
+            }
+            agent(flags, "");
+            try (LinuxKernel kernel = LinuxKernel.open("tunl1")) {
+                assertThat(reconciler(kernel).withdraw()).isEmpty();
+            }
+            assertThat(run("ip -4 route show table all proto 114")).isEmpty();
         });
     }
 
