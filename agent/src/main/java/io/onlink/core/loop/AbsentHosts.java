@@ -104,6 +104,8 @@ final class AbsentHosts {
             PeerEntry ways = index.named(last.claim().name()).orElse(null);
             if (peer != null
                     && ways != null
+                    // The route for the question would count as proof that a neighbour is there.
+                    && !ways.uses(way -> way.carrier().isDeadEnd())
                     && hosts.size() < MAX_HOSTS
                     && !last.claim().isEphemeral()) {
                 Host host = new Host(last, peer, ways, relaysFor.test(peer));

@@ -31,6 +31,11 @@ final class NeighbourProof {
                 .isPresent();
     }
 
+    /** Whether this host has its node IP on a link that works. */
+    boolean isAttached() {
+        return attached;
+    }
+
     /** The same ways, with a dead end only if the traffic may need it. A WireGuard way on the same link takes its place. */
     List<Way> needed(Peer peer, List<Way> ways) {
         Way last = ways.isEmpty() ? null : ways.get(ways.size() - 1);

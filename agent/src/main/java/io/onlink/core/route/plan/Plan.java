@@ -87,7 +87,8 @@ public record Plan(
                         // Any router at the node IP would answer a packet without a tunnel. The question is its own
                         // trial.
                         ways = ways.stream()
-                                .filter(way -> !way.isDirect() && !way.carrier().isDeadEnd())
+                                .filter(way ->
+                                        !way.isDirect() && !(way.carrier().isDeadEnd() && proof.isAttached()))
                                 .toList();
                     }
                     Peer ofFamily = peer.withSubnets(subnets);
