@@ -401,6 +401,7 @@ class Proxy(AtHome):
         if f"({own}," not in (text := host.ask("/v1/status")[1]):
             mesh.fault("event", f"its node IP is not {own}: {text}")
         expect_health(mesh, "beside the proxy")
+        host.onlink("doctor")
         host.net.ip(f"route del {default}", "link del proxy")
         network.router.ip(f"route del {proxy}")
 

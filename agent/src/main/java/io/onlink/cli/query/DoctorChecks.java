@@ -41,6 +41,7 @@ import io.onlink.feature.workload.NetworkCheck;
 import io.onlink.feature.workload.NetworkRules;
 import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.host.preflight.HostSetup;
+import io.onlink.host.preflight.NetworkCard;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Dump;
@@ -124,7 +125,13 @@ public final class DoctorChecks {
                 .flatMap(seed -> seed.address().stream())
                 .findFirst()
                 .orElse(HostSetup.ELSEWHERE);
-        return config.nodeIp().isPresent() ? config.nodeIp() : HostSetup.sourceFor(target, dump, kernel);
+        if (config.nodeIp().isPresent()) {
+            return config.nodeIp();
+        }
+        Optional<Ipv4> source = HostSetup.sourceFor(target, dump, kernel);
+        return source.isPresent() && config.sharedNat()
+                ? Optional.of(NetworkCard.address(target, source.get(), kernel, dump, NetworkCard.stored(config)))
+                : source;
     }
 
     /** The same for a command that has not opened the kernel. */
@@ -275,17 +282,7 @@ public final class DoctorChecks {
             peers.add(
                     peer == null
                             ? new Peer(new NodeName(gateway.toString()), gateway, routes, 0, Set.of(Feature.ENCRYPT))
-                            : new Peer(
-                                    peer.name(),
-                                    gateway,
-                                    routes,
-                                    0,
-                                    peer.features(),
-                                    0,
-                                    List.of(),
-                                    peer.hasPlaceholder()
-                                            ? new SharedNat(false, Optional.of(peer.privateIp()), false, false)
-                                            : SharedNat.NONE));
+                            : new Peer(peer.name(), gateway, routes, 0, peer.features(), 0, List.of(), natTo(peer)));
         });
         PathFacts facts = PathFacts.NONE;
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
@@ -303,6 +300,12 @@ public final class DoctorChecks {
         }
         checked.addAll(List.of("settings", "MTU", "forwarding", "firewall", "connection tracking"));
         checked.add("routes to " + peers.size() + (peers.size() == 1 ? " peer" : " peers"));
+    }
+
+    /** Behind shared NAT, neighbours count as separated too, because WireGuard reaches them from any source. */
+    private SharedNat natTo(Advertisement peer) {
+        return new SharedNat(
+                config.sharedNat(), Optional.of(peer.privateIp()).filter(any -> peer.hasPlaceholder()), false, false);
     }
 
     private void checkWorkloads(TunnelSettings links, Network network) throws KernelException {

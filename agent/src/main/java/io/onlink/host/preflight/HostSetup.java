@@ -23,7 +23,6 @@ import io.onlink.core.state.AtomicFiles;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
-import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.carrier.LocalHost;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.hostcheck.NetworkdFiles;
@@ -44,10 +43,7 @@ import java.net.InetAddress;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,12 +104,8 @@ public final class HostSetup {
             return config.nodeIp().get();
         }
         Ipv4 source = detectNodeIp(seeds);
-        Ipv4 nodeIp = source;
-        if (config.sharedNat()) {
-            latestCards = new ArrayList<>(new FactsFile(StateDirectory.of(config.stateDir())).get(FactsFile.Fact.CARD));
-            Collections.reverse(latestCards);
-            nodeIp = onCard(source, kernel.dump());
-        }
+        latestCards = NetworkCard.stored(config);
+        Ipv4 nodeIp = config.sharedNat() ? onCard(source, kernel.dump()) : source;
         besideRoute = !nodeIp.equals(source);
         if (besideRoute) {
             LOG.info("a tunnel or a routing rule has that route; the node IP is {}, on the network card", nodeIp);
@@ -122,13 +114,9 @@ public final class HostSetup {
     }
 
     private Ipv4 onCard(Ipv4 source, Dump dump) throws KernelException {
-        if (!config.sharedNat() || detectedBy == null) {
-            return source;
-        }
-        boolean byRule = linux.exit(detectedBy, new HashMap<>())
-                .filter(LinuxKernel.Exit::byRule)
-                .isPresent();
-        return NetworkCard.address(source, byRule, dump, latestCards);
+        return config.sharedNat() && detectedBy != null
+                ? NetworkCard.address(detectedBy, source, linux, dump, latestCards)
+                : source;
     }
 
     /** Whether packets to the seed have another source than the detected node IP. A VPN would drop packets from the node IP. */
