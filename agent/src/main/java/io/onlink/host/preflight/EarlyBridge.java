@@ -1,6 +1,7 @@
 package io.onlink.host.preflight;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.host.restore.OriginalState;
@@ -32,8 +33,9 @@ public final class EarlyBridge {
             if (linux.index(bridge).isPresent()) {
                 return bridge + " exists";
             }
-            // A network manager may not configure a link that it has not created.
-            if (OriginalState.hasFound(config.stateDir(), bridge)) {
+            // A network manager may not configure a link that it has not created. The usual name is hidden from them.
+            if (!bridge.equals(Setting.BRIDGE.recommended().orElseThrow())
+                    && OriginalState.hasFound(config.stateDir(), bridge)) {
                 return "another program created " + bridge
                         + " last time, so it is left to that program or to the agent";
             }

@@ -19,13 +19,13 @@ class EarlyBridgeTest {
     @TempDir
     Path state;
 
-    private String create() throws Exception {
+    private String create(String bridge) throws Exception {
         return EarlyBridge.create(FreshHost.reader()
                 .read(
                         List.of(
                                 "--subnet=auto",
                                 "--overlay-cidr=10.42.0.0/16",
-                                "--bridge=mybr0",
+                                "--bridge=" + bridge,
                                 "--state-dir=" + state),
                         Map.of()));
     }
@@ -34,11 +34,11 @@ class EarlyBridgeTest {
     void bridgeReturnsAtEachBootWithoutAnAddress() throws Exception {
         for (int boot = 0; boot < 2; boot++) {
             Namespace.inside(() -> {
-                assertThat(create()).isEqualTo("created mybr0");
-                assertThat(run("ip link show up type bridge")).contains("mybr0");
-                assertThat(run("ip -4 address show dev mybr0")).isEmpty();
-                assertThat(run("sysctl -n net.ipv6.conf.mybr0.accept_ra")).isEqualTo("0");
-                assertThat(create()).isEqualTo("mybr0 exists");
+                assertThat(create("br0")).isEqualTo("created br0");
+                assertThat(run("ip link show up type bridge")).contains("br0");
+                assertThat(run("ip -4 address show dev br0")).isEmpty();
+                assertThat(run("sysctl -n net.ipv6.conf.br0.accept_ra")).isEqualTo("0");
+                assertThat(create("br0")).isEqualTo("br0 exists");
             });
         }
     }
@@ -47,8 +47,9 @@ class EarlyBridgeTest {
     void bridgeOfAnotherProgramIsLeftToIt() throws Exception {
         Namespace.inside(() -> OriginalState.in(state).noteSysctl("ip_forward", 0));
         Namespace.inside(() -> {
-            assertThat(create()).startsWith("another program created mybr0");
+            assertThat(create("br0")).startsWith("another program created br0");
             assertThat(run("ip link show type bridge")).isEmpty();
+            assertThat(create("mybr0")).as("Docker may have been first").isEqualTo("created mybr0");
         });
     }
 }
