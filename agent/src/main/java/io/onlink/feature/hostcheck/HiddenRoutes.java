@@ -1,19 +1,24 @@
 package io.onlink.feature.hostcheck;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.LinuxKernel.ForeignRoute;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Finds the routes of other programs from which the mesh takes packets away. {@link Shadows} finds the opposite. One thread at a time. */
@@ -34,35 +39,64 @@ final class HiddenRoutes {
     private final List<Prefix> overlay;
     private final List<Prefix> accepted;
 
+    /** A route around one of these leads to many networks, and the mesh was placed beside those. */
+    private final List<Prefix> wholeMesh;
+
     private Map<Prefix, ForeignRoute> routes = Map.of();
     private long readAgainAt = System.nanoTime();
 
-    HiddenRoutes(LinuxKernel kernel, Config config) {
+    HiddenRoutes(LinuxKernel kernel, Config config, List<Prefix> subnets) {
         this.kernel = kernel;
         this.ownLinks = Stream.concat(Stream.of(config.tunnel()), config.bridge().stream())
                 .toList();
         this.overlay = config.overlay();
+        // The default covers all private ranges, so it does not say where the mesh is.
+        this.wholeMesh = config.isSet(Setting.OVERLAY_CIDR) ? overlay : subnets;
         this.accepted =
                 Stream.concat(overlay.stream(), config.acceptLans().stream()).toList();
     }
 
-    /** One problem for each route, which names the first peer that hides a part of it. */
-    List<Problem> find(List<Hop> hops) throws KernelException {
-        if (!hops.isEmpty()) {
-            read();
+    /** One problem for each route, which names the first destination that hides a part of it. */
+    List<Problem> find(Dump dump, List<Hop> hops) throws KernelException {
+        Set<Prefix> lostLans = new TreeSet<>(dump.table().unreachable());
+        lostLans.removeIf(dst -> isSubnet(dst) || accepted.stream().noneMatch(prefix -> prefix.contains(dst)));
+        if (hops.isEmpty() && lostLans.isEmpty()) {
+            return List.of();
         }
+        read();
         Map<Prefix, Problem> found = new TreeMap<>();
         for (Hop hop : routes.isEmpty() ? List.<Hop>of() : hops) {
             for (Prefix dst : hop.peer().destinations()) {
-                for (int length = dst.length(); length >= MIN_LENGTH; length--) {
-                    ForeignRoute route = routes.get(Prefix.of(dst.base(), length));
-                    if (route != null && (length < dst.length() || losesToTheMesh(route))) {
-                        found.computeIfAbsent(route.dst(), other -> problem(hop.peer(), dst, other));
-                    }
-                }
+                lostLans.remove(dst);
+                hiddenBy(dst, true).ifPresent(other -> found.putIfAbsent(other, problem(hop.peer(), dst, other)));
             }
         }
+        for (Prefix lan : lostLans) {
+            hiddenBy(lan, false)
+                    .ifPresent(other -> found.putIfAbsent(
+                            other,
+                            Code.HIDES_ROUTE
+                                    .note("the LAN " + lan
+                                            + " has no gateway now, and hides a part of another route, to " + other)
+                                    .advise("to use that route, take the LAN out of the setting accept-lans")));
+        }
         return found.values().stream().limit(MAX_PROBLEMS).toList();
+    }
+
+    /** The route that the packets for a destination would take without the mesh. An unreachable route loses to one with the same prefix. */
+    private Optional<Prefix> hiddenBy(Prefix dst, boolean routed) {
+        for (int length = dst.length(); length >= MIN_LENGTH; length--) {
+            ForeignRoute route = routes.get(Prefix.of(dst.base(), length));
+            if (route != null) {
+                return Optional.of(route.dst())
+                        .filter(other -> !other.equals(dst) || (routed && losesToTheMesh(route)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isSubnet(Prefix dst) {
+        return overlay.stream().anyMatch(prefix -> prefix.contains(dst));
     }
 
     private static boolean losesToTheMesh(ForeignRoute route) {
@@ -84,14 +118,13 @@ final class HiddenRoutes {
         readAgainAt = end + REST * (end - start) - HostChecks.PERIOD.toNanos();
     }
 
-    /** A route around a whole prefix of the overlay leads to many networks, and the overlay was chosen beside those. */
     private boolean mayBeHidden(Prefix dst) {
-        return accepted.stream().anyMatch(dst::overlaps) && overlay.stream().noneMatch(dst::contains);
+        return accepted.stream().anyMatch(dst::overlaps) && wholeMesh.stream().noneMatch(dst::contains);
     }
 
     /** A LAN was accepted by a setting, and a route to the same prefix may be a backup. So these are only notes. */
     private Problem problem(Peer peer, Prefix dst, Prefix other) {
-        boolean subnet = overlay.stream().anyMatch(prefix -> prefix.contains(dst));
+        boolean subnet = isSubnet(dst);
         Problem problem = Code.HIDES_ROUTE
                 .error("the " + (subnet ? "subnet " : "LAN ") + dst + " of " + peer.name() + " hides "
                         + (dst.equals(other) ? "" : "a part of ") + "another route, to " + other)

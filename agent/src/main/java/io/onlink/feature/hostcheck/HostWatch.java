@@ -73,7 +73,7 @@ public final class HostWatch {
         this.forwardRules = config.forwardRules();
         this.overlay = config.overlay();
         this.detectsNodeIp = config.nodeIp().isEmpty();
-        this.hidden = new HiddenRoutes(kernel, config);
+        this.hidden = new HiddenRoutes(kernel, config, settings.subnets());
     }
 
     /**
@@ -110,7 +110,7 @@ public final class HostWatch {
         }
         troubled = withProblems;
         forwarding = new Forwarding(forwarded, Optional.empty(), found.containsKey(Code.SHADOWED), cutOff);
-        hidden.find(hops).forEach(problem -> found.put(problem, problem));
+        hidden.find(dump, hops).forEach(problem -> found.put(problem, problem));
         return Stream.concat(found.values().stream(), rules.unjudged().stream().map(Code.UNJUDGED::note))
                 .toList();
     }

@@ -121,11 +121,12 @@ class HostWatchTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         10.42.0.0/20 dev far            | error: the subnet 10.42.2.0/24 of b hides a part of another route, to 10.42.0.0/20
         10.42.2.0/24 dev far metric 100 | note: the subnet 10.42.2.0/24 of b hides another route, to 10.42.2.0/24
-        192.168.0.0/16 dev far          | note: the LAN 192.168.75.0/24 of b hides a part of another route, to 192.168.0.0/16
+        192.168.64.0/18 dev far         | note: the LAN 192.168.75.0/24 of b hides a part of another route, to 192.168.64.0/18
         10.0.0.0/8 dev far              | ""
         10.42.0.0/16 dev far            | ""
         128.0.0.0/1 dev far             | ""
         10.42.16.0/20 dev far           | ""
+        192.168.8.0/21 dev far          | note: the LAN 192.168.9.0/24 has no gateway now, and hides a part of another route, to 192.168.8.0/21
         blackhole 10.42.0.0/20          | ""
         """)
     void routeThatTheMeshHidesIsNamed(String route, String expected) throws Exception {
@@ -137,15 +138,27 @@ class HostWatchTest {
         onAHost(() -> {
             pass(LINKS, new PeerView(List.of(b), List.of()));
             watch = new HostWatch(kernel, LINKS, Carriers.PLAIN, config);
+            run("ip route add unreachable 192.168.9.0/24 metric 4294967295 proto 114");
             assertThat(check(true)).isEmpty();
             run("ip route add " + route);
             await().pollInSameThread()
                     .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(
-                                    watch.check(result.dump(), result.hops(), PathFacts.NONE, true).stream()
+                                    watch.check(kernel.dump(), result.hops(), PathFacts.NONE, true).stream()
                                             .map(problem -> (problem.isNote() ? "note: " : "error: ") + problem.text())
                                             .collect(Collectors.joining("\n")))
                             .isEqualTo(expected));
+        });
+    }
+
+    @Test
+    void routeAroundAMeshWithoutOverlayIsNoProblem() throws Exception {
+        Config config = FreshHost.reader().read(List.of("--subnet=10.42.1.0/24"), Map.of());
+        onAHost(() -> {
+            run("ip route add 10.32.0.0/11 dev far");
+            pass(LINKS, B_AND_C);
+            watch = new HostWatch(kernel, LINKS, Carriers.PLAIN, config);
+            assertThat(check(true)).isEmpty();
         });
     }
 
