@@ -61,9 +61,12 @@ def check(patience: int = 0) -> Callable[[Finder], Finder]:
     return register
 
 
-def judged_packets(mesh: Mesh, packets: Iterable[Packet]) -> list[Packet]:
-    """Leaves out the packets of earlier releases, and those of the LAN's machine, which has no agent."""
-    others = {mesh.network.lan_machine}
+def judged_packets(mesh: Mesh, packets: Iterable[Packet], to_lan: bool = False) -> list[Packet]:
+    """Leaves out the packets of earlier releases, and those of the LAN's machine, which has no agent.
+
+    Its gateway sends to that machine without a tunnel, so such packets count only with `to_lan`.
+    """
+    others = set()
     for name, node in mesh.model.nodes.items():
         if node.release:
             others |= {mesh.network.address(name), mesh.network.public(name)}
@@ -72,7 +75,10 @@ def judged_packets(mesh: Mesh, packets: Iterable[Packet]) -> list[Packet]:
     return [
         packet
         for packet in packets
-        if others.isdisjoint(packet.ends) and not any(ip_address(packet.ends[0]) in subnet for subnet in old)
+        if others.isdisjoint(packet.ends)
+        and (to_lan or packet.ends[1] != mesh.network.lan_machine)
+        and packet.ends[0] != mesh.network.lan_machine
+        and not any(ip_address(packet.ends[0]) in subnet for subnet in old)
     ]
 
 
@@ -247,8 +253,8 @@ def plain(mesh: Mesh, step: Step) -> Iterator[str]:
 @check()
 def leak(mesh: Mesh, step: Step) -> Iterator[str]:
     """no packet for the overlay, the LAN or a placeholder follows a default route, and no stranger gets payload"""
-    old = [subnet for host in mesh.hosts.values() if host.node.legacy for subnet in host.subnets]
-    for packet in judged_packets(mesh, mesh.router_tap.take()):
+    old = [subnet for host in mesh.hosts.values() if host.node.release for subnet in host.subnets]
+    for packet in judged_packets(mesh, mesh.router_tap.take(), to_lan=True):
         # A new host does not know a LAN before it has heard a gateway.
         unknown = packet.ends[1] == mesh.network.lan_machine and mesh.booted_in == mesh.step
         if not unknown and not any(ip_address(packet.ends[0]) in subnet for subnet in old):
