@@ -5,17 +5,31 @@ import static io.onlink.core.mesh.member.Reachability.TUNNEL;
 import static io.onlink.core.mesh.member.Reachability.UNDERLAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.config.Config;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.log.LogLines;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Advertisements;
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.Site;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Reachability;
 import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.feature.carrier.LocalHost;
+import io.onlink.feature.carrier.Selection;
+import io.onlink.linux.model.Neighbours;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +98,31 @@ class AbsentHostsTest {
         answer(TUNNEL);
         run(3600, TUNNEL);
         assertThat(a.kernel).hasToString(TO_B + TO_C);
+    }
+
+    @Test
+    void untriedNeighbourGetsNoRouteThroughTheTunnel() throws Exception {
+        Config config = FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--wireguard=auto"), Map.of());
+        TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("172.16.165.33"), 0, "", true);
+        a.reconciler.with(Selection.of(new LocalHost(
+                config,
+                links,
+                false,
+                Optional.of(NodeKeyPair.generate(new Random(1)).wireGuard()),
+                Neighbours.NONE)));
+        Site home = new Site("home", Optional.of(new Site.Nat(B.nodeIp(), Ipv4.parse("198.19.0.2"))));
+        Advertisement neighbour = new Advertisement(
+                B.name(),
+                B.run(),
+                B.claim(),
+                new Capabilities(
+                        Set.of(Feature.BEHIND_SHARED_NAT, Feature.WIREGUARD),
+                        new Attachment(List.of(), 0, 0, 0, home)));
+
+        silence(neighbour);
+        run(20, UNDERLAY);
+        alive(neighbour, C);
+        assertThat(a.kernel.toString()).contains("dev ol-wg").doesNotContain(TO_B);
     }
 
     /** A firewall may have closed its gossip port. */

@@ -59,6 +59,7 @@ public final class DrivenAgent {
     /** The tunnel addresses for which this host relays. */
     final List<Ip> relayed = new ArrayList<>();
 
+    final Reconciler reconciler;
     final Agent agent;
     private long now;
 
@@ -121,11 +122,8 @@ public final class DrivenAgent {
                 Duration.ofSeconds(60),
                 Duration.ofSeconds(30),
                 Duration.ofHours(24));
-        AgentContext context = new AgentContext(
-                        new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of(new Relaying())),
-                        new FakeMembership(),
-                        events,
-                        () -> now)
+        reconciler = new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of(new Relaying()));
+        AgentContext context = new AgentContext(reconciler, new FakeMembership(), events, () -> now)
                 .askHosts(peer -> probed.add(peer.name().text()))
                 .reportTo(reports::add)
                 .keyProofs(proofs)
