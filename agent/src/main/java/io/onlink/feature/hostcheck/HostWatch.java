@@ -235,11 +235,10 @@ public final class HostWatch {
                 detectsNodeIp);
     }
 
-    /** WireGuard accepts any source. It is no fault that a host behind shared NAT uses it. */
+    /** Behind shared NAT, only the tunnel itself depends on that source. It is no fault that such a host uses WireGuard. */
     private static boolean needsNodeIp(Hop hop) {
         SharedNat nat = hop.peer().nat();
-        return !nat.separates()
-                && !(nat.beside() && hop.way().carrier().wireGuard().isPresent());
+        return !nat.separates() && (!nat.beside() || hop.way().via().isTunnel());
     }
 
     /** The agent's forward rules overcome the policy of iptables, even if they are not written yet. They may not cover direct routes. */
