@@ -123,7 +123,8 @@ class Network:
         """The switch "cafe" has the addresses of that home, a stranger, and a NAT router of its own."""
         gateway, mtu = Namespace(), self.world.site_mtu(site)
         self.router.ip(
-            f"link add cafe up mtu {mtu} type bridge",
+            # The router has the address of the cafe's gateway too, and must not answer for it.
+            f"link add cafe up arp off mtu {mtu} type bridge",
             f"link add to-gateway up mtu {mtu} master cafe type veth peer name lan mtu {mtu} netns {gateway.path}",
             f"link add site-cafe up type veth peer name eth0 netns {gateway.path}",
             f"addr add {CAFE}.1/24 dev site-cafe",
