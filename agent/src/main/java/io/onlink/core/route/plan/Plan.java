@@ -125,11 +125,13 @@ public record Plan(
         return new Plan(others, devices, kept, unreachable, guardRules);
     }
 
-    /** The addresses that this host has routes through, or is about to. */
+    /** The addresses that this host has routes through or links to, or is about to. */
     public Set<Ipv4> endpoints() {
         Set<Ipv4> endpoints = new HashSet<>();
         peers.forEach(peer -> endpoints.addAll(peer.endpoints()));
         kept.routes.forEach(route -> endpoints.add(route.gateway()));
+        // The kernel sends its own packets through a link, such as router solicitations, until the link is deleted.
+        kept.devices.forEach(device -> endpoints.add(device.remote()));
         endpoints.remove(Ipv4.ANY);
         return endpoints;
     }

@@ -437,4 +437,18 @@ class WireGuardCarriersTest implements PathFacts {
         peers = List.of(B, new Peer(C.name(), C.nodeIp(), C.subnets(), 0, Set.of(), 0, List.of(), SharedNat.BESIDE));
         assertThat(carrier()).isEqualTo("ipip");
     }
+
+    /** IPsec covers these addresses, so nothing leaves the link unencrypted. */
+    @Test
+    void linkOfAFormerPeerStaysAnEndpoint() throws Exception {
+        restart("--links=per-peer", "--mode=gre");
+        peers = List.of(B, new Peer(C.name(), C.nodeIp(), C.subnets(), 0, Set.of(Feature.GRE)));
+        pass();
+        peers = List.of(B);
+        pass();
+        assertThat(pass().plan().endpoints()).contains(C.nodeIp());
+
+        now += TimeUnit.SECONDS.toNanos(11);
+        assertThat(pass().plan().endpoints()).containsExactly(B.nodeIp());
+    }
 }
