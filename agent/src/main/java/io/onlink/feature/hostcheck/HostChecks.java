@@ -83,15 +83,30 @@ public final class HostChecks implements Subsystem {
 
     @Override
     public void start(Messenger messenger, Membership membership) {
-        overloadDelay = membership::overloadDelay;
+        slowDownBy(membership::overloadDelay);
+    }
+
+    /** Takes the agent's present delay for overload, in nanoseconds. */
+    void slowDownBy(LongSupplier delay) {
+        overloadDelay = delay;
     }
 
     @Override
     public void afterPass(PassReport report) {
         if (report.result() != null && !report.repeats(lastPass)) {
             lastPass = report;
-            job.runWithin(Duration.ofNanos(Math.max(0, notBefore - System.nanoTime())));
+            long delay = Math.max(0, notBefore - System.nanoTime());
+            job.runWithin(Duration.ofNanos(isAwaited(report.result()) ? Math.min(delay, PAUSE.toNanos()) : delay));
         }
+    }
+
+    /** The trials of a better carrier wait for its first check. An overloaded agent must not put that off: the carrier may encrypt. */
+    private boolean isAwaited(ReconcileResult result) {
+        return result.hops().stream()
+                .anyMatch(hop -> hop.preferred().stream()
+                        .anyMatch(way -> forwarding
+                                .passes(hop.family(), way.carrier().format().id())
+                                .isEmpty()));
     }
 
     /** A diagnosis is not worth a restart, so this is the one place where a fault does not end the agent. */

@@ -3,18 +3,33 @@ package io.onlink.feature.hostcheck;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
 import io.onlink.base.log.LogLines;
 import io.onlink.control.Statuses;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.Hops;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Carrier;
+import io.onlink.core.route.plan.Hop;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.PeerLinks;
+import io.onlink.core.route.plan.Plan;
+import io.onlink.core.route.plan.SharedIpip;
+import io.onlink.core.route.plan.Way;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.linux.model.Table;
+import io.onlink.linux.model.Via;
 import io.onlink.observe.metrics.Scrapes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -82,5 +97,44 @@ class HostChecksTest {
             assertThat(log.taken()).hasSize(1);
             assertThat(told).hasValue(Forwarding.ASSUMED);
         }
+    }
+
+    @Test
+    void overloadDoesNotDelayTheCheckForTrials() {
+        AtomicInteger checks = new AtomicInteger();
+        try (HostChecks host = new HostChecks(
+                (result, paths) -> new HostChecks.Findings(List.of(), Forwarding.UNCHECKED),
+                forwarding -> checks.incrementAndGet(),
+                () -> {},
+                Statuses.history())) {
+            host.slowDownBy(() -> Duration.ofMinutes(1).toNanos());
+            host.afterPass(PASS);
+            await().until(() -> checks.get() == 1);
+            host.afterPass(withBetterCarrier());
+            await().atMost(Duration.ofSeconds(60)).until(() -> checks.get() == 2);
+        }
+    }
+
+    private static final class Better implements Carrier {
+        @Override
+        public Format format() {
+            return new Format(9, "better", 0, SharedIpip.FORMAT.families(), Optional.empty());
+        }
+
+        @Override
+        public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
+            return Optional.empty();
+        }
+    }
+
+    private static PassReport withBetterCarrier() {
+        Peer b = new Peer(new NodeName("b"), Ipv4.parse("192.0.2.2"), List.of(Prefix.parse("10.42.2.0/24")));
+        Way tunnel = Hops.ipip(b).way();
+        Hop hop = new Hop(
+                b, tunnel, List.of(Way.of(new Better(), b.nodeIp(), Via.peerLink("ol-b")), tunnel), false, 1480);
+        ReconcileResult empty = Hops.result(PeerView.EMPTY, List.of(), List.of(), true);
+        ReconcileResult result = new ReconcileResult(
+                PeerView.EMPTY, Plan.EMPTY, empty.dump(), Table.EMPTY, List.of(), List.of(), true, List.of(hop), 1480);
+        return Reports.of("event", 0, result, Status.STARTING, new PassReport.Members(0, 0, 0, 0), false, List.of());
     }
 }
