@@ -272,7 +272,10 @@ class Readdress(Event):
     exits = (69,)
 
     def needs(self, model: Model) -> object:
-        return not (model.world.grants or model.nodes[self.a].legacy or model.in_lan(self.a))
+        # docs/nat.md: homes cannot follow their only public host.
+        homes = [name for name in model.live() if model.at_home(name) and not model.at_home(self.a)]
+        needed = any(set(model.inviters(name)) <= {self.a} for name in homes)
+        return not (model.world.grants or model.nodes[self.a].legacy or model.in_lan(self.a) or needed)
 
     def change(self, model: Model) -> None:
         model.nodes[self.a].address_changes += 1
@@ -772,6 +775,7 @@ class Upgrade(Restart):
     def run(self, mesh: Mesh) -> None:
         host = mesh.hosts[self.a]
         host.configure({"accept-keys": "true", "wireguard": "auto", "relay": "auto"} | mesh.world.settings())
+        host.configure({"overlay-unreachable": "true"})
         host.configure({"overlay-cidr": mesh.overlay})  # 0.1.0 knows no IPv6.
         shutil.rmtree(host.backup)
         super().run(mesh)
