@@ -285,6 +285,8 @@ class Readdress(Event):
         mesh.network.update()
         mesh.network.forget_translations(self.a)
         mesh.hosts[self.a].net.ip(*mesh.network.uplink(self.a))
+        # WireGuard follows the address at once, so packets may pass before the agent has noticed.
+        expect(mesh, "its agent ends", lambda: mesh.hosts[self.a].exits)
 
 
 class Redial(Event):
@@ -397,7 +399,7 @@ class Proxy(AtHome):
         own, proxy = network.address(self.a), f"100.64.0.{host.node.number}"
         network.router.ip(f"route add {proxy} via {own}")
         default = f"default via {network.base(host.node.site)}.1 dev eth0 src {proxy}"
-        host.net.ip("link add proxy up mtu 9000 type dummy", f"addr add {proxy}/32 dev proxy", f"route prepend {default}")
+        host.net.ip("link add proxy up type dummy", f"addr add {proxy}/32 dev proxy", f"route prepend {default}")
         host.stop()
         host.start()
         expect(mesh, "it is ready", host.is_ready)
