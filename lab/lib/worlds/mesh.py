@@ -15,7 +15,7 @@ from .traffic import Flow, Traffic
 from .world import World
 
 OVERLAY, OVERLAY6 = "10.50.0.0/16", "fd50::/48"
-# docs/internals/failures.md: 5 s, and up to 8 s more on an agent that is short of CPU time. The rest is for the tester.
+# docs/internals/failures.md: 4 to 6 s, and more on an agent that is short of CPU time. The rest is for that and for the tester.
 REMOVAL_SECONDS = 15
 HOME_SECONDS = 7  # the same page: the wait for a host behind shared NAT
 

@@ -230,7 +230,8 @@ public final class GossipDriver implements Membership {
     /** Hands the members to Atomix's service and reports them. */
     private void update() {
         // An overloaded host collects changes for longer, because each report causes a pass.
-        long collecting = eventAt + 2 * overloadDelay - io.now();
+        // The loss of a host does not wait: it has had a longer suspicion already.
+        long collecting = overloadDelay == 0 || hasLostAHost() ? 0 : eventAt + 2 * overloadDelay - io.now();
         long wait = Math.max(swim.settling(io.now()), Math.min(collecting, TimeUnit.SECONDS.toNanos(1)));
         long rest = REST * last.alive().size();
         // A host that is cut off loses members all the time, and by default keeps their routes.
@@ -254,6 +255,10 @@ public final class GossipDriver implements Membership {
         full = swim.isFull();
         report();
         reportedAt = io.now();
+    }
+
+    private boolean hasLostAHost() {
+        return last.alive().stream().anyMatch(host -> !host.subnets().isEmpty() && swim.member(host.boot()) == null);
     }
 
     /** Under overload most suspicions are wrong, so they are not passed on. */

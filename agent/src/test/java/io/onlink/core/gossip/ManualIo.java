@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** Records what gossip sends. Its clock stands still, and timers run when the test says so. */
+/** Records what gossip sends. Its clock moves and its timers run only when the test says so. */
 final class ManualIo implements GossipIo {
     final List<Sent> sent = new ArrayList<>();
 
@@ -18,6 +18,7 @@ final class ManualIo implements GossipIo {
 
     Receiver receiver;
     long backlog;
+    long now;
 
     private final List<Runnable> timers = new ArrayList<>();
 
@@ -31,7 +32,7 @@ final class ManualIo implements GossipIo {
 
     @Override
     public long now() {
-        return 0;
+        return now;
     }
 
     @Override
