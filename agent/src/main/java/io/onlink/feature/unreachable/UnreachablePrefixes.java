@@ -137,8 +137,12 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         if (required || known == null || hosts.isEmpty()) {
             return;
         }
-        Set<NodeName> gone = new HashSet<>(hosts.keySet());
-        gone.removeIf(name -> hosts.get(name).isDeath());
+        Set<NodeName> gone = new HashSet<>();
+        hosts.forEach((name, how) -> {
+            if (!how.isDeath()) {
+                gone.add(name);
+            }
+        });
         peers.stream()
                 .filter(peer ->
                         hosts.containsKey(peer.name()) && peer.features().contains(Feature.EPHEMERAL))
