@@ -17,7 +17,9 @@ class JoinIT extends OnHosts {
 
     /** A command as a user types it, with what keeps apart two hosts that share a disk. */
     private String command(int host, String command) {
-        String files = command.equals("invite") ? "" : " --key-file DIR/key --state-dir DIR --node-name h" + host;
+        String files = command.matches("invite|status|doctor")
+                ? ""
+                : " --key-file DIR/key --state-dir DIR --node-name h" + host;
         return ("ip netns exec " + net.ns(host) + " " + Netns.LAUNCHER + " " + command + " --run-dir DIR --config"
                         + " DIR/onlink.yaml" + files)
                 .replace("DIR", net.dir(host).toString());

@@ -126,9 +126,10 @@ public final class Netns implements AutoCloseable {
         return run(command.toArray(String[]::new));
     }
 
-    /** The routes of Onlink to peers, as {@code ip route} prints them. */
+    /** The routes of Onlink on a host, as {@code ip route} prints them, without the unreachable routes for subnets of dead peers. */
     public String routes(int host) {
-        return ip(host, "-N route show proto 114 type unicast")
+        return ip(host, "-N route show proto 114")
+                .replaceAll("(?m)^7 [0-9.]+/24 .*\n", "")
                 .replaceAll(" nhid [0-9]+", "")
                 .replaceAll(" +\n", "\n");
     }
