@@ -213,8 +213,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         if (!config.overlayUnreachable()) {
             return Set.of();
         }
-        // These do not count for subnets: a name server can be behind a peer, and a DNS answer must not end its
-        // protection.
+        // These do not count for subnets: a name server can be behind a peer,
+        // and a DNS answer must not end the protection of that peer's subnet.
         resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
         nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
         return config.overlay().stream()

@@ -84,8 +84,8 @@ public record Plan(
                 if (!subnets.isEmpty()) {
                     List<Way> ways = carried ? carriers.ways(peer, family, facts, links) : List.of();
                     if (!absent.isEmpty() && absent.contains(peer)) {
-                        // Any router at the node IP would answer a packet without a tunnel. The question is its own
-                        // trial.
+                        // Any router at the node IP would answer a packet without a tunnel.
+                        // The question to an absent neighbour serves as its trial.
                         ways = ways.stream()
                                 .filter(way ->
                                         !way.isDirect() && !(way.carrier().isDeadEnd() && proof.isAttached()))
