@@ -1,5 +1,8 @@
 package io.onlink.base.config;
 
+import org.snakeyaml.engine.v2.scanner.StreamReader;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.composer.Composer;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -82,16 +85,10 @@ final class YamlFile {
                 .setAllowNonScalarKeys(true)
                 .build();
         try {
-            int depth = 0;
-            for (Event event : new Parse(options).parseString(text)) {
-                depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
-                if (depth > MAX_DEPTH || event instanceof AliasEvent) {
-                    problems.add(
-                            "config", at(event.getStartMark()), "may contain only keys with values or lists of values");
-                    return Optional.empty();
-                }
-            }
-            return Optional.of(new Compose(options).composeString(text));
+            return Optional.of(new Composer(options, new FlatParser(options, text)).getSingleNode());
+} catch (NotFlat e) {
+problems.add("config", at(e.mark), "may contain only keys with values or lists of values");
+return Optional.empty();
         } catch (MarkedYamlEngineException e) {
             problems.add("config", at(errorLine(e)), "is not YAML: " + e.getProblem());
             return Optional.empty();
@@ -100,7 +97,28 @@ final class YamlFile {
         }
     }
 
-    /** For an unclosed quote or bracket, the line where it opens; otherwise the line of the error. */
+    /** Refuses deep nesting and aliases while the text is parsed. */
+private static final class FlatParser extends ParserImpl {
+private int depth;
+
+FlatParser(LoadSettings options, String text) { super(options, new StreamReader(options, text)); }
+
+@Override
+public Event next() {
+Event event = super.next();
+depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+if (depth > MAX_DEPTH || event instanceof AliasEvent) { throw new NotFlat(event.getStartMark()); }
+return event;
+}
+}
+
+private static final class NotFlat extends RuntimeException {
+final Optional<Mark> mark;
+
+NotFlat(Optional<Mark> mark) { this.mark = mark; }
+}
+
+/** For an unclosed quote or bracket, the line where it opens; otherwise the line of the error. */
     private static Optional<Mark> errorLine(MarkedYamlEngineException e) {
         String context = String.valueOf(e.getContext());
         boolean unclosed = context.startsWith("while scanning") || context.startsWith("while parsing a flow");

@@ -46,8 +46,8 @@ public final class CdsWarmup {
     /** How long joining and leaving may take. */
     private static final int LIMIT_SECONDS = 20;
 
-    /** An empty settings file, because this host's settings must not apply. */
-    private static final String NO_SETTINGS = "onlink.yaml";
+    /** A settings file of its own, because this host's settings must not apply. */
+    private static final String SETTINGS = "onlink.yaml";
 
     private static final String OWN_CLASSES = "io/onlink/.*";
 
@@ -74,7 +74,7 @@ public final class CdsWarmup {
             }
             LibC.close(-1); // for the classes that read errno
             Path directory = Files.createTempDirectory("onlink");
-            Files.createFile(directory.resolve(NO_SETTINGS));
+            Files.writeString(directory.resolve(SETTINGS), "# For the classes of YAML.\noverlay-cidr: [10.42.0.0/16]\n");
             int[] ports = {freePort(), freePort(), freePort(), freePort()};
             Thread first = agent(directory, 1, ports);
             Thread second = agent(directory, 2, ports);
@@ -145,7 +145,7 @@ public final class CdsWarmup {
         String own = directory.resolve(Integer.toString(number)).toString();
         String[] arguments = {
             "agent",
-            "--config=" + directory.resolve(NO_SETTINGS),
+            "--config=" + directory.resolve(SETTINGS),
             "--node-name=warmup-" + number,
             "--node-ip=" + nodeIp,
             "--subnet=" + subnet,
