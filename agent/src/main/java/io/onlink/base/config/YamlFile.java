@@ -1,8 +1,5 @@
 package io.onlink.base.config;
 
-import org.snakeyaml.engine.v2.scanner.StreamReader;
-import org.snakeyaml.engine.v2.parser.ParserImpl;
-import org.snakeyaml.engine.v2.composer.Composer;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -13,8 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
@@ -28,6 +24,8 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /** Reads a file of {@code key: value} lines, YAML 1.2; a repeatable setting may be a sequence. */
 final class YamlFile {
@@ -86,9 +84,9 @@ final class YamlFile {
                 .build();
         try {
             return Optional.of(new Composer(options, new FlatParser(options, text)).getSingleNode());
-} catch (NotFlat e) {
-problems.add("config", at(e.mark), "may contain only keys with values or lists of values");
-return Optional.empty();
+        } catch (NotFlat e) {
+            problems.add("config", at(e.mark), "may contain only keys with values or lists of values");
+            return Optional.empty();
         } catch (MarkedYamlEngineException e) {
             problems.add("config", at(errorLine(e)), "is not YAML: " + e.getProblem());
             return Optional.empty();
@@ -98,27 +96,33 @@ return Optional.empty();
     }
 
     /** Refuses deep nesting and aliases while the text is parsed. */
-private static final class FlatParser extends ParserImpl {
-private int depth;
+    private static final class FlatParser extends ParserImpl {
+        private int depth;
 
-FlatParser(LoadSettings options, String text) { super(options, new StreamReader(options, text)); }
+        FlatParser(LoadSettings options, String text) {
+            super(options, new StreamReader(options, text));
+        }
 
-@Override
-public Event next() {
-Event event = super.next();
-depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
-if (depth > MAX_DEPTH || event instanceof AliasEvent) { throw new NotFlat(event.getStartMark()); }
-return event;
-}
-}
+        @Override
+        public Event next() {
+            Event event = super.next();
+            depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+            if (depth > MAX_DEPTH || event instanceof AliasEvent) {
+                throw new NotFlat(event.getStartMark());
+            }
+            return event;
+        }
+    }
 
-private static final class NotFlat extends RuntimeException {
-final Optional<Mark> mark;
+    private static final class NotFlat extends RuntimeException {
+        final Optional<Mark> mark;
 
-NotFlat(Optional<Mark> mark) { this.mark = mark; }
-}
+        NotFlat(Optional<Mark> mark) {
+            this.mark = mark;
+        }
+    }
 
-/** For an unclosed quote or bracket, the line where it opens; otherwise the line of the error. */
+    /** For an unclosed quote or bracket, the line where it opens; otherwise the line of the error. */
     private static Optional<Mark> errorLine(MarkedYamlEngineException e) {
         String context = String.valueOf(e.getContext());
         boolean unclosed = context.startsWith("while scanning") || context.startsWith("while parsing a flow");

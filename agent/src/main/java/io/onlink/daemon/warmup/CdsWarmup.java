@@ -74,7 +74,8 @@ public final class CdsWarmup {
             }
             LibC.close(-1); // for the classes that read errno
             Path directory = Files.createTempDirectory("onlink");
-            Files.writeString(directory.resolve(SETTINGS), "# For the classes of YAML.\noverlay-cidr: [10.42.0.0/16]\n");
+            Files.writeString(
+                    directory.resolve(SETTINGS), "# For the classes of YAML.\noverlay-cidr: [10.42.0.0/16]\n");
             int[] ports = {freePort(), freePort(), freePort(), freePort()};
             Thread first = agent(directory, 1, ports);
             Thread second = agent(directory, 2, ports);
