@@ -209,7 +209,7 @@ public final class JoinCommand {
             if (network.isPresent()) {
                 throw ExitException.config(
                         "overlay-cidr: the mesh's " + overlay + " contains " + network.get()
-                                + ", which this host already uses, and a peer's subnet could hide it. Remove that route or address,"
+                                + ", which this host already uses, and a peer's subnet could hide it. Stop using it as a route, an address or a name server,"
                                 + " or start the mesh with another --overlay-cidr. To join anyway, add --force\nNothing was changed.");
             }
             Optional<Prefix> partner = used.partnerWithin(overlay);
