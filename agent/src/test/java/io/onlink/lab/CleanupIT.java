@@ -34,7 +34,7 @@ class CleanupIT extends OnHosts {
         agent.destroyForcibly().waitFor();
         assertThat(addresses("tunl0")).isEqualTo("10.42.77.0/32\n10.42.1.0/32\n");
 
-        assertThat(cleanup()).isEqualTo("0: removed: 1 route, 2 addresses, the packet guard\n");
+        assertThat(cleanup()).isEqualTo("0: removed: 1 route, 1 unreachable route, 2 addresses, the packet guard\n");
         assertThat(net.ip(1, "route show proto 114")).isEmpty();
         assertThat(net.ip(1, "nexthop show proto 114")).isEmpty();
         assertThat(addresses("tunl0")).isEqualTo("10.42.77.0/32\n");
@@ -95,7 +95,7 @@ class CleanupIT extends OnHosts {
         assertThat(net.ended(
                         1, Netns.LAUNCHER, "cleanup", "--state-dir", net.dir(1).toString()))
                 .isEqualTo("""
-                        0: removed: 1 route, 2 addresses, the packet guard
+                        0: removed: 1 route, 1 unreachable route, 2 addresses, the packet guard
                         removed: mybr0
                         restored: sysctl -w net.ipv4.ip_forward=0
                         restored: sysctl -w net.ipv4.conf.all.accept_redirects=0

@@ -126,7 +126,7 @@ public final class Netns implements AutoCloseable {
         return run(command.toArray(String[]::new));
     }
 
-    /** The routes of Onlink on a host, as {@code ip route} prints them, without the unreachable routes for subnets of dead peers. */
+    /** The routes of Onlink on a host, as {@code ip route} prints them, without the unreachable routes for subnets of peers. */
     public String routes(int host) {
         return ip(host, "-N route show proto 114")
                 .replaceAll("(?m)^7 [0-9.]+/24 .*\n", "")

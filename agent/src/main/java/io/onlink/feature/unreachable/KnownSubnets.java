@@ -84,9 +84,9 @@ public final class KnownSubnets {
         return Stream.concat(lost.stream(), routed.stream()).toList();
     }
 
-    /** Whether a present peer has this subnet or LAN. */
-    boolean isRouted(Prefix subnet) {
-        return routed.contains(subnet);
+    /** The subnets and LANs that no present peer has. */
+    Stream<Prefix> lost() {
+        return lost.stream();
     }
 
     /** Forgets some subnets. The test also gets the last owner, which is unknown for a LAN and for the subnets of earlier runs. */

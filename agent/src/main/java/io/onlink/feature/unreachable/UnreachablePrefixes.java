@@ -2,7 +2,6 @@ package io.onlink.feature.unreachable;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
-import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -48,9 +47,9 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>With {@code overlay-unreachable}, the overlay.
  *   <li>Each LAN that has had a gateway.
- *   <li>The subnets of dead peers, unless the overlay's route covers them.
- *   <li>With {@code encrypt: require}, the subnets of all present and former peers. The route is then there before it is needed, and while no
- *       agent runs.
+ *   <li>The subnets of present and dead peers, unless the overlay's route covers them. The route is there before it is needed, because
+ *       the tunnel may go down while no agent runs.
+ *   <li>With {@code encrypt: require}, the subnets of all present and former peers.
  * </ul>
  *
  * <p>For the loop's thread, except {@link #describe}.
@@ -68,6 +67,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private final boolean required;
     private final Supplier<List<Ip>> nameServers;
     private final ListFile<Prefix> file;
+    private final LostLans lostLans = new LostLans();
 
     /** Why prefixes of the overlay get no route. */
     private final Map<Prefix, String> exempt = new ConcurrentSkipListMap<>();
@@ -78,7 +78,6 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
     private List<Peer> peers = List.of();
-    private Set<Prefix> sinks = Set.of();
 
     /** Null before the first dump. */
     private @Nullable KnownSubnets known;
@@ -155,7 +154,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     @Override
     public Set<Prefix> desired(Dump dump, PeerView view) {
-        List<Peer> before = peers;
+
         peers = view.peers();
         NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
         peers.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
@@ -171,10 +170,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
         Set<Prefix> overlay = overlay(underlay);
         if (!required) {
-            KnownSubnets now = known;
-            subnets.removeIf(subnet -> isInOverlay(subnet) && (now.isRouted(subnet) || subnet.isWithin(overlay)));
+            subnets.removeIf(subnet -> subnet.isWithin(overlay));
+            lostLans.update(known.lost().filter(dst -> !isInOverlay(dst)), peers, dump);
         }
-        sinks = required ? Set.of() : withoutGateway(subnets, known, before, dump);
         file.keep(subnets);
         Set<Prefix> desired = new HashSet<>(subnets);
         desired.addAll(overlay);
@@ -184,28 +182,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         return desired;
     }
 
-    /**
-     * The IPv4 LANs that have no gateway now. A program such as a log client connects its UDP socket only once, so that must not fail. A
-     * route of the previous run still leads to its gateway.
-     */
-    private Set<Prefix> withoutGateway(List<Prefix> subnets, KnownSubnets now, List<Peer> before, Dump dump) {
-        Set<Prefix> lans = subnets.stream()
-                .filter(dst -> dst.family() == Family.IPV4 && !isInOverlay(dst) && !now.isRouted(dst))
-                .collect(Collectors.toCollection(HashSet::new));
-        if (!lans.isEmpty()) {
-            Set<Prefix> lately =
-                    before.stream().flatMap(peer -> peer.lanRoutes().stream()).collect(Collectors.toSet());
-            dump.table().routes().stream()
-                    .map(Route::dst)
-                    .filter(dst -> !lately.contains(dst))
-                    .forEach(lans::remove);
-        }
-        return lans;
-    }
-
     @Override
     public Set<Prefix> sinks() {
-        return sinks;
+        return lostLans.sinks();
     }
 
     /** The prefixes of the overlay that get a route. */

@@ -87,10 +87,11 @@ class UnreachablePrefixesTest {
         return (run("ip route show proto 114") + "\n" + run("ip -6 route show proto 114")).strip();
     }
 
-    @Test
-    void peerStaysUnreachableWhenTheTunnelGoesDown() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "prefer", "require"})
+    void peerStaysUnreachableWhenTheTunnelGoesDown(String encrypt) throws Exception {
         Namespace.inside(() -> {
-            agent(REQUIRE, B);
+            agent("--encrypt=" + encrypt, B);
             assertThat(routes()).isEqualTo("10.42.2.0/24 via 172.16.165.244 dev tunl1 onlink\n" + TO_B);
             run("ip link set tunl1 down");
             assertThat(routes()).isEqualTo(TO_B);
@@ -242,10 +243,11 @@ class UnreachablePrefixesTest {
     }
 
     @Test
-    void peerThatReturnsNeedsNoUnreachableRoute() throws Exception {
+    void livePeerIsUnreachableAfterAReboot() throws Exception {
+        Namespace.inside(() -> agent("--encrypt=off", B));
         Namespace.inside(() -> {
-            agent("--overlay-cidr=10.42.0.0/16", B, "", B);
-            assertThat(routes()).isEqualTo("10.42.2.0/24 via 172.16.165.244 dev tunl1 onlink");
+            agent("--encrypt=off");
+            assertThat(routes()).isEqualTo(TO_B);
         });
     }
 
