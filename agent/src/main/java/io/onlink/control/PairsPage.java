@@ -23,7 +23,7 @@ final class PairsPage {
     /** About the most paths that all reports list together. */
     private static final int MAX_PATHS = 5_000;
 
-    /** Most bad paths in the text. */
+    /** The maximum number of bad paths in the text. */
     private static final int MAX_LINES = 100;
 
     private static final String LEGEND =

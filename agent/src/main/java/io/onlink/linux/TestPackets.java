@@ -28,7 +28,7 @@ public final class TestPackets implements AutoCloseable {
     /** The port "discard" (RFC 863). */
     private static final int INNER_PORT = 9;
 
-    /** Most packets read from one socket in one call. */
+    /** The maximum number of packets read from one socket in one call. */
     private static final int MAX_BATCH = 1024;
 
     private static final int WAIT_MILLIS = 1000;

@@ -48,7 +48,7 @@ public final class Detours {
 
     private static final int NEEDED = 2;
 
-    /** Most members that are remembered as heard directly, and most that are remembered otherwise. */
+    /** The maximum number of members that are remembered as heard directly, and of those that are remembered otherwise. */
     private static final int MAX_DIRECT = 16;
 
     private static final int MAX_KNOWN = 1024;

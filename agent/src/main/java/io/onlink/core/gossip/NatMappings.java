@@ -31,7 +31,7 @@ final class NatMappings {
     /** Between two rounds of keepalives, in nanoseconds. */
     private static final long ROUND = TimeUnit.SECONDS.toNanos(1);
 
-    /** Most keepalives in a round, and most members that get them. So each mapping is used every 16 s at least. */
+    /** The maximum number of keepalives in a round, and of members that get them. So each mapping is used every 16 s at least. */
     private static final int PER_ROUND = 8;
 
     private static final int MAX_KEPT = 128;

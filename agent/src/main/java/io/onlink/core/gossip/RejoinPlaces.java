@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * rejoin, and a split between lasting hosts would need hours to heal.
  */
 public final class RejoinPlaces {
-    /** Most addresses of the previous run that are tried like seeds. */
+    /** The maximum number of addresses of the previous run that are tried like seeds. */
     static final int MAX_FIRST = 50;
 
     /** In a large mesh they are fewer, because each answers with all members. This limits the sum. */

@@ -42,7 +42,7 @@ public final class SignOfLife implements Suspects {
 
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** Most slow hosts remembered. The oldest is forgotten first. */
+    /** The maximum number of slow hosts remembered. The oldest is forgotten first. */
     static final int MAX_SLOW = 1024;
 
     /** For how long after the end of a question its silence counts as the result. */
@@ -51,7 +51,7 @@ public final class SignOfLife implements Suspects {
     /** After a step that takes this long, all that a question has seen is out of date. */
     private static final long FROZEN_NANOS = TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS);
 
-    /** Most hosts asked because of a suspicion. */
+    /** The maximum number of hosts asked because of a suspicion. */
     static final int MAX_EARLY = 64;
 
     private record Slow(long at, long millis) {}

@@ -10,10 +10,10 @@ import java.util.Set;
 
 /** What a node tells all other nodes about itself. The constructor throws an {@link IllegalArgumentException} for values out of range. */
 public record Advertisement(NodeName name, Run run, Claim claim, Capabilities capabilities) {
-    /** Most subnets of one node. */
+    /** The maximum number of subnets of one node. */
     public static final int MAX_SUBNETS = 64;
 
-    /** Most subnets of a node that has an IPv6 subnet. */
+    /** The maximum number of subnets of a node that has an IPv6 subnet. */
     public static final int MAX_SUBNETS_WITH_IPV6 = 16;
 
     public Advertisement {

@@ -13,7 +13,7 @@ import java.util.List;
  * @param site its private network and its addresses behind NAT
  */
 public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, Site site) {
-    /** Most LANs of one node. */
+    /** The maximum number of LANs of one node. */
     public static final int MAX_LANS = 8;
 
     public static final Attachment NONE = new Attachment(List.of(), 0, 0);

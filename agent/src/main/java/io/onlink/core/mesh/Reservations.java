@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param held answers to nodes that choose, at most {@value #MAX_HELD}
  */
 public record Reservations(Optional<Prefix> wanted, List<Held> held) {
-    /** Most answers of one node. Others may give further ones. */
+    /** The maximum number of held subnets that one node advertises. Other nodes may advertise further ones. */
     public static final int MAX_HELD = 4;
 
     /** Neither. */

@@ -29,8 +29,7 @@ public record Site(String network, Optional<Nat> nat) {
     }
 
     /**
-     * Another node's claim as a node at this site uses it: its node IP is the address at which this one reaches it. The rest of the agent
-     * knows nothing of NAT.
+     * Another node's claim as a node at this site uses it: its node IP is the address at which this one reaches it.
      */
     public Advertisement localize(Advertisement claim) {
         Site other = claim.attachment().site();

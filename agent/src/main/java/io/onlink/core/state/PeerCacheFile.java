@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * and the advertisement as in gossip. Numbers are in network order.
  */
 public final class PeerCacheFile {
-    /** Most peers in the file. */
+    /** The maximum number of peers in the file. */
     static final int MAX_PEERS = PeerView.MAX_MEMBERS;
 
     private static final String FORMAT = "onlink view 1";

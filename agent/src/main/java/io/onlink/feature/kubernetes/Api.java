@@ -2,6 +2,7 @@ package io.onlink.feature.kubernetes;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Json;
+import io.onlink.base.http.Tree;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

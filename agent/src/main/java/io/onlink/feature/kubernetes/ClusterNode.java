@@ -1,5 +1,6 @@
 package io.onlink.feature.kubernetes;
 
+import io.onlink.base.http.Tree;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import java.util.List;

@@ -5,6 +5,7 @@ import io.onlink.base.crypto.BadKeyFile;
 import io.onlink.base.crypto.KeyFile;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.http.Tree;
 import io.onlink.core.state.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.onlink.feature.kubernetes;
 
+import io.onlink.base.http.Tree;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -9,6 +9,7 @@ import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.http.Json;
+import io.onlink.base.http.Tree;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;

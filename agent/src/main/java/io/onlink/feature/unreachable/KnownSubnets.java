@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** The subnets of all peers that this host has had routes to, also of those that are lost or have left. Not thread-safe. */
 public final class KnownSubnets {
-    /** Most subnets of lost peers. Above it, those that were lost first are forgotten. */
+    /** The maximum number of subnets of lost peers. Above it, those that were lost first are forgotten. */
     private static final int MAX_LOST = PeerView.MAX_MEMBERS;
 
     private final Set<Prefix> lost;

@@ -14,7 +14,7 @@ public final class NetlinkConnection implements AutoCloseable {
     /** Timeout for one datagram. The kernel answers while it handles the request, so a timeout means that it hangs. */
     static final int TIMEOUT_SECONDS = 5;
 
-    /** Most messages sent at once. Larger batches are not faster, and all their errors must fit the socket's buffer. */
+    /** The maximum number of messages sent at once. Larger batches are not faster, and all their errors must fit the socket's buffer. */
     public static final int BATCH = 64;
 
     /** Attempts for a dump that changes in the kernel's tables interrupt (NLM_F_DUMP_INTR). */

@@ -19,7 +19,7 @@ public record NftSet(String name, Kind kind, Key key) {
     /** Lifetime of an element that a rule added. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** Most elements that rules can add. Later ones are not stored. */
+    /** The maximum number of elements that rules can add. Later ones are not stored. */
     static final int MAX_DYNAMIC = 1024;
 
     /** Name of a set that belongs to one rule. The kernel replaces {@code %d} with a number. */

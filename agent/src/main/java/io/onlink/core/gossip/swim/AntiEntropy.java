@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * next ack.
  */
 final class AntiEntropy {
-    /** Most bytes of members in one message; a larger answer is split. */
+    /** The maximum number of bytes of members in one message; a larger answer is split. */
     static final int MAX_BYTES = 256 * 1024;
 
-    /** Most members that get an answer in one {@link Timing#SYNC_INTERVAL}, each one answer: it may be the full list. */
+    /** The maximum number of members that get an answer in one {@link Timing#SYNC_INTERVAL}, each one answer: it may be the full list. */
     static final int MAX_ANSWERED = 1024;
 
-    /** Most buckets that this node may send back; see {@link #bucketCredit}. */
+    /** The maximum number of buckets that this node may send back; see {@link #bucketCredit}. */
     private static final int MAX_CREDIT = 8 * MemberList.BUCKETS;
 
     private final MembershipRules membership;

@@ -26,10 +26,10 @@ final class FailureDetector {
     /** Members that are asked to ping a silent one: SWIM's k. */
     static final int HELPERS = 3;
 
-    /** Most members probed at one time when one after the other is silent. */
+    /** The maximum number of members probed at one time when one after the other is silent. */
     private static final int MAX_TARGETS = 8;
 
-    /** Most ping requests of other members that await an ack. */
+    /** The maximum number of ping requests of other members that await an ack. */
     private static final int MAX_RELAYS = 4096;
 
     private static final class Probe {

@@ -18,7 +18,7 @@ final class Introductions {
     /** Between two requests for one newcomer. A handshake of the member has ended by then. */
     private static final long PAUSE = TimeUnit.SECONDS.toNanos(5);
 
-    /** Most newcomers in one {@link #PAUSE}, as a seed and as a member together. */
+    /** The maximum number of newcomers in one {@link #PAUSE}, as a seed and as a member together. */
     private static final int MAX_NEWCOMERS = 256;
 
     private final MembershipRules membership;

@@ -20,7 +20,7 @@ public record Member(Contact contact, long incarnation, State state, Bytes paylo
     /** Highest incarnation. Forged records raise a member's incarnation in small steps only, and never get this far. */
     public static final long MAX_INCARNATION = 1L << 48;
 
-    /** Most accusers in one record. */
+    /** The maximum number of accusers in one record. */
     public static final int MAX_ACCUSERS = 4;
 
     /** Upper bound of the encoded size without payload, proof and accusers, in bytes. */

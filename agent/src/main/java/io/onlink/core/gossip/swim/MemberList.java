@@ -23,10 +23,10 @@ final class MemberList {
     /** Number of buckets; a set of buckets is a bit mask in a {@code long}. */
     static final int BUCKETS = 64;
 
-    /** Most present members; further ones are ignored. It is more than get routes, so that the first ones too many are told why. */
+    /** The maximum number of present members; further ones are ignored. It is more than get routes, so that the first ones too many are told why. */
     static final int MAX_MEMBERS = 12_000;
 
-    /** Most bytes of all payloads together; updates beyond it are ignored. */
+    /** The maximum number of bytes of all payloads together; updates beyond it are ignored. */
     static final int MAX_PAYLOADS = 4 << 20;
 
     /**
@@ -36,13 +36,13 @@ final class MemberList {
      */
     static final int MAX_RUNS = 4;
 
-    /** Most tombstones; the oldest is removed first. */
+    /** The maximum number of tombstones; the oldest is removed first. */
     static final int MAX_TOMBSTONES = 1024;
 
-    /** Most addresses of lost members; the oldest is removed first. */
+    /** The maximum number of addresses of lost members; the oldest is removed first. */
     static final int MAX_LOST = 1024;
 
-    /** Most members that {@link #leftSince} returns. */
+    /** The maximum number of members that {@link #leftSince} returns. */
     static final int MAX_LEFT = 256;
 
     private static final class Entry {

@@ -22,10 +22,10 @@ final class MembershipRules {
      */
     static final long MAX_INCARNATION_STEP = 1L << 10;
 
-    /** Most members to verify at one time. Others are added when a doubtful record about them arrives again. */
+    /** The maximum number of members to verify at one time. Others are added when a doubtful record about them arrives again. */
     private static final int MAX_TO_VERIFY = 16;
 
-    /** Most returned members to remember; beyond it the oldest are not told which members have left. */
+    /** The maximum number of returned members to remember; beyond it the oldest are not told which members have left. */
     private static final int MAX_RETURNED = 1024;
 
     final MemberList members = new MemberList();

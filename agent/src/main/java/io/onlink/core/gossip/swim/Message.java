@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The messages of the protocol. Each is one-way; an answer is a message of its own. */
 public sealed interface Message {
-    /** Most members in one message. */
+    /** The maximum number of members in one message. */
     int MAX_MEMBERS = 4096;
 
     /** The kinds of messages, in the order of the records below. Their names are metric labels. */

@@ -13,7 +13,7 @@ import java.util.Map;
  * too short a one.
  */
 final class RoundTrips {
-    /** Most pings whose answers are awaited; beyond it the oldest are forgotten. */
+    /** The maximum number of pings whose answers are awaited; beyond it the oldest are forgotten. */
     static final int MAX_PENDING = 1024;
 
     private record Pending(long sentAt, long target) {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * the messages to send, and {@link #deadline} for the time of the next {@link #tick}.
  */
 public final class Swim {
-    /** Most addresses that {@link #rejoinTargets} returns. */
+    /** The maximum number of addresses that {@link #rejoinTargets} returns. */
     public static final int MAX_REJOIN_TARGETS = MemberList.MAX_LOST;
 
     /** Members that a leaving node tells directly, drawn twice. */

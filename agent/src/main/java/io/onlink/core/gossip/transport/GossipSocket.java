@@ -34,7 +34,7 @@ final class GossipSocket implements NioIoHandle {
     /** Size of the kernel's receive buffer in bytes. The kernel limits it to net.core.rmem_max. */
     private static final int RECEIVE_BUFFER = 1 << 20;
 
-    /** Most nanoseconds that one datagram adds to the backlog. So a single pause of the process is no backlog. */
+    /** The maximum number of nanoseconds that one datagram adds to the backlog. So a single pause of the process is no backlog. */
     private static final long LONGEST_READ = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(GossipSocket.class);

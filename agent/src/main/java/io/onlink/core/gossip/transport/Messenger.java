@@ -15,12 +15,12 @@ import java.util.concurrent.Semaphore;
  * repeats what is lost. Any thread.
  */
 public final class Messenger {
-    /** Most bytes of one type that wait for their receiver's thread. A short message counts as {@link #LEAST_BYTES}. */
+    /** The maximum number of bytes of one type that wait for their receiver's thread. A short message counts as {@link #LEAST_BYTES}. */
     static final int MAX_WAITING_BYTES = 4 << 20;
 
     static final int LEAST_BYTES = 1024;
 
-    /** Most waiting messages of a type whose messages are all short. */
+    /** The maximum number of waiting messages of a type whose messages are all short. */
     private static final int MAX_WAITING_SHORT = 1000;
 
     private final GossipSockets sockets;

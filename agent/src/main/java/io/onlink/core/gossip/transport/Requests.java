@@ -43,10 +43,10 @@ public final class Requests implements AutoCloseable {
 
     static final int BURST = 30;
 
-    /** Most calls of {@link #ask} at a time. */
+    /** The maximum number of calls of {@link #ask} at a time. */
     static final int MAX_ROUNDS = 4;
 
-    /** Most bytes that the answers of one call have together. Later ones count as too large. */
+    /** The maximum number of bytes that the answers of one call have together. Later ones count as too large. */
     static final int MAX_ROUND_BYTES = 6 << 20;
 
     private static final int MAX_FIELDS = 16;

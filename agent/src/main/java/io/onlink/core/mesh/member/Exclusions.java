@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** The hosts that a command has taken out of the mesh. Orders write it, and the loop reads it. Any thread. */
 public final class Exclusions {
-    /** Most removals; the oldest is forgotten. */
+    /** The maximum number of removals; the oldest is forgotten. */
     public static final int MAX_REMOVALS = 256;
 
     /** The loop has had a pass by then. */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Knows the subnets that gossip does not show to a node that chooses its subnet: those of silent peers, and its own former ones. */
 final class HeldSubnets {
-    /** Most departed nodes whose subnets are remembered. */
+    /** The maximum number of departed nodes whose subnets are remembered. */
     private static final int MAX_FORMER = 1000;
 
     /** Subnets of nodes that are gone or have restarted without any. */

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /** Limits how many silent hosts are asked for a sign of life at once. Times are nanoseconds of a monotonic clock. */
 public final class QuestionPace {
-    /** Most hosts asked in a {@link #ROUND}. Each question opens about 17 sockets, and larger bursts would delay gossip. */
+    /** The maximum number of hosts asked in a {@link #ROUND}. Each question opens about 17 sockets, and larger bursts would delay gossip. */
     static final int MAX_ASKED = 100;
 
     /** The same for hosts that are unlikely to answer: absent ones, and those that an isolated host asks again. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * another program, a pass reads the whole kernel and checks all pairs. Not thread-safe.
  */
 public final class EspReconciler {
-    /** Most messages of one pass. Each may cost two operations on the curve, and the replies must fit into the socket's buffer. */
+    /** The maximum number of messages of one pass. Each may cost two operations on the curve, and the replies must fit into the socket's buffer. */
     static final int MAX_MESSAGES = 64;
 
     /** Longest time between dumps. The volume of each key is checked that often. */

@@ -44,13 +44,13 @@ public final class TcGuard implements Guard {
     /** Requests per batch. The longest has about 330 bytes. */
     private static final int REQUESTS_PER_BATCH = 24;
 
-    /** Most rounds of reading and repairing per change. A second one is needed if hash tables outlived their filter. */
+    /** The maximum number of rounds of reading and repairing per change. A second one is needed if hash tables outlived their filter. */
     private static final int MAX_ROUNDS = 4;
 
     /** Room for about 1,000 notifications, in bytes. The kernel doubles it. */
     private static final int NOTIFICATION_BUFFER_BYTES = 1024 * 1024;
 
-    /** Most attempts to delete something that the kernel still uses, and the delay between them. */
+    /** The maximum number of attempts to delete something that the kernel still uses, and the delay between them. */
     private static final int MAX_RETRIES = 100;
 
     private static final int RETRY_MILLIS = 5;

@@ -61,7 +61,7 @@ final class TcLayout {
     static final int PAIRS = 0x11400000;
     static final int PEERS = 0x11500000;
 
-    /** Most accepting nodes, and most dropping nodes, in one bucket. */
+    /** The maximum number of accepting nodes, and of dropping nodes, in one bucket. */
     static final int PER_BUCKET = 0x7ff;
 
     /**

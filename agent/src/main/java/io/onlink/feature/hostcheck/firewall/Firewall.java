@@ -29,7 +29,7 @@ import java.util.Set;
  * which includes iptables-nft.
  */
 public final class Firewall {
-    /** Most single destinations for which a chain is evaluated. */
+    /** The maximum number of single destinations for which a chain is evaluated. */
     private static final int MAX_DESTINATIONS = 16;
 
     private static final int READ_ATTEMPTS = 3;

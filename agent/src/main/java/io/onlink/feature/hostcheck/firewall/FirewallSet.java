@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The elements of a set or verdict map of the firewall. */
 final class FirewallSet {
-    /** Most elements that are read. The content of a larger set counts as unknown. */
+    /** The maximum number of elements that are read. The content of a larger set counts as unknown. */
     static final int MAX_ELEMENTS = 4096;
 
     /** Registers have 4 bytes. Each field of a concatenated key starts a new one. */

@@ -22,7 +22,7 @@ final class FirewallWalk {
     /** Deepest jump, as in the kernel ({@code NFT_JUMP_STACK_SIZE}). */
     private static final int MAX_DEPTH = 16;
 
-    /** Most rules that are evaluated for one packet. After that the answer is unknown. */
+    /** The maximum number of rules that are evaluated for one packet. After that the answer is unknown. */
     private static final int MAX_RULES = 20_000;
 
     private final FirewallRules rules;

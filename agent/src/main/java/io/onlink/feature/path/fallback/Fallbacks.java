@@ -38,7 +38,7 @@ public final class Fallbacks {
     /** Between two calls of {@link #tick}, while it asks for that. */
     public static final Duration TICK = Duration.ofMillis(250);
 
-    /** Most offers and requests in one tick, without replies. The others wait. */
+    /** The maximum number of offers and requests in one tick, without replies. The others wait. */
     private static final int MAX_MESSAGES = 50;
 
     private final Self self;

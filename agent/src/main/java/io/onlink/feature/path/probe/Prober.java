@@ -37,19 +37,19 @@ import java.util.random.RandomGenerator;
  * <p>Not thread-safe.
  */
 public final class Prober {
-    /** Most probes a second. */
+    /** The maximum number of probes a second. */
     static final int RATE = 5;
 
-    /** Most probes at once, after a quiet period. */
+    /** The maximum number of probes at once, after a quiet period. */
     static final int BURST = 60;
 
-    /** Most replies a second. */
+    /** The maximum number of replies a second. */
     static final int REPLY_RATE = 100;
 
     /** Largest probe in bytes, even if the tunnel's MTU is larger: a jumbo frame. */
     public static final int MAX_SIZE = 9216;
 
-    /** Most new paths at a time that are probed at once. The others wait for traffic or their turn. */
+    /** The maximum number of new paths at a time that are probed at once. The others wait for traffic or their turn. */
     static final int MAX_EAGER = 100;
 
     /** Least time between two probes of a path whose traffic has answers. */

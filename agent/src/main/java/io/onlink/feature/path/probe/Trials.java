@@ -49,13 +49,13 @@ final class Trials {
 
     private static final int STABLE = 10;
 
-    /** Most quick trials of one carrier in a row. */
+    /** The maximum number of quick trials of one carrier in a row. */
     private static final int MAX_QUICK = 30;
 
     /** Between the first trials to a neighbour whose traffic waits for them. */
     private static final long FIRST_PACE = SECOND / 10;
 
-    /** Most carriers that get quick trials at a time. */
+    /** The maximum number of carriers that get quick trials at a time. */
     private static final int MAX_QUICK_CARRIERS = 32;
 
     /**

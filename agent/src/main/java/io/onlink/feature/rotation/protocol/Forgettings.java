@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 public final class Forgettings {
     static final int MAX_RUNS = 64;
 
-    /** Most names in all runs but the latest. Each host that joins gets them all. */
+    /** The maximum number of names in all runs but the latest. Each host that joins gets them all. */
     static final int MAX_OLDER_NAMES = 1024;
 
     private static final Comparator<Forgetting> LATEST_FIRST = Comparator.comparingLong(Forgetting::number)

@@ -25,10 +25,10 @@ import java.util.function.Consumer;
  * A {@link FormerHost} counts only while it has routes.
  */
 public final class Hosts {
-    /** Most hosts. Beyond it, the silent one that joined first is forgotten. */
+    /** The maximum number of hosts. Beyond it, the silent one that joined first is forgotten. */
     static final int MAX_HOSTS = 12_000;
 
-    /** Most former hosts without routes. Beyond it, the one that was lost first is dropped. */
+    /** The maximum number of former hosts without routes. Beyond it, the one that was lost first is dropped. */
     static final int MAX_FORMER = 1024;
 
     final Exclusions exclusions;

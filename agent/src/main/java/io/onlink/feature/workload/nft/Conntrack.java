@@ -29,7 +29,7 @@ final class Conntrack {
     private static final int CTA_TUPLE_IP = 1;
     private static final int CTA_IP_V4_SRC = 1;
     private static final int CTA_IP_V6_SRC = 3;
-    /** Most entries that one call deletes. A port scan can leave more than the heap holds. */
+    /** The maximum number of entries that one call deletes. A port scan can leave more than the heap holds. */
     private static final int MAX_ENTRIES = 20_000;
 
     private Conntrack() {}
