@@ -340,6 +340,7 @@ public final class Daemon implements ControlApi.Agent {
         EventRouter router = new EventRouter(events, convergence, attribution, startup.keyProofs());
         StateDirectory disk = startup.memory().directory();
         PeerCacheFile peerCache = new PeerCacheFile(disk);
+        recorder.continueWith(host.node.gossipSettings().remembered());
         GossipSockets sockets = new GossipSockets(host.node.gossipSettings());
         GossipDriver driver = resources.add(host.node.gossip(sockets, new RejoinFile(disk), router));
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));

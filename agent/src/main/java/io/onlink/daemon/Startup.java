@@ -93,6 +93,7 @@ public record Startup(
         // Before the other files: a user without permission gets this one error only.
         HostSetup.prepareRunDir(config.runDir());
         StateDirectory disk = resources.add(StateDirectory.ofAgent(config.stateDir()));
+        shared.history().keepIn(disk);
         OriginalState original = OriginalState.in(disk);
         Kernel kernel = platform.kernel(linux, original);
         UnreachablePrefixes.restore(config, kernel);

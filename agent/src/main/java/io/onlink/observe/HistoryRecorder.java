@@ -3,6 +3,7 @@ package io.onlink.observe;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
@@ -43,6 +44,10 @@ public final class HistoryRecorder {
     private List<Peer> peers = List.of();
 
     private final Map<NodeName, Departure> departed = new HashMap<>();
+
+    /** The peers of the previous run, until this run knows the mesh. */
+    private final Map<NodeName, Advertisement> previous = new HashMap<>();
+
     private List<Hop> hops = List.of();
     private Set<Prefix> conflicts = Set.of();
     private boolean isolated;
@@ -50,6 +55,11 @@ public final class HistoryRecorder {
     public HistoryRecorder(History history, ChangeAttribution attribution) {
         this.history = history;
         this.attribution = attribution;
+    }
+
+    /** Takes the peers of the previous run. A restart of this agent is no join of theirs. */
+    public void continueWith(List<Advertisement> stored) {
+        stored.forEach(peer -> previous.put(peer.name(), peer));
     }
 
     /** Counts the joins, leaves and deaths that this recorder sees. */
@@ -65,6 +75,9 @@ public final class HistoryRecorder {
             return;
         }
         peers(report.result().view(), now);
+        if (report.status().viewComplete()) {
+            previous.clear();
+        }
         carriers(report.result().hops());
         report.news()
                 .rejections()
@@ -100,6 +113,12 @@ public final class HistoryRecorder {
             }
             if (next < peers.size() && peers.get(next).name().equals(peer.name())) {
                 compare(peers.get(next++), peer);
+                continue;
+            }
+            Advertisement known = previous.remove(peer.name());
+            if (known != null
+                    && known.address().equals(peer.hostAddress())
+                    && known.subnets().containsAll(peer.subnets())) {
                 continue;
             }
             events.joined(peer.name());

@@ -242,4 +242,11 @@ class HistoryRecorderTest {
 
         assertThat(entries).hasSize(101).endsWith("joined: and 30 more peers joined");
     }
+
+    @Test
+    void restartOfThisAgentIsNoJoin() throws InterruptedException {
+        recorder.continueWith(Claims.of(B));
+        assertThat(gossip(B + "\n" + C)).containsExactly("joined: peer c joined: 172.16.168.113 with 10.42.3.0/24");
+        assertThat(recorder.events().counts()).containsEntry("join", 1L);
+    }
 }

@@ -63,6 +63,11 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.FORGOTTEN, Forgetting::parse);
     }
 
+    /** Reads the file {@code history}. The parser throws {@link IllegalArgumentException} for a damaged line. */
+    public static <T> ListFile<T> history(StateDirectory state, Function<String, T> parser) {
+        return new ListFile<>(state, StateFile.HISTORY, parser);
+    }
+
     /** As {@link #keep}, but the writing begins at once. */
     public void keepNow(List<T> list) {
         keep(list);

@@ -59,7 +59,10 @@ public enum StateFile {
             "peers may take longer to accept this host after its next restart"),
     BEFORE(
             "original values of sysctls, and the links and addresses that agents have added, `name = value`, for `onlink cleanup`",
-            "'onlink cleanup' will not restore all host settings");
+            "'onlink cleanup' will not restore all host settings"),
+    HISTORY(
+            "a line for each of the last 256 changes: number, time, kind, peer, text, and the keys and values of the details, each URL-encoded",
+            "after a restart, 'onlink history' lacks the latest changes");
 
     private final String content;
     private final String consequence;

@@ -1,6 +1,8 @@
 package io.onlink.observe.history;
 
 import io.onlink.base.http.Json;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -8,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -22,10 +25,18 @@ public final class History {
     private final InstantSource clock;
     private final Deque<HistoryEvent> entries = new ArrayDeque<>();
     private long number;
+    private @Nullable ListFile<HistoryEvent> file;
 
     /** The clock is for display only. */
     public History(InstantSource clock) {
         this.clock = clock;
+    }
+
+    /** Continues the history of earlier runs, and stores each later entry. Call it before the first entry. */
+    public synchronized void keepIn(StateDirectory state) {
+        file = ListFile.history(state, HistoryEvent::parse);
+        entries.addAll(file.last());
+        number = entries.isEmpty() ? 0 : entries.getLast().number();
     }
 
     /**
@@ -58,6 +69,9 @@ public final class History {
         if (entries.size() > MAX_ENTRIES) {
             entries.removeFirst();
         }
+        if (file != null) {
+            file.keep(entries());
+        }
         return entry;
     }
 
@@ -70,7 +84,7 @@ public final class History {
     public String text() {
         List<HistoryEvent> all = entries();
         return all.isEmpty()
-                ? "no changes since the agent started\n"
+                ? "no changes yet\n"
                 : all.stream().map(History::line).collect(Collectors.joining());
     }
 

@@ -1,15 +1,21 @@
 package io.onlink.observe.history;
 
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One change.
  *
- * @param number counts entries since the start, from 1
+ * @param number counts entries from 1, also across restarts
  * @param at host's clock, for display
  * @param what kind of change
  * @param peer the peer it is about; empty if none
@@ -20,7 +26,10 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
     /** Longer texts and details are cut. */
     public static final int MAX_TEXT = 512;
 
-    /** Kinds of changes. */
+    /** The words before the details in a line of the state file. */
+    private static final int FIXED_WORDS = 5;
+
+    /** Kinds of changes. Their names are part of the state file. */
     public enum What {
         /** A peer got its first route. */
         JOINED,
@@ -84,5 +93,36 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
 
     private static String cut(String text) {
         return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT - 3) + "...";
+    }
+
+    /** Reads a line of {@link #toString}. Throws {@link IllegalArgumentException} if it is none. */
+    static HistoryEvent parse(String line) {
+        List<String> words = Stream.of(line.split(" ", -1))
+                .map(word -> URLDecoder.decode(word, StandardCharsets.UTF_8))
+                .toList();
+        if (words.size() < FIXED_WORDS) {
+            throw new IllegalArgumentException("a line is too short");
+        }
+        Map<String, String> details = new LinkedHashMap<>();
+        for (int i = FIXED_WORDS; i + 1 < words.size(); i += 2) {
+            details.put(words.get(i), words.get(i + 1));
+        }
+        return new HistoryEvent(
+                Long.parseLong(words.get(0)),
+                Instant.ofEpochMilli(Long.parseLong(words.get(1))),
+                What.valueOf(words.get(2)),
+                words.get(3),
+                words.get(4),
+                details);
+    }
+
+    /** Its line in the state file. The time is in milliseconds since 1970. */
+    @Override
+    public String toString() {
+        return Stream.concat(
+                        Stream.of(Long.toString(number), Long.toString(at.toEpochMilli()), what.name(), peer, text),
+                        details.entrySet().stream().flatMap(one -> Stream.of(one.getKey(), one.getValue())))
+                .map(word -> URLEncoder.encode(word, StandardCharsets.UTF_8))
+                .collect(Collectors.joining(" "));
     }
 }

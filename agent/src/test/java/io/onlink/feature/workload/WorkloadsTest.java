@@ -138,6 +138,7 @@ class WorkloadsTest {
             assertThat(history.entries())
                     .filteredOn(event -> event.what() == HistoryEvent.What.REPAIRED)
                     .singleElement()
+                    .extracting(HistoryEvent::text)
                     .asString()
                     .contains("nft flush ruleset", "connections from workloads to the outside may have ended");
         });

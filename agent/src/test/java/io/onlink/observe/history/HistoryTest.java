@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.onlink.core.state.StateDirectory;
 import io.onlink.observe.history.HistoryEvent.What;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 class HistoryTest {
@@ -17,7 +22,7 @@ class HistoryTest {
 
     @Test
     void anEmptyHistorySaysSo() {
-        assertThat(history.text()).isEqualTo("no changes since the agent started\n");
+        assertThat(history.text()).isEqualTo("no changes yet\n");
         assertThat(history.json()).isEqualTo("[]\n");
     }
 
@@ -70,5 +75,52 @@ class HistoryTest {
                     .extracting(pair -> pair.key + "=" + pair.value)
                     .containsExactly("change=died", "peer=b", "node_ip=172.16.165.244");
         });
+    }
+
+    private static History storedIn(StateDirectory state) {
+        History stored = new History(InstantSource.fixed(Instant.parse("2026-01-02T03:04:05.250Z")));
+        stored.keepIn(state);
+        return stored;
+    }
+
+    @Test
+    void historySurvivesARestart(@TempDir Path state) {
+        History first;
+        try (StateDirectory disk = StateDirectory.ofAgent(state)) {
+            first = storedIn(disk);
+            for (int i = 0; i < 300; i++) {
+                first.add(What.REPAIRED, "", "a b\n100 % grün+", Map.of("command", ""));
+            }
+        }
+        History second = storedIn(StateDirectory.of(state));
+        assertThat(second.entries()).hasSize(256).isEqualTo(first.entries());
+        second.add(What.LEFT, "b", "peer b left", Map.of());
+        assertThat(second.entries())
+                .hasSize(256)
+                .last()
+                .extracting(HistoryEvent::number)
+                .isEqualTo(301L);
+    }
+
+    @Test
+    void lineOfTheFirstFormatIsRead() {
+        assertThat(HistoryEvent.parse("7 1767323045250 JOINED b peer+b+joined node_ip 192.0.2.2"))
+                .isEqualTo(new HistoryEvent(
+                        7,
+                        Instant.parse("2026-01-02T03:04:05.250Z"),
+                        What.JOINED,
+                        "b",
+                        "peer b joined",
+                        Map.of("node_ip", "192.0.2.2")));
+    }
+
+    @Test
+    void unusableFileCostsOnlyTheStoredHistory(@TempDir Path state) throws IOException {
+        Files.createDirectories(state.resolve("history/in-the-way"));
+        StateDirectory disk = StateDirectory.of(state);
+        History stored = storedIn(disk);
+        stored.add(What.LEFT, "b", "peer b left", Map.of());
+        assertThat(stored.text()).contains("peer b left");
+        assertThat(disk.problem().orElseThrow().isNote()).isTrue();
     }
 }
