@@ -5,19 +5,17 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.InputText;
 import io.onlink.base.config.Suggestions;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.log.Journal;
 import io.onlink.cli.call.Command;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Streams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /** The {@code onlink} command line: finds the command, runs it and returns its exit status. */
 public final class OnlinkCommand {
-    /** What people type to stop the agent; none of these is a command. */
-    private static final Set<String> STOP_WORDS = Set.of("stop", "quit", "exit", "shutdown", "down", "kill");
 
     /** What an agent returns in place of an exit status, to be started again with the settings as they are now. */
     public static final int RELOAD = -1;
@@ -44,13 +42,17 @@ public final class OnlinkCommand {
         try {
             return run(root, root.name(), words, environment);
         } catch (ConfigException e) {
-            e.problems().forEach(problem -> streams.err().println("onlink: " + problem));
+            e.problems().forEach(problem -> error(problem.toString()));
             e.advice().lines().forEach(streams.err()::println);
             return ExitException.CONFIG;
         } catch (ExitException e) {
-            streams.err().println("onlink: " + e.text());
+            error(e.text());
             return e.status();
         }
+    }
+
+    private void error(String text) {
+        streams.err().println(Journal.marked(Journal.ERROR, "onlink: " + text));
     }
 
     /** {@code path} is the command's full name, such as {@code onlink authority sign}. */
@@ -72,8 +74,14 @@ public final class OnlinkCommand {
 
     private static ExitException unknown(Command parent, String path, String name) {
         List<String> names = parent.subcommands().stream().map(Command::name).toList();
-        String advice =
-                STOP_WORDS.contains(name) ? "; to stop the agent: onlink leave" : Suggestions.suggest(name, names);
+        String advice = switch (parent.name().equals(path) ? name : "") {
+            case "stop", "quit", "exit", "shutdown", "down", "kill" -> "; to stop the agent: onlink leave";
+            case "start", "up" -> "; to start the service: systemctl start onlink";
+            case "restart", "reload" -> "; to restart the service: systemctl restart onlink";
+            case "get", "show" -> "; to see the settings: onlink config";
+            case "log", "logs" -> "; to see the log: journalctl -u onlink";
+            default -> Suggestions.suggest(name, names);
+        };
         String help = path.replace("onlink", "onlink help");
         return new ExitException(
                 ExitException.USAGE,

@@ -16,6 +16,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.Map;
@@ -128,6 +129,16 @@ public final class Logging extends ContextAwareBase implements Configurator {
         return Map.of("warn", WARNINGS.sum(), "error", ERRORS.sum());
     }
 
+    private static String marked(ILoggingEvent event, String lines) {
+        int priority = switch (event.getLevel().toInt()) {
+            case Level.ERROR_INT -> Journal.ERROR;
+            case Level.WARN_INT -> Journal.WARNING;
+            case Level.INFO_INT -> Journal.INFO;
+            default -> Journal.DEBUG;
+        };
+        return Journal.marked(priority, lines);
+    }
+
     /** Time, level, message and stack trace. Not a pattern layout, which would add 10 ms to each start. */
     private static final class TextLines extends LayoutBase<ILoggingEvent> {
         /** Not {@code ZoneId} and {@code DateTimeFormatter}: they would open every jar and load the zone rules twice. */
@@ -145,19 +156,26 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
         @Override
         public String doLayout(ILoggingEvent event) {
-            StringBuilder line = new StringBuilder(128).append(time(event.getTimeStamp()));
+            StringBuilder line = new StringBuilder(128).append(Journal.CONNECTED ? "" : time(event.getTimeStamp()));
             String level = event.getLevel().toString();
             line.append(' ').append(level).append(level.length() < 5 ? "  " : " ");
             line.append(event.getFormattedMessage()).append('\n');
             IThrowableProxy thrown = event.getThrowableProxy();
-            return thrown == null
-                    ? line.toString()
-                    : line.append(ThrowableProxyUtil.asString(thrown)).toString();
+            return marked(
+                    event,
+                    line.append(thrown == null ? "" : ThrowableProxyUtil.asString(thrown))
+                            .toString());
         }
     }
 
     /** One object per line. Its {@code message} is the formatted text; the library would write the template. */
     private static final class JsonLines extends JsonEncoder {
+        @Override
+        public byte[] encode(ILoggingEvent event) {
+            return marked(event, new String(super.encode(event), StandardCharsets.UTF_8))
+                    .getBytes(StandardCharsets.UTF_8);
+        }
+
         @Override
         protected void appendCustomFields(StringBuilder line, ILoggingEvent event) {
             line.append(',');
