@@ -67,7 +67,7 @@ class OnlinkCommandTest {
         assertThat(agents).isEmpty();
         assertThat(printed(out)).isEmpty();
         assertThat(printed(err)).isEqualTo("""
-                        onlink: mut: no such setting; did you mean --mtu? (flag --mut)
+                        onlink: mut: this command has no such flag; did you mean --mtu? (flag --mut)
                         onlink: hold: '1d' is not a time such as 1500ms, 60s, 5m or 1h (flag --hold)
                         onlink: subnet: missing; give the network behind this host, such as --subnet 10.42.1.0/24
                         """);
@@ -116,9 +116,7 @@ class OnlinkCommandTest {
             assertThat(run(full, "status", "--run-dir", directory.toString())).isEqualTo(74);
             assertThat(agent.request()).startsWith("GET /");
         }
-        assertThat(printed(err))
-                .startsWith(
-                        "onlink: cannot write the output: the disk is full, or the program that reads it has ended\n");
+        assertThat(printed(err)).startsWith("onlink: cannot write the output; check that its disk has room\n");
     }
 
     @Test
@@ -149,7 +147,7 @@ class OnlinkCommandTest {
     @Test
     void leaveHasFewFlags() {
         assertThat(run("leave", "--tunnel", "onlink0")).isEqualTo(78);
-        assertThat(printed(err)).isEqualTo("onlink: tunnel: no such setting (flag --tunnel)\n");
+        assertThat(printed(err)).isEqualTo("onlink: tunnel: this command has no such flag (flag --tunnel)\n");
     }
 
     @Test

@@ -87,9 +87,7 @@ class ReleasedNamesTest {
                                     : directory.resolve("value").toString());
                 }
                 arguments.add("--never-released=1");
-                assertThat(run(arguments, ExitException.CONFIG)
-                                .lines()
-                                .filter(error -> error.contains("no such setting")))
+                assertThat(run(arguments, ExitException.CONFIG).lines().filter(error -> error.contains("no such flag")))
                         .as(line)
                         .singleElement()
                         .asString()

@@ -1,6 +1,7 @@
 package io.onlink.base.config;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The settings cannot be used. The message has one line for each problem. */
@@ -25,5 +26,16 @@ public final class ConfigException extends Exception {
     /** Lines to print after the problems; may be empty. */
     public String advice() {
         return advice;
+    }
+
+    /** The same problems, but those of these settings name no place. For values that are in no file yet. */
+    public ConfigException withoutOriginOf(Set<String> keys) {
+        return new ConfigException(
+                problems.stream()
+                        .map(one -> keys.contains(one.setting())
+                                ? new SettingError(one.setting(), RawSettings.DEFAULT, one.text())
+                                : one)
+                        .toList(),
+                advice);
     }
 }

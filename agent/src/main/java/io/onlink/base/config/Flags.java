@@ -71,7 +71,10 @@ public final class Flags {
         } else if (setting.isEmpty()) {
             List<String> known = allowed.stream().map(Setting::flag).toList();
             String longName = name.startsWith("--") ? name : "-" + name;
-            problems.add(withoutDashes(name), "flag " + name, "no such setting" + Suggestions.suggest(longName, known));
+            problems.add(
+                    withoutDashes(name),
+                    "flag " + name,
+                    "this command has no such flag" + Suggestions.suggest(longName, known));
         } else if (value.isEmpty()) {
             problems.add(setting.get().key(), origin(setting.get()), "has no value");
         } else {

@@ -85,7 +85,12 @@ final class YamlFile {
         try {
             return Optional.of(new Composer(options, new FlatParser(options, text)).getSingleNode());
         } catch (NotFlat e) {
-            problems.add("config", at(e.mark), "may contain only keys with values or lists of values");
+            problems.add(
+                    "config",
+                    at(e.event.getStartMark()),
+                    e.event instanceof AliasEvent
+                            ? "has a YAML alias, which Onlink does not read; write the value in its place"
+                            : "may contain only keys with values or lists of values");
             return Optional.empty();
         } catch (MarkedYamlEngineException e) {
             problems.add("config", at(errorLine(e)), "is not YAML: " + e.getProblem());
@@ -108,17 +113,17 @@ final class YamlFile {
             Event event = super.next();
             depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
             if (depth > MAX_DEPTH || event instanceof AliasEvent) {
-                throw new NotFlat(event.getStartMark());
+                throw new NotFlat(event);
             }
             return event;
         }
     }
 
     private static final class NotFlat extends RuntimeException {
-        final Optional<Mark> mark;
+        final Event event;
 
-        NotFlat(Optional<Mark> mark) {
-            this.mark = mark;
+        NotFlat(Event event) {
+            this.event = event;
         }
     }
 

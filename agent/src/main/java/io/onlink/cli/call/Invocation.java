@@ -105,11 +105,18 @@ public record Invocation(
 
     /** Returns the status, unless the output was lost: a key file, for example, would be empty. */
     public int written(int status) throws ExitException {
-        if (out().checkError()) {
-            throw new ExitException(
-                    ExitException.NOT_WRITTEN,
-                    "cannot write the output: the disk is full, or the program that reads it has ended");
+        if (!out().checkError()) {
+            return status;
         }
-        return status;
+        // A reader such as head may end early.
+        if (streams.writesToPipe()) {
+            return ExitException.NOT_WRITTEN;
+        }
+        throw new ExitException(ExitException.NOT_WRITTEN, "cannot write the output; check that its disk has room");
+    }
+
+    /** Whether the command runs in the container image of Onlink. */
+    public boolean isInImage() {
+        return environment.containsKey("IN_ONLINK_IMAGE");
     }
 }

@@ -14,16 +14,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A change of a settings file. The file is always the old or the new one. */
 public final class SettingsEdit {
     private final Path file;
+    private final Set<String> keys;
     private final byte[] old;
     private final byte[] edited;
 
     /** Writes nothing yet. A key without values is removed. */
     public SettingsEdit(Path file, Map<String, List<String>> changes) throws ExitException {
         this.file = file;
+        this.keys = Set.copyOf(changes.keySet());
         // Refuses a file that is too long.
         var unused = HostFiles.read(file);
         try {
@@ -60,7 +63,11 @@ public final class SettingsEdit {
 
     /** What an agent with this environment would read after the change. */
     public Config after(Map<String, String> environment) throws ConfigException {
-        return ConfigReader.ofContent(file, edited, environment);
+        try {
+            return ConfigReader.ofContent(file, edited, environment);
+        } catch (ConfigException e) {
+            throw e.withoutOriginOf(keys);
+        }
     }
 
     public void apply() throws ExitException {

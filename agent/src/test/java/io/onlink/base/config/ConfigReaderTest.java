@@ -386,8 +386,8 @@ class ConfigReaderTest {
         assertThatThrownBy(() -> reader.location(EnumSet.of(Setting.RUN_DIR), flags, Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("""
-                        run-dri: no such setting; did you mean --run-dir? (flag --run-dri)
-                        mtu: no such setting (flag --mtu)""");
+                        run-dri: this command has no such flag; did you mean --run-dir? (flag --run-dri)
+                        mtu: this command has no such flag (flag --mtu)""");
     }
 
     private Reading reading() {

@@ -25,11 +25,11 @@ class SettingErrorsTest {
                     --mtu                  | mtu: has no value (flag --mtu)
                     --mtu=                 | mtu: has an empty value; remove the setting to use its default (auto) (flag --mtu)
                     --mtu 1400 --mtu 1480  | mtu: is given 2 times, as 1400 and 1480 (flag --mtu)
-                    --mut 1400             | mut: no such setting; did you mean --mtu? (flag --mut)
-                    --sede b               | sede: no such setting; did you mean --seed? (flag --sede)
-                    --gossip-prot=5114     | gossip-prot: no such setting; did you mean --gossip-port? (flag --gossip-prot)
-                    --colour on            | colour: no such setting (flag --colour)
-                    -mtu 1400              | mtu: no such setting; did you mean --mtu? (flag -mtu)
+                    --mut 1400             | mut: this command has no such flag; did you mean --mtu? (flag --mut)
+                    --sede b               | sede: this command has no such flag; did you mean --seed? (flag --sede)
+                    --gossip-prot=5114     | gossip-prot: this command has no such flag; did you mean --gossip-port? (flag --gossip-prot)
+                    --colour on            | colour: this command has no such flag (flag --colour)
+                    -mtu 1400              | mtu: this command has no such flag; did you mean --mtu? (flag -mtu)
                     start                  | start: is not expected here; settings are given as --key value, lists as --key a,b (argument)
                     --node-name a/b        | node-name: 'a/b' is not 1 to 63 characters of A-Z a-z 0-9 . _ - (flag --node-name)
                     --node-ip 127.0.0.1    | node-ip: '127.0.0.1' is not an address that peers can reach: it is loopback, multicast or reserved (flag --node-ip)
@@ -99,7 +99,7 @@ class SettingErrorsTest {
                     subnet: 10.42.1.0/24\\nsubnet: 10.42.2.0/24 | subnet: is already set at onlink.yaml line 1 (onlink.yaml line 2)
                     subnet: 10.42.1.0/24\\n[a, b]: 1    | config: contains a key that is not a name (onlink.yaml line 2)
                     subnet: [[10.42.1.0/24]]            | config: may contain only keys with values or lists of values (onlink.yaml line 1)
-                    subnet: &a 10.42.1.0/24\\nseed: *a  | config: may contain only keys with values or lists of values (onlink.yaml line 2)
+                    subnet: &a 10.42.1.0/24\\nseed: *a  | config: has a YAML alias, which Onlink does not read; write the value in its place (onlink.yaml line 2)
                     subnet                              | config: is not a list of 'key: value' lines (onlink.yaml line 1)
                     - subnet                            | config: is not a list of 'key: value' lines (onlink.yaml line 1)
                     """)
@@ -249,7 +249,7 @@ class SettingErrorsTest {
                 .flags("--mut 1400 --bridge tunl0 --gossip-port 5114x --bind 10.42.1.1 --log-level=loud");
         assertThat(reading.problems())
                 .containsExactly(
-                        "mut: no such setting; did you mean --mtu? (flag --mut)",
+                        "mut: this command has no such flag; did you mean --mtu? (flag --mut)",
                         "hodl: no such setting; did you mean hold? (onlink.yaml line 2)",
                         "subnet: 10.42.1.5/24 has host bits set; did you mean 10.42.1.0/24? (onlink.yaml line 1)",
                         "gossip-port: '5114x' is not a port, 1 to 65535 (flag --gossip-port)",
