@@ -130,7 +130,7 @@ class CleanupIT extends OnHosts {
         agent.destroyForcibly().waitFor();
         String limited = "setpriv --bounding-set -net_admin --inh-caps -net_admin " + Netns.LAUNCHER + " cleanup";
         assertThat(net.ended(1, limited.split(" ", -1)))
-                .startsWith("77: onlink: permission denied; run this command as root");
+                .startsWith("77: onlink: this process lacks CAP_NET_ADMIN; grant that capability");
     }
 
     /** The agent exits with status 0, or systemd would restart it and the host would join again. */

@@ -10,14 +10,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each reason why an agent does not start is one log line and an exit status. */
 class StartIT extends OnHosts {
     private static final String[] GOOD = {"--node-ip", "172.31.7.1", "--subnet", "10.42.1.0/24"};
     private static final String LIMITED = "setpriv --bounding-set -net_admin --inh-caps -net_admin ";
-    private static final String NO_GUARD =
-            "77: this needs root or CAP_NET_ADMIN: cannot test the packet guard in nf_tables:"
-                    + " EPERM, the agent lacks CAP_NET_ADMIN; run it as root or grant that capability\n";
+    private static final String DENIED =
+            "EPERM, this process lacks CAP_NET_ADMIN; grant that capability, in a container with --cap-add NET_ADMIN\n";
+    private static final String NO_GUARD = "77: cannot test the packet guard in nf_tables: " + DENIED;
 
     StartIT() {
         super(1);
@@ -48,9 +50,7 @@ class StartIT extends OnHosts {
         net.ip(1, "addr add 10.42.1.0/32 dev tunl0");
         net.ended(1, "sysctl", "-w", "net.ipv4.ip_forward=1");
         assertThat(ended(LIMITED, GOOD)).isEqualTo(NO_GUARD);
-        assertThat(ended(LIMITED, withoutGuard()))
-                .isEqualTo("77: this needs root or CAP_NET_ADMIN: cannot write routes: EPERM, the agent lacks"
-                        + " CAP_NET_ADMIN; run it as root or grant that capability\n");
+        assertThat(ended(LIMITED, withoutGuard())).isEqualTo("77: cannot write routes: " + DENIED);
     }
 
     @Test
@@ -63,7 +63,7 @@ class StartIT extends OnHosts {
                 .replace(Netns.LAUNCHER, installed.resolve("bin/onlink").toString());
         assertThat(endedCommand("setpriv --reuid 65534 --regid 65534 --clear-groups " + agent))
                 .startsWith("77: ")
-                .contains("permission denied for " + net.dir(1) + "; run the agent as root")
+                .contains(net.dir(1) + ": permission denied; run this command as root")
                 .as("one error, not two")
                 .hasLineCount(1);
     }
@@ -242,5 +242,30 @@ class StartIT extends OnHosts {
         await().atMost(Netns.SOON).until(() -> net.logged(1, "DEBUG seed no.invalid:5114: ") >= 2);
         assertThat(net.logged(1, "does not resolve to an IPv4 address")).isOne();
         assertThat(net.onlink(1, "status")).contains("tunnel    up").contains("waiting for a seed");
+    }
+
+    @Test
+    void readOnlyFileSystemIsNamed() throws Exception {
+        String script = "mount --bind -o ro $1 $1 && $0 set --config $1/onlink.yaml names=true";
+        assertThat(net.ended(1, "sh", "-c", script, Netns.LAUNCHER, work.toString()))
+                .isEqualTo("77: onlink: cannot write to " + work + ": Read-only file system\n");
+    }
+
+    @Test
+    void endedReaderIsNoError() throws Exception {
+        assertThat(net.ended(1, "sh", "-c", "$0 keygen | true", Netns.LAUNCHER)).isEqualTo("0: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"text, <3> ERROR node-ip:", "json, <3>{"})
+    void journalGetsThePriorityOfEachLine(String format, String start) throws Exception {
+        String agent = String.join(
+                " ", net.agentCommand(1, "--node-ip=172.31.7.99", "--subnet=10.42.1.0/24", "--log-format=" + format));
+        assertThat(net.ended(1, "sh", "-c", "JOURNAL_STREAM=$(stat -Lc %d:%i /proc/self/fd/2) " + agent))
+                .startsWith("69: <6>")
+                .contains("\n" + start);
+        assertThat(net.ended(1, "sh", "-c", "JOURNAL_STREAM=1:1 " + agent))
+                .startsWith("69: ")
+                .doesNotContain("<3>");
     }
 }

@@ -8,6 +8,7 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.error.Privileges;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
@@ -147,7 +148,7 @@ public final class HostCommands {
             return status == 0 ? workloads : status;
         } catch (KernelException e) {
             int status = ExitException.statusOf(e.errno());
-            String denied = "permission denied; run this command as root (it needs CAP_NET_ADMIN)";
+            String denied = Privileges.read().commandDenied();
             throw new ExitException(status, status == ExitException.NO_PERMISSION ? denied : e.text());
         }
     }

@@ -2,6 +2,7 @@ package io.onlink.cli.query;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.Privileges;
 import io.onlink.base.http.Json;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
@@ -80,7 +81,10 @@ public final class Doctor {
             }
             fixed.forEach(one -> out.println("fixed: " + (opened && isFirewall(one) ? one.text() : one)));
             left.forEach(one -> out.println(check(one) + ": " + one));
-            if (healthy && left.stream().anyMatch(one -> one.code() == Code.NO_SEED || one.code() == Code.PUBLIC_IP)) {
+            if (healthy
+                    && left.stream()
+                            .anyMatch(one -> Set.of(Code.NO_SEED, Code.PUBLIC_IP, Code.NO_SUBNET)
+                                    .contains(one.code()))) {
                 out.println("this host is not connected to the mesh; the note above says why");
             } else if (healthy) {
                 out.println("nothing on this host blocks the mesh");
@@ -93,7 +97,7 @@ public final class Doctor {
             return healthy ? 0 : 1;
         } catch (KernelException e) {
             boolean denied = ExitException.statusOf(e.errno()) == ExitException.NO_PERMISSION;
-            throw ExitException.of(e.errno(), denied ? "permission denied; run this command as root" : e.text());
+            throw ExitException.of(e.errno(), denied ? Privileges.read().commandDenied() : e.text());
         }
     }
 

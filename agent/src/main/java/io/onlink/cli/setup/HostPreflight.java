@@ -51,7 +51,8 @@ public final class HostPreflight implements Preflight {
         if (starts || why.status() != ExitException.NO_PERMISSION) {
             throw why;
         }
-        return List.of(Code.UNJUDGED.note("this host was not checked, because that needs root; run 'onlink doctor'"));
+        return List.of(
+                Code.UNJUDGED.note("this host was not checked, because that needs CAP_NET_ADMIN; run 'onlink doctor'"));
     }
 
     private static boolean isGuarded(Config config) {

@@ -9,6 +9,7 @@ import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
 import io.onlink.base.config.SettingsText;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.Privileges;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.core.status.Problem;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -117,9 +119,9 @@ public final class HostSettings {
         while (directory != null && !Files.exists(directory)) {
             directory = directory.getParent();
         }
-        if (directory != null && !Files.isWritable(directory)) {
-            throw new ExitException(
-                    ExitException.NO_PERMISSION, "cannot write to " + directory + "; run this command as root");
+        Optional<String> why = Optional.ofNullable(directory).flatMap(Privileges::whyNotWritable);
+        if (why.isPresent()) {
+            throw new ExitException(ExitException.NO_PERMISSION, "cannot write to " + directory + ": " + why.get());
         }
     }
 

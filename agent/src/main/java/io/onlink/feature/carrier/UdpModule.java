@@ -1,5 +1,6 @@
 package io.onlink.feature.carrier;
 
+import io.onlink.base.error.Privileges;
 import io.onlink.base.inet.Family;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Feature;
@@ -11,6 +12,8 @@ import java.util.function.BooleanSupplier;
 
 /** Waits for the module fou, which was missing at the start. The kernel does not load it on demand. */
 public final class UdpModule implements Subsystem {
+    public static final String IN_CONTAINER = "an unprivileged container cannot open the port for IPIP in UDP";
+
     private final BooleanSupplier loaded;
     private final Runnable restart;
     private volatile boolean needed;
@@ -33,7 +36,9 @@ public final class UdpModule implements Subsystem {
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        if (needed) {
+        if (needed && Privileges.read().userNamespace()) {
+            to.problem(Code.NO_UDP.note(IN_CONTAINER));
+        } else if (needed) {
             to.problem(Code.NO_UDP
                     .note("this host cannot try IPIP in UDP, because the module fou is not loaded")
                     .run("to load it", "modprobe fou"));

@@ -123,8 +123,7 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                 return backEnd.probed(tunnel);
             } catch (KernelException e) {
                 if (ExitException.statusOf(e.errno()) == ExitException.NO_PERMISSION) {
-                    throw new ExitException(
-                            ExitException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + e.text());
+                    throw new ExitException(ExitException.NO_PERMISSION, e.text());
                 }
                 problems.add(backEnd.name() + ": " + e.text());
             }
@@ -186,12 +185,12 @@ public final class PacketGuard implements Subsystem, GuardReadings {
         if (tc && config.encrypt() != Config.Encrypt.OFF) {
             to.problem(Code.ENCRYPT
                     .note("tc cannot see into ESP, so encrypted peers are not limited to their own subnets")
-                    .advise("run 'onlink set guard=nftables'"));
+                    .run("run", "onlink set guard=nftables"));
         }
         if ((tc || guard == null) && config.encrypt() == Config.Encrypt.REQUIRE) {
             to.problem(Code.ENCRYPT
                     .note("packets from the peers' subnets that arrive without a tunnel are not dropped")
-                    .advise("run 'onlink set guard=nftables'"));
+                    .run("run", "onlink set guard=nftables"));
         }
         if (to.isThorough()) {
             drops(droppedSources(), plan, !config.lans().isEmpty()).forEach(to::problem);

@@ -5,6 +5,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.Seed;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.error.Privileges;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -25,6 +26,7 @@ import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.feature.carrier.LocalHost;
 import io.onlink.feature.carrier.Selection;
+import io.onlink.feature.carrier.UdpModule;
 import io.onlink.feature.hostcheck.NetworkdFiles;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.model.Change;
@@ -167,7 +169,10 @@ public final class HostSetup {
         CarrierSettings settings = config.carriers();
         boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;
         if (always && !linux.hasUdpPorts()) {
-            throw ExitException.unavailable("udp: always needs the kernel module fou; run 'modprobe fou'");
+            throw ExitException.unavailable(
+                    Privileges.read().userNamespace()
+                            ? "udp: always is impossible, because " + UdpModule.IN_CONTAINER + "; use wireguard: always"
+                            : "udp: always needs the kernel module fou; run 'modprobe fou'");
         }
         boolean wireGuardAlways = settings.wireGuard() == CarrierSettings.WireGuard.ALWAYS;
         boolean wireGuard =
@@ -282,19 +287,19 @@ public final class HostSetup {
             }
             AtomicFiles.makeDirectory(directory);
         } catch (AccessDeniedException e) {
-            throw noPermission(directory);
+            throw noPermission(directory, Privileges.read().fileDenied());
         } catch (IOException e) {
             throw ExitException.unavailable(
                     "run-dir: cannot create " + directory + ": " + IoErrors.text(e) + "; choose another --run-dir");
         }
-        if (!Files.isWritable(directory)) {
-            throw noPermission(directory);
+        Optional<String> why = Privileges.whyNotWritable(directory);
+        if (why.isPresent()) {
+            throw noPermission(directory, why.get());
         }
     }
 
-    private static ExitException noPermission(Path directory) {
-        return new ExitException(
-                ExitException.NO_PERMISSION, "permission denied for " + directory + "; run the agent as root");
+    private static ExitException noPermission(Path directory, String why) {
+        return new ExitException(ExitException.NO_PERMISSION, "cannot write to " + directory + ": " + why);
     }
 
     /** Creates the tunnel. Without it the agent must not join, because peers would send it packets that it cannot receive. */
@@ -335,9 +340,7 @@ public final class HostSetup {
                 .filter(failure -> !(failure.change() instanceof Change.EnableForwarding))
                 .findFirst()
                 .orElse(result.failures().get(0));
-        throw ExitException.statusOf(first.errno()) == ExitException.NO_PERMISSION
-                ? new ExitException(ExitException.NO_PERMISSION, "this needs root or CAP_NET_ADMIN: " + first)
-                : ExitException.unavailable("cannot create the tunnel: " + first);
+        throw ExitException.of(first.errno(), "cannot create the tunnel: " + first);
     }
 
     private static void warnOfNetworkd(TunnelSettings links) {
@@ -357,9 +360,7 @@ public final class HostSetup {
                 new Change.DeleteRoute(Route.plain(NOWHERE, NOWHERE.base().v4()));
         for (Failure failure : kernel.apply(List.of(nothing))) {
             throw ExitException.of(
-                    failure.errno(),
-                    "this needs root or CAP_NET_ADMIN: cannot write routes: " + failure.errno() + ", "
-                            + failure.reason());
+                    failure.errno(), "cannot write routes: " + failure.errno() + ", " + failure.reason());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.base.error.Privileges;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Outer;
 import io.onlink.linux.netlink.MessageWriter;
@@ -23,9 +24,9 @@ final class UdpPorts implements AutoCloseable {
         this.family = family;
     }
 
-    /** Null if the module fou is not loaded, or a security policy forbids generic netlink. */
+    /** Null if the module fou is not loaded, or a security policy forbids generic netlink. Also null in a user namespace, whose root may open no such port ({@code GENL_ADMIN_PERM}). */
     static @Nullable UdpPorts open() {
-        GenericFamily family = GenericFamily.open("fou");
+        GenericFamily family = Privileges.read().userNamespace() ? null : GenericFamily.open("fou");
         return family == null ? null : new UdpPorts(family);
     }
 

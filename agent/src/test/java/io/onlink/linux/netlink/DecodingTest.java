@@ -3,6 +3,7 @@ package io.onlink.linux.netlink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.onlink.base.error.Privileges;
 import io.onlink.linux.TunnelSocket;
 import io.onlink.linux.model.Change;
 import java.util.Arrays;
@@ -72,14 +73,13 @@ class DecodingTest {
         NetlinkError error = message.error();
         assertThat(error).isNotNull();
         assertThat(error.toFailure(new Change.SetUp("tunl0")))
-                .hasToString("ip link set tunl0 up: EINVAL, Invalid device index; see dmesg");
+                .hasToString("ip link set tunl0 up: EINVAL, Invalid device index");
     }
 
     @Test
     void errorWithoutExplanationGetsOurs() {
         assertThat(new NetlinkError(Errno.EPERM, "").toFailure(new Change.SetUp("tunl0")))
-                .hasToString("ip link set tunl0 up: EPERM, the agent lacks CAP_NET_ADMIN; run it as root or grant that "
-                        + "capability");
+                .hasToString("ip link set tunl0 up: EPERM, " + Privileges.read().networkDenied());
         assertThat(new NetlinkError(77, "").toFailure(new Change.SetUp("tunl0")))
                 .hasToString("ip link set tunl0 up: errno 77, the kernel rejected the request");
     }

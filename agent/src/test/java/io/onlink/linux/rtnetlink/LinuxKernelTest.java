@@ -186,8 +186,7 @@ class LinuxKernelTest {
                 assertThat(failures).hasSize(1);
                 assertThat(failures.get(0).foreign()).isTrue();
                 assertThat(failures.get(0))
-                        .hasToString("ip route add 10.42.2.0/24 via 172.16.0.2: EEXIST, a conflicting object exists; "
-                                + "delete it, or keep the prefix out of the mesh");
+                        .hasToString("ip route add 10.42.2.0/24 via 172.16.0.2: EEXIST, a conflicting object exists");
                 assertThat(run("ip route show")).isEqualTo("""
                         10.42.1.0/24 via 172.16.0.1 dev tunl1 proto 114 onlink
                         10.42.2.0/24 dev far scope link
