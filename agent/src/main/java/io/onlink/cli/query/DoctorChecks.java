@@ -11,6 +11,7 @@ import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.Service;
+import io.onlink.cli.system.ServiceAccess;
 import io.onlink.cli.system.Undo;
 import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.transport.GossipSockets;
@@ -191,7 +192,7 @@ public final class DoctorChecks {
             problems.add(Code.MTU
                     .error("the setting mtu is " + links.mtu() + ", but the underlay carries " + most
                             + " bytes in the tunnel, so larger packets are fragmented or lost")
-                    .advise("run 'onlink unset mtu'"));
+                    .run("run", "onlink unset mtu"));
         }
         checkTraffic(links, carriers);
         Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.smallestMtu(tunnel.mtu()));
@@ -382,8 +383,9 @@ public final class DoctorChecks {
         return config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString()) && Service.isInstalled();
     }
 
-    /** The start of a new host writes these files itself. */
+    /** Checks the files of the service. The start of a new host writes them itself. */
     void checkService() throws ExitException {
+        ServiceAccess.problem(config).ifPresent(problems::add);
         if (Service.lacksCniFiles(config) && isService(config)) {
             problems.add(CNI_FILES);
         }

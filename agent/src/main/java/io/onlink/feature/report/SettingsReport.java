@@ -21,6 +21,12 @@ public record SettingsReport(Config config) implements Subsystem {
         if (!to.isThorough() || config.kubernetes() || !Files.isRegularFile(Path.of(file))) {
             return;
         }
+        if (!Files.isReadable(Path.of(file))) {
+            to.problem(Code.SETTINGS
+                    .note("the agent may not read " + file + " now, so its next start will fail")
+                    .run("the file has no secret, so run", "chmod a+r " + Problem.word(file)));
+            return;
+        }
         try {
             Config now = new ConfigReader()
                     .read(
