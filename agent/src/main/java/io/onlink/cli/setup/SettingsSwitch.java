@@ -98,7 +98,7 @@ final class SettingsSwitch {
             open(Openings.of(after));
         }
         firewall.ifPresent(one -> {
-            out.println(one.name() + " accepts " + Openings.of(after));
+            out.println(one.name() + " accepts " + one.describe(Openings.of(after)));
             after.sharedHttp()
                     .filter(http -> !before.sharedHttp().equals(Optional.of(http)))
                     .map(one::warning)

@@ -3,6 +3,8 @@ package io.onlink.cli.system;
 import io.onlink.base.error.ExitException;
 import io.onlink.core.status.Problem;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -35,9 +37,10 @@ record Firewalld(String zone) implements HostFirewall {
         return "firewalld";
     }
 
+    /** A policy covers all zones, and stays when {@link #open} writes our zone again. */
     @Override
     public String onlyFromOneAddress(int port) {
-        return "firewall-cmd --permanent --zone=" + Problem.word(zone)
+        return "firewall-cmd --permanent --new-policy=onlink-metrics; firewall-cmd --permanent --policy=onlink-metrics --add-ingress-zone=ANY --add-egress-zone=HOST"
                 + " --add-rich-rule='rule family=ipv4 source not address=ADDRESS port port=" + port
                 + " protocol=tcp reject'; firewall-cmd --reload";
     }
@@ -63,21 +66,43 @@ record Firewalld(String zone) implements HostFirewall {
         return matchesMore ? name : name + "+";
     }
 
-    private static Map<Path, String> files(Openings needed) {
+    private Map<Path, String> files(Openings needed) {
         Stream<String> ports = needed.ports().stream().map(Firewalld::port);
         Stream<String> protocols = needed.protocols().stream().map(number -> "<protocol value=\"" + number + "\"/>");
         Stream<String> links = links(needed).map(link -> "<interface name=\"" + link + "\"/>");
-        Stream<String> inside = needed.inside().stream().map(number -> port(number + "/udp"));
+
         return Map.of(
                 HOME.resolve("services/onlink.xml"),
                 xml("service", "", Stream.concat(ports, protocols)),
                 HOME.resolve("zones/onlink.xml"),
-                xml("zone", "", Stream.concat(links, inside)),
+                xml("zone", "", Stream.concat(links, inside(needed))),
                 HOME.resolve("policies/onlink-forward.xml"),
                 xml(
                         "policy",
                         " target=\"ACCEPT\"",
                         Stream.of("<ingress-zone name=\"onlink\"/>", "<egress-zone name=\"ANY\"/>")));
+    }
+
+    /** What this host accepts from the mesh. SSH is open there only if it is open in the zone of the underlay. */
+    private Stream<String> inside(Openings needed) {
+        List<String> lines = new ArrayList<>();
+        needed.inside().forEach(number -> lines.add(port(number + "/udp")));
+        needed.services().forEach(number -> lines.add(port(number + "/tcp")));
+        if (admitsSsh(needed)) {
+            lines.add("<service name=\"ssh\"/>");
+        }
+        return lines.stream();
+    }
+
+    private boolean admitsSsh(Openings needed) {
+        return needed.login()
+                && Programs.run("firewall-cmd", "--permanent", "--zone=" + zone, "--query-service=ssh")
+                        .succeeded();
+    }
+
+    @Override
+    public String describe(Openings needed) {
+        return needed + (admitsSsh(needed) ? ", and SSH from the mesh and its workloads" : "");
     }
 
     private static String port(String port) {

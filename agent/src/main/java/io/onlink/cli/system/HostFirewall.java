@@ -11,6 +11,11 @@ import java.util.Optional;
 public interface HostFirewall {
     String name();
 
+    /** What {@link #open} admits, for people. */
+    default String describe(Openings needed) {
+        return needed.toString();
+    }
+
     /** Whether it has any rules of ours. */
     boolean wasOpened();
 
@@ -47,11 +52,13 @@ public interface HostFirewall {
         Openings needed = Openings.of(config);
         if (firewall == null
                 || firewall.isOpen(needed)
-                || !(flag || questions.confirm("Let " + firewall.name() + " accept " + needed + "?"))) {
+                || !(flag
+                        || questions.confirm(
+                                "Let " + firewall.name() + " accept " + firewall.describe(needed) + "?"))) {
             return false;
         }
         firewall.open(needed);
-        out.println(firewall.name() + " accepts " + needed);
+        out.println(firewall.name() + " accepts " + firewall.describe(needed));
         config.sharedHttp().ifPresent(http -> out.println(firewall.warning(http)));
         return true;
     }

@@ -1,6 +1,7 @@
 package io.onlink.cli.system;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Listen;
 import io.onlink.base.inet.Family;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.path.probe.Probes;
@@ -20,6 +21,8 @@ import java.util.stream.Stream;
  * @param tunnels the links on which packets of peers arrive; a final {@code +} stands for any ending
  * @param forwarded the links whose packets are forwarded: these and the bridge
  * @param inside the UDP ports of packets that arrive on the tunnels: path probes, and those from a relay
+ * @param services the TCP ports that other hosts reach only through the mesh, because this host is behind shared NAT
+ * @param login whether that is true of SSH
  */
 public record Openings(
         List<String> ports,
@@ -27,6 +30,8 @@ public record Openings(
         List<String> tunnels,
         List<String> forwarded,
         List<Integer> inside,
+        List<Integer> services,
+        boolean login,
         List<Family> families) {
     public static Openings of(Config config) {
         List<Outer> outers = Stream.concat(
@@ -53,6 +58,9 @@ public record Openings(
                 List.of(config.tunnel(), Device.PREFIX + "+"),
                 NetworkRules.ownLinks(config),
                 inside,
+                config.sharedHttp().filter(any -> config.sharedNat()).map(Listen::port).stream()
+                        .toList(),
+                config.sharedNat(),
                 Stream.of(Family.values()).filter(config::has).toList());
     }
 
@@ -64,6 +72,8 @@ public record Openings(
                 both(tunnels, other.tunnels),
                 both(forwarded, other.forwarded),
                 both(inside, other.inside),
+                both(services, other.services),
+                login || other.login,
                 both(families, other.families));
     }
 
