@@ -1,6 +1,5 @@
 # Prometheus on http://127.0.0.1:9090 and Grafana on http://127.0.0.1:3000, for the directory that "onlink monitoring" writes.
 # From another machine: ssh -L 3000:127.0.0.1:3000 -L 9090:127.0.0.1:9090 THIS-HOST
-name: onlink-monitoring
 services:
   prometheus:
     image: docker.io/prom/prometheus:v3.13.5
@@ -25,6 +24,8 @@ services:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_DISABLE_LOGIN_FORM: "true"
       GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true"
+      # Without this, a new container downloads plugins, whose versions the tag does not pin.
+      GF_PLUGINS_PREINSTALL_DISABLED: "true"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/dashboards/onlink/onlink-mesh.json
     network_mode: host
     volumes:
@@ -35,3 +36,5 @@ services:
 
 volumes:
   prometheus:
+    # The data stays the same whatever the project is called.
+    name: onlink-monitoring_prometheus

@@ -6,7 +6,9 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.system.Compose;
 import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.Programs;
 import io.onlink.core.status.Problem;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,10 +24,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** {@code onlink monitoring DIR}: writes the files of Prometheus and Grafana for this mesh. The build puts {@code grafana/} into the jar. */
 public final class MonitoringCommand {
+    /** Compose finds the containers of an earlier start by this name. docker-compose 1 refuses it in the file. */
+    private static final String PROJECT = "onlink-monitoring";
+
     private static final String RULES = "onlink.rules.yml";
     private static final List<String> DASHBOARDS = List.of("mesh", "node", "peers", "gossip");
 
@@ -73,11 +79,20 @@ public final class MonitoringCommand {
         lines.stream().skip(1).forEach(line -> call.streams().err().println("onlink: warning: " + line));
         call.out().println("wrote " + directory + "; Prometheus gets the hosts from " + lines.get(0));
         call.out().println("If this host leaves the mesh or changes its address, write the directory again.");
-        call.out().println("Start both with Docker or Podman, then open http://127.0.0.1:3000:");
-        call.out()
-                .println("    docker compose -f "
-                        + Problem.word(directory.resolve("compose.yaml").toString()) + " up -d"
-                        + (different.isEmpty() ? "" : " --force-recreate"));
+        Optional<String> compose = Compose.command(Programs::shell);
+        if (call.isInImage()) {
+            call.out()
+                    .println("Copy the directory to the host, and start its compose.yaml there as the project "
+                            + PROJECT + ".");
+        } else if (compose.isEmpty()) {
+            call.out().println("No program on this host can start the directory; " + Compose.MISSING + ".");
+        } else {
+            call.out().println("Start both with this command, then open http://127.0.0.1:3000:");
+            call.out()
+                    .println("    " + compose.get() + " -p " + PROJECT + " -f "
+                            + Problem.word(directory.resolve("compose.yaml").toString()) + " up -d"
+                            + (different.isEmpty() ? "" : " --force-recreate"));
+        }
         return call.written(0);
     }
 

@@ -1,0 +1,41 @@
+package io.onlink.cli.system;
+
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds a program on this host that can start a Compose file whose containers use the host's network. */
+public final class Compose {
+    /** What to say if there is none. */
+    public static final String MISSING =
+            "install Docker or Podman, and docker-compose (on Debian: apt install podman docker-compose), and run this command again";
+
+    private Compose() {}
+
+    /** The start of the shell command, up to Compose's own flags. {@code shell} runs a command. */
+    public static Optional<String> command(Function<String, Programs.Result> shell) {
+        // The package podman-docker has a command of that name too.
+        boolean docker = shell.apply("docker --version").output().startsWith("Docker");
+        if (docker && shell.apply("docker compose version").succeeded()) {
+            return Optional.of("docker compose");
+        }
+        boolean standalone = shell.apply("command -v docker-compose").succeeded();
+        if (docker && standalone) {
+            return Optional.of("docker-compose");
+        }
+        if (!shell.apply("command -v podman").succeeded()) {
+            return Optional.empty();
+        }
+        // Podman starts containers at boot only by this unit.
+        String atBoot = "systemctl enable podman-restart; ";
+        // Versions before 1.1 add a second network, which Podman refuses.
+        if (shell.apply("podman-compose version")
+                .output()
+                .matches("(?s).*podman-compose version:? +(?!0\\.|1\\.0\\.)[0-9].*")) {
+            return Optional.of(atBoot + "podman-compose");
+        }
+        return standalone
+                ? Optional.of(atBoot
+                        + "systemctl start podman.socket; DOCKER_HOST=unix:///run/podman/podman.sock docker-compose")
+                : Optional.empty();
+    }
+}
