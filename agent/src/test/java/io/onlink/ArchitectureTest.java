@@ -235,7 +235,7 @@ class ArchitectureTest {
         "org.bouncycastle.., io.onlink.[base.crypto|base.key|feature.encryption.ipsec]",
         "io.micrometer..,    io.onlink.observe.metrics",
         "io.prometheus..,    io.onlink.observe.metrics",
-        "com.fasterxml..,    io.onlink.feature.[kubernetes|workload]",
+        "com.fasterxml..,    io.onlink.[base.http|feature.workload]",
         "picocli..,          io.onlink.cli",
         "org.snakeyaml..,    io.onlink.base.config",
     })

@@ -91,6 +91,11 @@ class SetCommandTest {
             set mtu=1400 --dryrun   | 78 | dryrun
             set state-dir=/srv      | 78 | environment ONLINK_STATE_DIR overrides the file
             set grant=/nonexistent  | 78 | /nonexistent
+            set --encrypt=prefer    | 78 | onlink set encrypt=prefer
+            set metrics=true        | 78 | onlink set http=node-ip:5115
+            unset                   | 78 | give the key
+            get encrypt             | 64 | onlink config
+            restart                 | 64 | systemctl restart onlink
             """)
     void fileStaysAsItIs(String line, int status, String text) {
         assertThat(run(line)).as(printed()).isEqualTo(status);
@@ -155,5 +160,33 @@ class SetCommandTest {
         assertThat(printed())
                 .contains("== versions", "no agent is running", "key-file: '(hidden)'", "== log")
                 .doesNotContainIgnoringCase(key.substring(0, 12));
+    }
+
+    @Test
+    void wrongValueNamesNoLineOfTheFile() {
+        assertThat(run("set encrypt=true")).isEqualTo(78);
+        assertThat(printed()).contains("encrypt: ").doesNotContain("line");
+    }
+
+    @Test
+    void hostWithoutSettingsIsSentToInit() throws IOException {
+        Files.writeString(file, "# nothing yet\n");
+        assertThat(run("set names=true")).isEqualTo(78);
+        assertThat(printed()).contains("onlink init");
+    }
+
+    @Test
+    void containerWithoutTheFileIsSentToItsHost() throws IOException {
+        Files.delete(file);
+        environment.put("IN_ONLINK_IMAGE", "1");
+        assertThat(run("set names=true")).isEqualTo(78);
+        assertThat(printed()).contains("edit the file on the host");
+    }
+
+    @Test
+    void podsDoNotAllGetOneName() {
+        environment.put("ONLINK_KUBERNETES", "true");
+        assertThat(run("set --force node-name=b")).isEqualTo(78);
+        assertThat(printed()).contains("name of its Node").doesNotContain("kubectl");
     }
 }

@@ -6,6 +6,7 @@ import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.call.Interruption;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
@@ -158,7 +159,10 @@ public final class KeyCommands {
     }
 
     private void carryOut(Job plan) throws ExitException {
-        var unused = run("rotate/" + plan.id + "/" + approve(plan));
+        Interruption interruption = new Interruption(call.streams().err());
+        try (interruption) {
+            var unused = run("rotate/" + plan.id + "/" + approve(plan));
+        }
     }
 
     private Job run(String request) throws ExitException {

@@ -60,15 +60,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         static Mesh read(Config config) {
             List<Advertisement> peers = PeerCacheFile.read(config.stateDir());
             Set<NodeName> present = peers.stream().map(Advertisement::name).collect(Collectors.toSet());
-            Set<String> carriers = DoctorChecks.ask(config, "/v1/status").stream()
-                    .flatMap(reply -> reply.body().lines())
-                    .flatMap(line -> line.matches("relay +forwards for [1-9].*")
-                            ? Stream.of("relaying")
-                            : line.startsWith("carrier ")
-                                    ? Stream.of(line.split("( via [\\w.-]+)?[ ,+]+"))
-                                            .skip(2)
-                                    : Stream.empty())
-                    .collect(Collectors.toSet());
+            Set<String> carriers = LivePeers.ask(config).carriers();
             ListFile<KnownNode> nodes = ListFile.nodes(StateDirectory.of(config.stateDir()));
             return new Mesh(
                     new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets(),

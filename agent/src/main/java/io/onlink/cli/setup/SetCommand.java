@@ -3,11 +3,13 @@ package io.onlink.cli.setup;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.InputText;
+import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
 import io.onlink.base.config.Suggestions;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.call.Interruption;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.query.AgentCommands;
@@ -17,8 +19,11 @@ import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Openings;
 import io.onlink.cli.system.Service;
+import io.onlink.cli.system.ServiceAccess;
 import io.onlink.cli.system.SettingsEdit;
 import io.onlink.control.InvitationPage;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.host.preflight.ConfigFileCheck;
@@ -30,10 +35,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code onlink set} and {@code onlink unset}: check a change of this host's settings, make it, and say what is left to do. */
@@ -59,6 +69,15 @@ public final class SetCommand {
     }
 
     public int set() throws ConfigException, ExitException {
+        for (String flag : call.flags()) {
+            String assignment = flag.replaceFirst("^--", "");
+            if (Setting.ofKey(assignment.split("=", 2)[0])
+                    .filter(one -> one != Setting.CONFIG && !call.settings().contains(one))
+                    .isPresent()) {
+                throw ExitException.config("set: give the setting without dashes: onlink set "
+                        + Problem.word(Problem.printable(assignment)));
+            }
+        }
         for (String word : call.values(Options.ASSIGNMENTS)) {
             String[] parts = word.split("=", 2);
             if (parts.length < 2) {
@@ -84,6 +103,9 @@ public final class SetCommand {
     }
 
     private static Setting setting(String key) throws ExitException {
+        if (key.equals("metrics")) {
+            throw ExitException.config("metrics: no such setting; for metrics, run: onlink set http=" + Listen.METRICS);
+        }
         String similar = Suggestions.suggest(
                 key, Stream.of(Setting.values()).map(Setting::key).toList());
         return Setting.ofKey(key)
@@ -100,7 +122,8 @@ public final class SetCommand {
             if (channel.tryLock() == null) {
                 throw ExitException.unavailable("another command is changing the settings; try again");
             }
-            try {
+            Interruption interruption = new Interruption(call.streams().err());
+            try (interruption) {
                 change(settings.file());
             } finally {
                 Files.deleteIfExists(lock);
@@ -113,6 +136,10 @@ public final class SetCommand {
 
     private void checkPlace(HostSettings settings) throws ExitException {
         if ("true".equals(call.environment().get(Setting.KUBERNETES.variable()))) {
+            if (changes.containsKey(Setting.NODE_NAME.key())) {
+                throw ExitException.config(
+                        "node-name: a pod has the name of its Node; register the Node under another name");
+            }
             StringBuilder command = new StringBuilder("kubectl -n kube-system set env daemonset/onlink");
             for (Map.Entry<String, List<String>> change : changes.entrySet()) {
                 command.append(' ')
@@ -122,7 +149,7 @@ public final class SetCommand {
             throw ExitException.config(
                     "a pod gets its settings from the DaemonSet; change your chart's values, or run: " + command);
         }
-        if (call.environment().containsKey(JoinCommand.IN_IMAGE) && !Files.isWritable(settings.file())) {
+        if (call.isInImage() && !Files.isWritable(settings.file())) {
             throw ExitException.config("this container cannot write " + settings.file()
                     + "; edit the file on the host, and restart the container");
         }
@@ -188,7 +215,8 @@ public final class SetCommand {
         SettingsSwitch change = new SettingsSwitch(before, after, service, out);
         if (dryRun) {
             change.firewall()
-                    .ifPresent(firewall -> out.println(firewall.name() + " would accept " + Openings.of(after)));
+                    .ifPresent(firewall ->
+                            out.println(firewall.name() + " would accept " + firewall.describe(Openings.of(after))));
             warnings.stream()
                     .filter(problem -> change.firewall().isEmpty() || !Doctor.isFirewall(problem))
                     .forEach(problem -> out.println("note: " + problem));
@@ -221,6 +249,15 @@ public final class SetCommand {
         if (unfit.isPresent()) {
             throw ExitException.config(unfit.get());
         }
+        List<String> certain = new ArrayList<>(LivePeers.ask(before).clashes(before, after));
+        new AgentCommands(call, before.location())
+                .problems().stream()
+                        .filter(problem -> problem.code() == Code.SETTINGS)
+                        .forEach(problem -> certain.add(problem.toString()));
+        if (!certain.isEmpty()) {
+            throw new ExitException(
+                    1, String.join("\nonlink: ", certain) + "\nNothing was changed on " + before.nodeName() + ".");
+        }
         if (force) {
             try {
                 return preflight.check(after, true);
@@ -228,6 +265,9 @@ public final class SetCommand {
                 out.println("warning: " + e.text().lines().findFirst().orElse(""));
                 return List.of();
             }
+        }
+        if (service) {
+            refuse(ServiceAccess.problem(after).map(Problem::toString).stream().toList(), before);
         }
         Risks risks =
                 new Risks(before, after, GrantFiles.read(after, after.nodeIp()).authority());
@@ -270,8 +310,7 @@ public final class SetCommand {
         if (meshWide.isEmpty()) {
             return;
         }
-        Optional<ControlClient.Reply> others =
-                DoctorChecks.ask(after, "/v1/rollout").filter(reply -> reply.status() == AgentCommands.OK);
+        Optional<ControlClient.Reply> others = askOthers(after);
         if (others.isPresent()) {
             rollout.print(meshWide, others.get().body());
         } else {
@@ -281,5 +320,25 @@ public final class SetCommand {
         if (before.encrypt() == Config.Encrypt.OFF && after.encrypt() == Config.Encrypt.PREFER) {
             out.println("To refuse unencrypted traffic once all hosts have prefer, run: onlink set encrypt=require");
         }
+    }
+
+    /** Hosts behind NAT need a moment to find an agent that has just restarted. A line with only a name stands for a host that has not answered. */
+    private static Optional<ControlClient.Reply> askOthers(Config config) {
+        AtomicReference<Optional<ControlClient.Reply>> last = new AtomicReference<>(Optional.empty());
+        var unused = AgentWait.untilNone(
+                () -> {
+                    Optional<ControlClient.Reply> reply =
+                            DoctorChecks.ask(config, "/v1/rollout").filter(one -> one.status() == AgentCommands.OK);
+                    last.set(reply);
+                    Set<String> lines =
+                            reply.stream().flatMap(one -> one.body().lines()).collect(Collectors.toSet());
+                    return PeerCacheFile.read(config.stateDir()).stream()
+                            .filter(Advertisement::isBehindSharedNat)
+                            .map(peer -> peer.name().text())
+                            .filter(lines::contains)
+                            .toList();
+                },
+                SETTLING);
+        return Objects.requireNonNull(last.get());
     }
 }

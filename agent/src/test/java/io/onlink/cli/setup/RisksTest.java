@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.FreshHost;
+import io.onlink.base.http.Tree;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
+import io.onlink.control.StatusJson;
+import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Capabilities;
@@ -15,11 +20,19 @@ import io.onlink.core.mesh.Claim;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
+import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.AuthorityKey;
 import io.onlink.core.mesh.grant.GrantToken;
+import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.PathStatus;
+import io.onlink.core.status.PathVerdict;
+import io.onlink.core.status.PeerStatus;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,6 +110,9 @@ class RisksTest {
             wireguard=auto   | wireguard=never                     | ipip      |
             udp=auto         | probe=false                         | udp       | depends on udp
             relay=auto       | relay=auto relay-limit=0            | relaying  | depends on relaying
+            masquerade=true  | masquerade=false                    | alone     | connections to the outside
+            forward-rules=true | forward-rules=false               | alone     | FORWARD policy
+            links=per-peer mode=gre key=1 | links=per-peer mode=gre key=2 | gre | two GRE keys
             """)
     void changeIsJudgedByTheMesh(String before, String after, String mesh, String risk) throws ConfigException {
         Risks risks = new Risks(
@@ -140,5 +156,44 @@ class RisksTest {
                         .present(meshWithAHome()))
                 .containsExactly(
                         "traffic depends on wireguard now; hosts behind shared NAT need it, so there is no safe order");
+    }
+
+    /** The JSON of an agent that relays for others, and reaches b through a relay. */
+    private static LivePeers live(boolean silent) {
+        Peer b = new Peer(new NodeName("b"), Ipv4.parse("192.0.2.2"), List.of(Prefix.parse("10.42.2.0/24")));
+        NodeStatus.Builder status = new NodeStatus.Builder(Statuses.A, true);
+        status.view(
+                new PeerView(List.of(b), List.of()), true, silent ? Map.of(b.name(), PeerState.REACHABLE) : Map.of());
+        status.route(
+                b.name(), new PeerStatus.Route(Family.IPV4, "relay via c", "ol-relay", "", 1400, Optional.empty()));
+        status.paths(
+                List.of(new PathStatus(
+                        b.name(), Ip.parse("fd42::"), PathVerdict.OK, "ok", true, 1, 0, 1400, "udp+esp")),
+                "");
+        status.fact("relay", "any text");
+        return new LivePeers(
+                Tree.parse(StatusJson.status(status.build()).getBytes(StandardCharsets.UTF_8)),
+                Tree.parse(StatusJson.paths(status.build()).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void carriersInUseComeFromTheJson() {
+        assertThat(live(false).carriers()).containsOnly("relay", "udp", "relaying");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "node-name=b, has the name b",
+        "subnet=10.42.2.128/25, b has 10.42.2.0/24",
+        "node-ip=192.0.2.2, b has the address",
+        "public-ip=192.0.2.2, b has the address",
+        "bind=127.0.0.1, no peer can reach"
+    })
+    void clashWithARunningPeerIsCertain(String change, String reason) throws ConfigException {
+        assertThat(live(false).clashes(config("subnet=auto"), config(change)))
+                .singleElement()
+                .asString()
+                .contains(reason);
+        assertThat(live(true).clashes(config("subnet=auto"), config(change))).isEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.onlink.feature.kubernetes;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.onlink.base.http.Json;
+import io.onlink.base.http.Tree;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.onlink.feature.kubernetes;
+package io.onlink.base.http;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
@@ -7,11 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A JSON value. What is missing, or has another type than expected, reads as empty. */
-record Tree(@Nullable Object value) {
-    static final Tree NONE = new Tree(null);
+public record Tree(@Nullable Object value) {
+    public static final Tree NONE = new Tree(null);
 
     /** {@link #NONE} if the bytes are no JSON, as in the error page of a load balancer. */
-    static Tree parse(byte[] json) {
+    public static Tree parse(byte[] json) {
         try {
             return new Tree(JSON.std.anyFrom(json));
         } catch (IOException e) {
@@ -19,7 +19,7 @@ record Tree(@Nullable Object value) {
         }
     }
 
-    Tree at(String... names) {
+    public Tree at(String... names) {
         Object found = value;
         for (String name : names) {
             found = found instanceof Map<?, ?> object ? object.get(name) : null;
@@ -27,13 +27,17 @@ record Tree(@Nullable Object value) {
         return new Tree(found);
     }
 
-    String text(String... names) {
+    public String text(String... names) {
         return at(names).value instanceof String text ? text : "";
     }
 
-    List<Tree> list(String... names) {
+    public List<Tree> list(String... names) {
         return at(names).value instanceof List<?> list
                 ? list.stream().map(Tree::new).toList()
                 : List.of();
+    }
+
+    public boolean isTrue(String... names) {
+        return at(names).value instanceof Boolean flag && flag;
     }
 }
