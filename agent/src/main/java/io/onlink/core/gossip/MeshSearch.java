@@ -74,7 +74,8 @@ final class MeshSearch {
         io.expect(this::expects);
         step.accept(now -> rejoin = rejoinPlaces.restore(remembered, now, random));
         rejoinDirectly = rejoin.stream().map(near::of).toList();
-        rejoining = !rejoin.isEmpty();
+        // Hosts behind shared NAT cannot be contacted, but they call by themselves.
+        rejoining = !rejoin.isEmpty() || remembered.stream().anyMatch(Advertisement::isBehindSharedNat);
         contactSeeds();
         tryMorePlacesLater();
         resolveSeeds();
