@@ -153,7 +153,7 @@ public final class MeshApi implements Subsystem {
                 .toList();
     }
 
-    /** The values of {@link MeshWide} that some other members have, as {@code KEY=VALUE} lines. */
+    /** The values of {@link MeshWide} that some other members have, as one {@code KEY=VALUE} line for each member and key. */
     private CompletionStage<Response> sharedSettings() {
         return requests.ask(witnesses(), new Question(Page.REPORT, 0))
                 .map(answers -> answers.thenApply(byBoot -> Response.lines(
@@ -164,7 +164,6 @@ public final class MeshApi implements Subsystem {
                                 .flatMap(report -> report.settings().entrySet().stream())
                                 .map(one -> UNSAFE.matcher(one.getKey() + "=" + one.getValue())
                                                 .replaceAll("?") + "\n")
-                                .distinct()
                                 .collect(Collectors.joining()))))
                 .orElse(now(BUSY));
     }
@@ -238,7 +237,8 @@ public final class MeshApi implements Subsystem {
                     case TOO_LARGE -> "its answer is too long; run 'onlink status' there";
                     case OK, UNKNOWN -> "its agent's answer cannot be read";
                 })
-                .orElse("its agent did not answer within 2 s; firewalls must pass the gossip port, UDP and TCP");
+                .orElse(
+                        "its agent did not answer within 2 s; it may be restarting or overloaded, or a firewall may drop gossip; see 'onlink status' there");
     }
 
     /** The status is 504 if the host's agent gives no answer. */

@@ -44,6 +44,13 @@ public final class MeshWide {
         return values;
     }
 
+    /** The argument of {@code onlink set} that leads to a value of {@link #settings}. Empty for a list that was cut. */
+    public static Optional<String> assignment(String key, String value) {
+        boolean local = key.equals(Setting.HTTP.key()) && value.equals("local");
+        return Optional.of(key + "=" + (local ? Setting.HTTP.defaultText() : value))
+                .filter(word -> !word.contains(" "));
+    }
+
     /** The settings and the fingerprints of the keys. The order of the mesh keys counts, because the first one encrypts. */
     public static Map<String, String> of(Config config, Keyring keys, Optional<Authority> authority) {
         Map<String, String> values = settings(config);

@@ -12,7 +12,6 @@ import io.onlink.cli.admin.MonitoringCommand;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Streams;
 import io.onlink.cli.setup.InitCommand;
-import io.onlink.cli.setup.JoinCommand;
 import io.onlink.cli.setup.OneAnswer;
 import io.onlink.cli.setup.Preflight;
 import io.onlink.cli.system.HostKeys;
@@ -422,7 +421,7 @@ class NewHostTest {
         assertThat(addedSeeds()).containsExactly("172.16.0.9:5114");
         assertThat(printed(out))
                 .containsOnlyOnce("warning")
-                .contains("the setting encrypt is off here, but require on other hosts");
+                .contains("the setting encrypt is off here, but require in the invitation");
         assertThat(file("b/onlink.yaml")).hasContent(settings);
     }
 
@@ -484,7 +483,7 @@ class NewHostTest {
         assertThat(join("b", old)).isZero();
         assertThat(file("b/grant")).content().isNotEqualTo(grant);
 
-        environment.put(JoinCommand.IN_IMAGE, "1");
+        environment.put("IN_ONLINK_IMAGE", "1");
         assertThat(join("c", foreign)).as("in a container without the volume").isEqualTo(78);
         assertThat(printed(err)).contains("lacks the volume of the agent");
         assertThat(file("c")).doesNotExist();

@@ -8,7 +8,10 @@ import io.onlink.cli.admin.Invitation;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.control.MeshWide;
+import io.onlink.core.status.Problem;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -22,22 +25,42 @@ final class Differences {
                 .filter(reply ->
                         reply.status() == AgentCommands.OK && !reply.body().isBlank())
                 .map(reply -> reply.body().lines().toList())
-                .orElseGet(() -> settings(invitation));
-        MeshWide.settings(own).forEach((key, value) -> {
+                .orElse(List.of());
+        lines(MeshWide.settings(own), mesh.isEmpty() ? settings(invitation) : mesh, !mesh.isEmpty())
+                .forEach(out::println);
+    }
+
+    /**
+     * A warning for each setting in which most others have one other value, and one command for all of those.
+     *
+     * @param mesh a line {@code KEY=VALUE} for each other host and key
+     * @param asked whether the lines come from members, and not from the invitation
+     */
+    static List<String> lines(Map<String, String> own, List<String> mesh, boolean asked) {
+        List<String> lines = new ArrayList<>();
+        List<String> words = new ArrayList<>();
+        own.forEach((key, value) -> {
             List<String> others = mesh.stream()
                     .filter(line -> line.startsWith(key + "="))
                     .map(line -> line.substring(key.length() + 1))
-                    .filter(other -> !other.equals(value))
                     .toList();
-            if (!others.isEmpty()) {
-                out.println(warning(key, value, String.join(" or ", others)));
+            String usual = others.stream()
+                    .filter(other -> 2 * Collections.frequency(others, other) > others.size())
+                    .findFirst()
+                    .orElse(value);
+            if (!usual.equals(value)) {
+                lines.add("warning: the setting " + key + " is " + value + " here, but " + usual
+                        + (asked ? " on most hosts that were asked" : " in the invitation"));
+                MeshWide.assignment(key, usual).map(Problem::word).ifPresent(words::add);
+            } else if (!others.stream().allMatch(value::equals)) {
+                lines.add(
+                        "note: the other hosts differ in the setting " + key + "; 'onlink members' shows their values");
             }
         });
-    }
-
-    private static String warning(String key, String own, String others) {
-        return "warning: the setting " + key + " is " + own + " here, but " + others
-                + " on other hosts of the mesh; to change it, run 'onlink set " + key + "=VALUE'";
+        if (!words.isEmpty()) {
+            lines.add("To use those values here, run: onlink set " + String.join(" ", words));
+        }
+        return lines;
     }
 
     private static List<String> settings(Invitation invitation) {

@@ -30,8 +30,6 @@ import java.util.Set;
 
 /** {@code onlink join}: reads an {@link Invitation} and makes this host a member of its mesh. */
 public final class JoinCommand {
-    /** A variable that the container image sets. */
-    public static final String IN_IMAGE = "IN_ONLINK_IMAGE";
 
     private final Invocation call;
     private final PrintStream out;
@@ -134,7 +132,7 @@ public final class JoinCommand {
     /** In Onlink's image, the state directory exists only if a volume is mounted there. Without one, all that is written to it is lost. */
     private void checkStateVolume(JoinKeys keys) throws ExitException {
         Path state = keys.config().stateDir();
-        if (!call.environment().containsKey(IN_IMAGE) || Files.exists(state)) {
+        if (!call.isInImage() || Files.exists(state)) {
             return;
         }
         String text = "this container lacks the volume of the agent; add '-v onlink:" + state
@@ -190,7 +188,7 @@ public final class JoinCommand {
                         .allMatch(seed -> seed.address().filter(own::contains).isPresent())) {
             throw ExitException.config(
                     "the invitation leads to " + config.seeds().get(0).host()
-                            + ", which is an address of this host. On the host that invites, run 'onlink set node-ip=ADDRESS' with an address that this host can reach, and invite again");
+                            + ", which is an address of this host. On the host that invites, run 'onlink set node-ip=ADDRESS' with a static address that this host can reach, and invite again");
         }
     }
 

@@ -1,0 +1,33 @@
+package io.onlink.cli.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class DifferencesTest {
+    @Test
+    void oneCommandHasTheValuesOfMostHosts() {
+        Map<String, String> own = new TreeMap<>(Map.of("http", "node-ip:5115", "udp", "auto"));
+        assertThat(Differences.lines(own, List.of("udp=never", "udp=never", "udp=auto", "http=local"), true))
+                .endsWith("To use those values here, run: onlink set http=127.0.0.1:5115 udp=never");
+    }
+
+    @Test
+    void singleHostWithAnotherValueGetsNoCommand() {
+        assertThat(Differences.lines(Map.of("udp", "auto"), List.of("udp=never", "udp=auto"), true))
+                .singleElement()
+                .asString()
+                .startsWith("note: the other hosts differ");
+    }
+
+    @Test
+    void valueOfAMemberStaysText() {
+        assertThat(Differences.lines(Map.of("udp", "auto"), List.of("udp=$(reboot)"), true))
+                .last()
+                .asString()
+                .endsWith("onlink set 'udp=$(reboot)'");
+    }
+}
