@@ -186,7 +186,7 @@ final class MembersPage {
         return Response.text(require.safe.equals("yes") ? 200 : 409, require.text);
     }
 
-    /** For {@code onlink set}: a line for each other host, with its name. Node IP and {@code KEY=VALUE} settings follow if it has reported, after tabs. */
+    /** For {@code onlink set}: a line for each other host, with its name. Node IP and {@code KEY=VALUE} settings follow if it has reported, after tabs. A host without a subnet has only its node IP. */
     static String settings(Survey survey) {
         Stream<String> present = survey.hosts().stream()
                 .filter(host -> host.member().kind() != MemberStatus.Kind.SELF && host.state() != Survey.State.DEAD)
@@ -197,7 +197,13 @@ final class MembersPage {
                                         + report.settings().entrySet().stream()
                                                 .map(one -> "\t" + one.getKey() + "=" + one.getValue())
                                                 .collect(Collectors.joining()))
-                                .orElse(""));
+                                .orElse(
+                                        host.state() == Survey.State.CHOOSING
+                                                        && !host.member()
+                                                                .address()
+                                                                .behindNat()
+                                                ? "\t" + host.member().address().reachedAt()
+                                                : ""));
         return Stream.concat(present, survey.off().stream())
                 .map(line -> line + "\n")
                 .collect(Collectors.joining());

@@ -35,7 +35,13 @@ final class ProgressPage {
                 return progress(Progress.Stage.WAITING, "waiting for an answer from " + SeedReport.names(seeds));
             }
             return progress(
-                    Set.of(Code.STARTING).containsAll(codes) ? Progress.Stage.WORKING : Progress.Stage.WAITING, "");
+                    Set.of(Code.STARTING).containsAll(codes) ? Progress.Stage.WORKING : Progress.Stage.WAITING,
+                    status.problems().stream()
+                            .filter(one ->
+                                    one.code() == Code.NO_SUBNET && !one.isNote() && !codes.contains(Code.STARTING))
+                            .map(Problem::text)
+                            .findFirst()
+                            .orElse(""));
         }
         String joined = StatusPage.joined(status);
         if (status.peers().isEmpty()) {

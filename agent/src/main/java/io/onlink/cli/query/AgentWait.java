@@ -73,7 +73,7 @@ public final class AgentWait {
         }
         out.println(
                 now.stage() == Stage.UNANSWERED
-                        ? "the agent runs, but reaches no peer now; see 'onlink status'"
+                        ? "the agent runs, and has not confirmed a path to a peer yet; see 'onlink status'"
                         : now.text());
     }
 

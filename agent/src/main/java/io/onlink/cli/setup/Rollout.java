@@ -43,8 +43,8 @@ public record Rollout(Invocation call, Config config) {
                 unknown.add(host.get(0));
             } else if (settings.stream().anyMatch(setting -> setting.is(Scope.UNREPORTED))
                     || !host.containsAll(wanted)) {
-                // Every version with this command reports the setting names.
-                if (host.stream().anyMatch(field -> field.startsWith(Setting.NAMES.key() + "="))) {
+                // Every version with this command reports the setting names, once its host has a subnet.
+                if (host.size() == 2 || host.stream().anyMatch(field -> field.startsWith(Setting.NAMES.key() + "="))) {
                     differing.put(Ipv4.parse(host.get(1)), host.get(0));
                 } else {
                     older.add(host.get(0));

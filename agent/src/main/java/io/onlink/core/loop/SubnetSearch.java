@@ -198,12 +198,18 @@ public final class SubnetSearch {
     private String trouble() {
         if (choice.nameUsedBy().isPresent()) {
             return "the name " + self.name() + " is in use by "
-                    + choice.nameUsedBy().get() + "; give one of them another --node-name";
+                    + choice.nameUsedBy().get() + "; rename one of the hosts, such as this one with '"
+                    + self.name().renaming(self.privateIp()) + "'";
         }
         if (choice.wanted().isPresent()) {
             return "";
         }
         return mesh.complete() ? choice.exhausted() : "waiting for a seed, which knows the subnets of the other hosts";
+    }
+
+    /** Whether no subnet is free. Any thread. */
+    public boolean isFull() {
+        return problem.equals(choice.exhausted());
     }
 
     /** Whether no seed has answered yet. Any thread. */

@@ -1,5 +1,6 @@
 package io.onlink.core.mesh;
 
+import io.onlink.base.inet.Ipv4;
 import org.jspecify.annotations.Nullable;
 
 /** A node's name. It should be unique in the mesh. */
@@ -70,5 +71,13 @@ public final class NodeName implements Comparable<NodeName> {
     @Override
     public String toString() {
         return text;
+    }
+
+    /** The command that gives a host with this name and address a name of its own. */
+    public String renaming(Ipv4 address) {
+        String end = "-" + address.toString().replace('.', '-');
+        String label = text.split("\\.", 2)[0];
+        return "onlink set --force node-name=" + label.substring(0, Math.min(label.length(), MAX_LENGTH - end.length()))
+                + end;
     }
 }

@@ -2,6 +2,7 @@ package io.onlink.feature.address;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.Membership;
 import io.onlink.core.loop.SubnetSearch;
@@ -149,11 +150,23 @@ public final class AutoSubnet implements Subsystem {
             to.problem(
                     running.isSettling()
                             ? Code.CHOOSING.error(waiting.text()).advise("ask again in a few seconds")
-                            : waiting);
+                            : running.isFull() ? waiting.advise(largerOverlay()) : waiting);
             if (running.isAlone() || running.isSettling()) {
                 to.problem(Code.STARTING.error("starting"));
             }
         }
+    }
+
+    /** Empty where a person must choose: IPv6 subnets follow from the size of the IPv4 overlay, and a grant has prefixes of its own. */
+    private String largerOverlay() {
+        Prefix now = config.overlay().get(0);
+        Prefix larger = Prefix.of(now.base(), Math.max(0, now.length() - 1));
+        boolean isPrivate = Stream.of(larger.base(), larger.last())
+                .allMatch(end -> end instanceof Ipv4 address && address.isPrivate());
+        return isPrivate && config.overlay().size() == 1 && ranges.equals(config.overlay())
+                ? "if no other network uses " + larger + ", run 'onlink set overlay-cidr=" + larger
+                        + "' on a member, and then the line that it prints"
+                : "";
     }
 
     /** Networks and routes of this host, also the mesh's. A route to more than the overlay, such as 10.0.0.0/8, is none. */

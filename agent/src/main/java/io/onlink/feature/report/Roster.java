@@ -5,11 +5,15 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.DeadHost;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.state.ListFile;
+import io.onlink.core.status.Code;
 import io.onlink.core.status.MemberStatus;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,7 +33,7 @@ import java.util.stream.Stream;
 
 /** Knows all hosts of the mesh, also those without routes and those that have died lately. */
 public final class Roster implements Subsystem {
-    /** Most members that a new host asks for its address, and most private networks. */
+    /** The maximum number of members that a new host asks for its address, and of private networks. */
     private static final int MAX_ASKED = 4;
 
     private static final int MAX_NETWORKS = 16;
@@ -94,6 +98,24 @@ public final class Roster implements Subsystem {
                 .toList();
     }
 
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        Known now = known;
+        List<NodeName> waiting = now.news.known().stream()
+                .filter(node -> node.subnets().isEmpty()
+                        && node.reservations().wanted().isEmpty()
+                        && !now.status.lost().containsKey(node.name()))
+                .map(Advertisement::name)
+                .sorted()
+                .toList();
+        if (!waiting.isEmpty()) {
+            to.problem(Code.NO_SUBNET
+                    .note("no subnet is chosen yet on " + Problem.some(waiting))
+                    .about(waiting.get(0))
+                    .advise("'onlink status' there says why"));
+        }
+    }
+
     /** Ordered by name. Two hosts can have the same one. Any thread. */
     public List<MemberStatus> members() {
         Known now = known;
@@ -109,9 +131,7 @@ public final class Roster implements Subsystem {
                         node,
                         silent
                                 ? MemberStatus.Kind.SILENT
-                                : node.reservations().wanted().isPresent()
-                                        ? MemberStatus.Kind.CHOOSING
-                                        : MemberStatus.Kind.ALIVE);
+                                : node.subnets().isEmpty() ? MemberStatus.Kind.CHOOSING : MemberStatus.Kind.ALIVE);
             }
         }
         // The latest run first.

@@ -55,7 +55,7 @@ class AgentWaitTest {
     @Test
     void firstHostDoesNotWaitForABlockedPeer() throws Exception {
         await(false, Duration.ofMinutes(1), "UNANSWERED\tfirst packet");
-        assertThat(out.toString(StandardCharsets.UTF_8)).contains("reaches no peer now");
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("has not confirmed a path");
     }
 
     @Test
