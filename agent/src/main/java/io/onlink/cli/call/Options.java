@@ -25,8 +25,10 @@ public final class Options {
     public static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
     public static final Option YES = optional("--yes", "", "Do not ask.");
     public static final Option ADDRESS = required("", "ADDRESS", "An IPv4 or IPv6 address, or the name of a host.");
-    public static final Option RUNTIME =
-            required("", "RUNTIME", "docker, podman or cni. docker-27 is another name of docker.");
+    public static final Option RUNTIME = required(
+            "",
+            "RUNTIME",
+            "docker, podman or cni. docker-27 is another name of docker. Without it, --apply takes Docker if that runs, or else Podman.");
 
     public static final Option NEW_NAME = optional("--node-name", "NAME", "The node-name of the new host.");
     public static final Option NEW_IP = optional("--node-ip", "ADDRESS", "The node-ip of the new host.");

@@ -6,6 +6,7 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.Privileges;
 import io.onlink.base.inet.Ip;
 import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.ControlClient.Reply;
@@ -140,6 +141,9 @@ public final class AgentCommands {
 
     public static int network(Invocation call) throws ConfigException, ExitException {
         String runtime = call.value(Options.RUNTIME, "");
+        if (runtime.isEmpty() && call.has(Options.APPLY)) {
+            runtime = Runtimes.find().map(ContainerRuntime::label).orElse("");
+        }
         if (ContainerRuntime.of(runtime).isEmpty()) {
             String problem = runtime.isEmpty() ? "the runtime is missing" : "there is no runtime '" + runtime + "'";
             throw ExitException.config("network: " + problem + "; give one of " + ContainerRuntime.labels());
@@ -264,7 +268,8 @@ public final class AgentCommands {
         try {
             socket.getFileSystem().provider().checkAccess(socket, AccessMode.WRITE);
         } catch (AccessDeniedException e) {
-            return new ExitException(ExitException.NO_PERMISSION, "permission denied; run this command as root");
+            return new ExitException(
+                    ExitException.NO_PERMISSION, Privileges.read().fileDenied());
         } catch (IOException e) {
             missing = true;
         }
@@ -291,7 +296,7 @@ public final class AgentCommands {
             if (service && Service.state("Result").equals("exit-code")) {
                 return Optional.of(Code.SETTINGS
                         .error("the service has failed" + Service.lastError())
-                        .advise("see 'journalctl -u " + Service.NAME + "'"));
+                        .advise("see 'onlink doctor' and 'journalctl -u " + Service.NAME + "'"));
             }
             if (!settings.exist()) {
                 return Optional.empty();

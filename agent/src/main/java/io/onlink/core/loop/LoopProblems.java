@@ -42,7 +42,9 @@ final class LoopProblems {
                 .ifPresent(other -> problems.add(Code.NAME_IN_USE
                         .error("the name " + claim.now().name() + " is in use by " + other + "; this host, "
                                 + claim.now().nodeIp() + ", gets no traffic")
-                        .advise("give one of them another --node-name")));
+                        .run(
+                                "rename one of the hosts, such as this one",
+                                claim.now().name().renaming(claim.now().privateIp()))));
         if (members.keyMayBeWrong()) {
             problems.add(Code.WRONG_KEY
                     .error(
@@ -58,7 +60,7 @@ final class LoopProblems {
         if (members.isolated() > 0) {
             problems.add(Code.ISOLATED
                     .error("this host may be isolated: no other node is heard, so all routes stay")
-                    .advise("check 'ip link' and 'ip route get PEER'; mass-departure-share 100 removes them"));
+                    .advise("check 'ip -br link' and 'ip route'; if both are right, the other hosts may be down"));
         }
         return problems;
     }

@@ -106,7 +106,7 @@ public final class StateDirectory implements AutoCloseable {
             hangs = true;
             thread.execute(() -> hangs = false);
             LOG.warn(
-                    "the disk of the state directory does not respond; routing continues, state is written when it does");
+                    "a write to the state directory takes more than a second, so its disk or this host is slow; routing continues");
         }
     }
 
@@ -186,9 +186,7 @@ public final class StateDirectory implements AutoCloseable {
     @Override
     public void close() {
         if (!flush()) {
-            LOG.warn(
-                    "cannot write to {} before stopping: the disk does not respond; the next start uses the previous state",
-                    path);
+            LOG.warn("cannot write to {} within 2 s before stopping; the next start uses the previous state", path);
         }
         closed = true;
     }

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  * @param command a complete shell command for this host that fixes it; empty if a person has to decide
  */
 public record Problem(Code code, boolean isNote, String subject, String text, String advice, String command) {
-    /** What brings back a host that is kept out of the mesh. It is run on a member. */
-    public static final String INVITE = "'onlink invite | ssh root@HOST onlink join'";
+    /** What brings back a host that is kept out of the mesh. It is run on a member. It sends the mesh key, so it never names the source of a packet. */
+    public static final String INVITE = invite("HOST");
 
     /** An invitation replaces only a key that a rotation has retired. */
     public static final String COPY_KEY =
@@ -35,6 +35,11 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         text = printable(text);
         advice = printable(advice);
         command = printable(command);
+    }
+
+    /** {@link #INVITE} for an address that certainly leads to this host. */
+    public static String invite(Object host) {
+        return "'onlink invite | ssh root@" + host + " onlink join'";
     }
 
     /** The text without characters that would end a line or control a terminal. */

@@ -353,7 +353,7 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
         if (config.carriers().mode() == CarrierSettings.Mode.SIT) {
             to.problem(Code.ENCRYPT
                     .note("IPv6 uses gre, because a sit link would accept unencrypted packets")
-                    .advise("remove mode"));
+                    .run("run", "onlink unset mode"));
         }
         if (config.carriers().direct() == CarrierSettings.Direct.AUTO && encrypted > 0) {
             to.problem(Code.NOT_IN_EFFECT.note(

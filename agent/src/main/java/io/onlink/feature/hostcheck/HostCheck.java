@@ -29,7 +29,11 @@ final class HostCheck {
                 (peer, source) -> problems.add(Code.SOURCE
                         .error("packets from " + facts.tunnel() + " to the peer " + peer + " have the source " + source
                                 + ", not the node IP: the peer's packet guard drops them")
-                        .advise(otherNodeIp(facts, source) + "set the node IP as src of the route to " + peer)));
+                        .run(
+                                otherNodeIp(facts, source) + "set the node IP as src of the route to " + peer
+                                        + "; until the next boot",
+                                "ip route replace $(ip -o route get " + peer + " | sed 's/ src .*//') src "
+                                        + facts.nodeIp())));
         first(facts.shadowed(), (subnet, shadow) -> problems.add(shadowed(subnet, shadow, facts)));
         if (facts.tracked() >= ALMOST_FULL) {
             String max = "net.netfilter.nf_conntrack_max";
@@ -41,7 +45,8 @@ final class HostCheck {
         problems.addAll(FirewallAdvice.problems(facts));
         if (facts.legacyFilter()) {
             problems.add(Code.FIREWALL_FORWARD
-                    .error("legacy iptables drops packets, and the agent cannot read its conditions")
+                    .error(
+                            "legacy iptables has rules that drop packets, and the agent cannot read whether they affect the mesh")
                     .advise(
                             "check with 'iptables-legacy -S' that INPUT accepts protocol 4, and FORWARD packets from and to "
                                     + facts.tunnel()));
@@ -49,15 +54,12 @@ final class HostCheck {
         return problems;
     }
 
-    /** An address from DHCP must not be set: the agent would not start without it. */
+    /** Never the setting node-ip: the address may come from DHCP, and the agent would not start without it. */
     private static String otherNodeIp(HostFacts facts, Ipv4 source) {
-        if (!facts.fixed().contains(source)) {
-            return "";
-        }
-        return facts.detectsNodeIp()
+        return facts.detectsNodeIp() && facts.fixed().contains(source)
                 ? "if the route to the seed has the source " + source
                         + " too, restart the agent, which then takes that node IP; otherwise "
-                : "run 'onlink set node-ip=" + source + "', or ";
+                : "";
     }
 
     private static <K, V> void first(Map<K, V> byPeer, BiConsumer<K, V> action) {

@@ -79,8 +79,8 @@ final class PathProblems {
     static Optional<Problem> of(PathStatus path, Peer peer, boolean routesGetMtu) {
         Ipv4 endpoint = peer.hostAddress().shown();
         String text = path.peer() + (path.address().family() == Family.IPV6 ? " (IPv6): " : ": ");
-        String doctor = "check the firewalls between this host and " + endpoint + "; 'onlink doctor' on " + path.peer()
-                + " checks its own";
+        String doctor = "a firewall between this host and " + endpoint + " may drop the packets, or " + path.peer()
+                + " may lack the route back or be overloaded; 'onlink status " + path.peer() + "' shows its side";
         Problem problem = switch (path.verdict()) {
             case OK, NOT_PROBED, ROUTE_MISSING, AGENT_SILENT -> null;
             case PROTOCOL_4_DROPPED, ONE_WAY ->
@@ -97,15 +97,17 @@ final class PathProblems {
                 Code.GUARD_DROPS
                         .error(text + path.text())
                         .advise(
-                                "run 'onlink set node-ip=ADDRESS' with the address that the packets come from, or exempt them from NAT");
+                                "the sender's route may have another source than its node IP, or NAT may change the source; 'onlink doctor' on the sender finds such a route");
             case LOSSY ->
                 Code.LOSSY
                         .error(text + "many probes are lost")
-                        .advise("check the underlay: ping -i 0.2 -c 100 " + endpoint);
+                        .advise(
+                                "the network may lose packets, or an agent may be overloaded; to test the network: ping -i 0.2 -c 100 "
+                                        + endpoint);
             case BLACK_HOLE ->
                 routesGetMtu
                         ? Code.BLACK_HOLE.note(text + path.text() + "; its routes have that MTU")
-                        : Code.BLACK_HOLE.error(text + path.text()).advise("run 'onlink set path-mtu=true'");
+                        : Code.BLACK_HOLE.error(text + path.text()).run("run", "onlink set path-mtu=true");
         };
         return Optional.ofNullable(problem)
                 .map(found -> peer.nat().separates() && found.code() != Code.BLACK_HOLE
@@ -126,7 +128,9 @@ final class PathProblems {
                                 "both need 'relay: auto', and a public host that reaches both; 'onlink status' there shows whether it can relay")
                 : Code.NO_TUNNEL
                         .error(start + "NAT is between the two hosts, and no WireGuard packet passes")
-                        .advise("both need 'wireguard: auto' and the module wireguard; open " + Outer.WIREGUARD + " of "
-                                + (peer.nat().here() ? peer.name().text() : "this host") + " to all addresses");
+                        .advise(
+                                "both need 'wireguard: auto' and the module wireguard; if they have both, and no agent is overloaded, open "
+                                        + Outer.WIREGUARD + " of "
+                                        + (peer.nat().here() ? peer.name().text() : "this host") + " to all addresses");
     }
 }

@@ -143,7 +143,7 @@ public final class Relaying implements Subsystem {
         if (!config.probe() && config.carriers().usesWireGuard()) {
             to.problem(Code.NOT_IN_EFFECT
                     .note("the settings wireguard and relay are not in effect: they need probes")
-                    .advise("run 'onlink set probe=true'"));
+                    .run("run", "onlink set probe=true"));
         }
         if (lacksModule) {
             to.problem(Code.NO_WIREGUARD

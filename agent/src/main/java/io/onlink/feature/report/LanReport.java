@@ -1,6 +1,7 @@
 package io.onlink.feature.report;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.Lan;
@@ -43,7 +44,7 @@ public final class LanReport implements Subsystem {
                 .toList());
     }
 
-    private static Optional<Problem> problem(Lan lan) {
+    private Optional<Problem> problem(Lan lan) {
         NodeName gateway = lan.gateways().get(0);
         String offers = gateway + " offers the LAN " + lan.prefix();
         return switch (lan.use()) {
@@ -55,11 +56,14 @@ public final class LanReport implements Subsystem {
                         .advise("see 'ip -br address', and let " + gateway
                                 + " offer only the parts that this host does not use"));
             case NOT_ACCEPTED ->
-                Optional.of(
-                        Code.LAN
-                                .note(offers + ", which this host does not accept")
-                                .advise(
-                                        "to reach it, add it to the setting accept-lans here: 'onlink set accept-lans=PREFIX,...'"));
+                Optional.of(Code.LAN
+                        .note(offers + ", which this host does not accept")
+                        .run(
+                                "to reach it",
+                                "onlink set accept-lans="
+                                        + Stream.concat(config.acceptLans().stream(), Stream.of(lan.prefix()))
+                                                .map(Prefix::toString)
+                                                .collect(Collectors.joining(","))));
             case INVALID ->
                 Optional.of(Code.LAN
                         .error(offers + ", which overlaps overlay-cidr or another LAN, or is not in its grant")

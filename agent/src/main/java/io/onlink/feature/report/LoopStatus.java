@@ -154,7 +154,7 @@ public final class LoopStatus implements Subsystem {
                 .about(peer.name())
                 .advise(
                         "check the host " + peer.hostAddress()
-                                + ", and run 'systemctl status onlink' there; if its agent runs, let the gossip port pass the firewalls in between, UDP and TCP");
+                                + ", and run 'systemctl status onlink' there; if its agent runs, it may be overloaded, or a firewall may drop the gossip port, UDP or TCP");
         return state == PeerState.REACHABLE ? problem.asNote() : problem;
     }
 }

@@ -50,6 +50,7 @@ public final class SeedReport implements Subsystem {
     private final Config config;
     private final List<Seed> seeds;
     private final boolean mayBeNat;
+    private final String invite;
     private final FactsFile facts;
     private final Surroundings world;
     private final ProblemLog log;
@@ -88,6 +89,13 @@ public final class SeedReport implements Subsystem {
         this.mayBeNat = self.isPrivate()
                 && !config.autoPublicIp()
                 && this.seeds.stream().flatMap(seed -> seed.address().stream()).anyMatch(Ipv4::isPublic);
+        // From a member, a translated address may lead to another machine, which would get the mesh key.
+        boolean certain = self.isPrivate()
+                && config.publicIp().isEmpty()
+                && !this.seeds.isEmpty()
+                && this.seeds.stream()
+                        .allMatch(seed -> seed.address().filter(Ipv4::isPrivate).isPresent());
+        this.invite = certain ? Problem.invite(self) : Problem.INVITE;
         this.facts = facts;
         this.world = world;
         this.log = new ProblemLog(history);
@@ -180,12 +188,14 @@ public final class SeedReport implements Subsystem {
         Contact open = listening.filter(any -> !hearsMember()).orElse(null);
         String nat =
                 mayBeNat ? ". If this host is behind 1:1 NAT, run 'onlink set public-ip=auto'; see docs/nat.md" : "";
+        boolean overloaded = membership != null && membership.overloadDelay() > 0;
+        String first = overloaded ? "this agent gets too little CPU time, so wait, and see 'top'. Otherwise " : "";
         if (open != null) {
             return Optional.of(Code.NO_SEED
-                    .error("no answer from " + open.ip() + ":" + open.port()
-                            + ", although its TCP port is open; this host may have a retired mesh key")
-                    .advise("run " + Problem.INVITE + " on a member. " + Problem.COPY_KEY
-                            + ". If the key is right, open the UDP port on the way" + nat));
+                    .error("no answer from " + open.ip() + ":" + open.port() + ", although its TCP port is open")
+                    .advise(first
+                            + "that agent may be overloaded, a firewall may drop UDP, or the mesh keys may differ. Compare the line 'gossip' of 'onlink status' on both hosts. If the keys differ, run "
+                            + invite + " on a member. " + Problem.COPY_KEY + nat));
         } else if (answered || membership == null || membership.hasJoined() || seeds.isEmpty()) {
             return Optional.empty();
         }
@@ -193,11 +203,9 @@ public final class SeedReport implements Subsystem {
         return Optional.of(Code.NO_SEED
                 .error("no answer from " + names(seeds) + " for " + seconds
                         + " s, so this host has not joined the mesh")
-                .advise("run 'onlink doctor' there, and open the port (UDP and TCP) on the way"
-                        + (config.kubernetes()
-                                ? ""
-                                : ". If the seeds are gone or this host's key is retired, run " + Problem.INVITE
-                                        + " on a member")
+                .advise(first
+                        + "the agent there may be stopped, or a firewall may drop the port (UDP and TCP); 'onlink doctor' there checks both on that host"
+                        + (config.kubernetes() ? "" : ". If the seeds are gone, run " + invite + " on a member")
                         + nat));
     }
 

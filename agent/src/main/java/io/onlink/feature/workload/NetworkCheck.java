@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param reserved addresses that the CNI plugin host-local has reserved
  */
 public record NetworkCheck(Network network, List<Link> links, List<BridgePort> ports, List<Ip> reserved) {
-    /** Most workloads that one message names. */
+    /** The maximum number of workloads that one message names. */
     private static final int MAX_NAMED = 3;
 
     /** A pool with more host bits is never full: a bridge has at most 1,023 ports. */
@@ -104,7 +104,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
         return named(wrong)
                 .map(names -> Code.WORKLOAD
                         .error("peers cannot reach workloads outside this node's subnet: " + names)
-                        .advise("create their network again with 'onlink network RUNTIME --apply', and restart them"));
+                        .advise("create their network again with 'onlink network --apply', and restart them"));
     }
 
     private Stream<Problem> fullPools() {
@@ -131,7 +131,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                                 .note("the MTU for workloads is " + network.mtu() + ", but " + names
                                         + ", so large packets depend on path MTU discovery")
                                 .advise(
-                                        "restart the pods, or update the containers' network ('onlink network RUNTIME --apply') and restart them"));
+                                        "restart the pods, or update the containers' network ('onlink network --apply') and restart them"));
     }
 
     private Stream<Prefix> otherNetworksOfBridge() {
@@ -149,7 +149,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                         !contains(network.overlay(), prefix.base()),
                         "",
                         "another program uses " + network.bridge() + " for " + prefix + ", which peers cannot reach",
-                        "if that was this node's subnet, create the network again with 'onlink network RUNTIME --apply' and delete the old address,"
+                        "if that was this node's subnet, create the network again with 'onlink network --apply' and delete the old address,"
                                 + " otherwise set another name as bridge",
                         ""));
     }

@@ -12,6 +12,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.workload.NetworkSetup.Stage;
+import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import java.util.ArrayList;
@@ -82,6 +83,11 @@ public record WorkloadPage(
 
     /** Adds to the facts of {@code onlink explain}. */
     public void explain(Ip address, Map<String, Object> facts) {
+        if (NatTable.NOT_ROUTED.stream().anyMatch(prefix -> prefix.contains(address))) {
+            facts.put(
+                    "nat", "none; multicast, broadcast and link-local packets of workloads stay on this host's bridge");
+            return;
+        }
         if (!facts.containsKey("owner") && network.overlay().stream().noneMatch(prefix -> prefix.contains(address))) {
             if (!network.bridge().isEmpty() || network.masquerade()) {
                 facts.put(

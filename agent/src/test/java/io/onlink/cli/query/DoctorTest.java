@@ -118,8 +118,7 @@ class DoctorTest {
             assertThat(withAgent(Code.KEY_FILE.note("no key"))).isEqualTo(NOTHING);
             assertThat(withAgent(elsewhere))
                     .isEqualTo("0: note: b: no tunnel packet arrives\nnothing on this host blocks the mesh\n");
-            assertThat(withAgent(elsewhere, here))
-                    .isEqualTo("1: name_in_use: the name a is in use\nnote: b: no tunnel packet arrives\n");
+            assertThat(withAgent(elsewhere, here)).isEqualTo("1: name_in_use: the name a is in use\n");
             run("iptables -A INPUT -p 4 -j DROP");
             assertThat(withAgent(elsewhere)).startsWith("1: firewall_input: ").hasLineCount(1);
         });

@@ -41,6 +41,7 @@ class SeedReportTest {
     private long now;
     private boolean joined;
     private boolean open;
+    private long overload;
 
     private final class Gossip implements Membership {
         @Override
@@ -67,6 +68,11 @@ class SeedReportTest {
         @Override
         public boolean isAlone() {
             return !joined;
+        }
+
+        @Override
+        public long overloadDelay() {
+            return overload;
         }
 
         @Override
@@ -111,8 +117,8 @@ class SeedReportTest {
             assertThat(log.taken())
                     .containsExactly(
                             "WARN no answer from 172.31.7.1:5114 for 10 s, so this host has not joined the mesh;"
-                                    + " run 'onlink doctor' there, and open the port (UDP and TCP) on the way. If the seeds are gone or this host's key is retired, run "
-                                    + Problem.INVITE + " on a member");
+                                    + " the agent there may be stopped, or a firewall may drop the port (UDP and TCP); 'onlink doctor' there checks both on that host. If the seeds are gone, run "
+                                    + Problem.invite(SELF) + " on a member");
             report.afterPass(pass(true, 1));
             report.check();
             assertThat(log.taken()).singleElement().asString().startsWith("INFO resolved: no answer from");
@@ -141,7 +147,7 @@ class SeedReportTest {
     }
 
     @Test
-    void openPortWithoutAnswerSuggestsARetiredKey() throws Exception {
+    void openPortWithoutAnswerListsThePossibleCauses() throws Exception {
         facts().write(FactsFile.Fact.SEED, List.of("172.31.7.9"));
         SeedReport report = report();
         report.afterPass(pass(true, 0));
@@ -149,8 +155,9 @@ class SeedReportTest {
         now = 10_500_000_000L;
         report.check();
         assertThat(Statuses.text(report))
-                .contains("172.31.7.9:5114, although its TCP port is open; this host may have a retired mesh key");
-        assertThat(facts().get(FactsFile.Fact.ALONE)).singleElement().asString().contains("retired mesh key");
+                .contains("172.31.7.9:5114, although its TCP port is open; that agent may be overloaded")
+                .doesNotContain("retired");
+        assertThat(facts().get(FactsFile.Fact.ALONE)).singleElement().asString().contains("keys may differ");
 
         joined = true;
         report.afterPass(pass(true, 1));
@@ -176,5 +183,12 @@ class SeedReportTest {
                 pass(true, 1).status(),
                 new PassReport.News(members, members, List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
         assertThat(Statuses.of(stale).problems()).hasSize(notes).allMatch(Problem::isNote);
+    }
+
+    @Test
+    void overloadedAgentNamesItsOverloadFirst() throws Exception {
+        overload = 1;
+        assertThat(Statuses.text(report("172.31.7.1")))
+                .contains("not joined the mesh; this agent gets too little CPU time");
     }
 }

@@ -59,8 +59,7 @@ class NetworkCheckTest {
         List<BridgePort> ports = withContainer(NETWORK, 1446, "10.42.7.2").ports();
         assertThat(new NetworkCheck(NETWORK, link("mybr0", "10.42.7.1", 24), ports, List.of()).problems())
                 .hasSize(2)
-                .allMatch(problem ->
-                        !problem.isNote() && problem.toString().contains("'onlink network RUNTIME --apply'"));
+                .allMatch(problem -> !problem.isNote() && problem.toString().contains("'onlink network --apply'"));
     }
 
     @Test

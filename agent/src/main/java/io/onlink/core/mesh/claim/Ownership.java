@@ -112,7 +112,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
                         other,
                         Reason.DUPLICATE_NAME,
                         "two hosts have this name, " + keeper.address() + " and " + other.address()
-                                + "; only the first is used. Give the other one another --node-name");
+                                + "; only the first is used. Give the other one another node-name");
             }
             return List.copyOf(names.keepers().values());
         }

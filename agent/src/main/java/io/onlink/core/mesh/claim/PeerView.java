@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * @param absent hosts that have lost their routes, with their tunnel addresses as subnets. Only these addresses get routes, for a question
  */
 public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans, List<Peer> absent) {
-    /** Most members with accepted claims; those with the newest claims are rejected. */
+    /** The maximum number of members with accepted claims; those with the newest claims are rejected. */
     public static final int MAX_MEMBERS = 10_000;
 
     /** No peers. */
@@ -113,8 +113,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 rejections.add(new Rejection(
                         claim.name().text(),
                         Reason.OWN_NAME,
-                        "the host at " + claim.address()
-                                + " has this host's name; give one of them another --node-name",
+                        "the host at " + claim.address() + " has this host's name; give one of them another node-name",
                         claim.subnets()));
             }
         }

@@ -41,7 +41,7 @@ public final class NodeKeyCheck {
     /** How long after a rotation new names need a confirmation. Gossip has lost the hosts with the old key by then. */
     static final Duration AFTER_ROTATION = Duration.ofMinutes(1);
 
-    /** Most signatures and most requests to confirm in one call. The other claims wait for the next one. */
+    /** The maximum number of signatures and of requests to confirm in one call. The other claims wait for the next one. */
     static final int MAX_SIGNATURES = 1000;
 
     static final int MAX_QUESTIONS = 20;
@@ -291,7 +291,7 @@ public final class NodeKeyCheck {
                 return true;
             }
             String reason = "the host at " + known.address() + " has this name; give the one at " + claim.address()
-                    + " another --node-name, or run 'onlink remove " + known.name() + " --keep-key'";
+                    + " another node-name, or run 'onlink remove " + known.name() + " --keep-key'";
             if (isHeard(known)
                     && claim.boot() != known.boot()
                     && !known.subnets().isEmpty()) {

@@ -399,7 +399,7 @@ final class Pair {
                                 : PairStatus.EXCHANGING.detail();
             case BLOCKED ->
                 "ESP does not pass " + blockedPath() + (eitherRequires() ? ", so there is no traffic" : "")
-                        + "; allow IP protocol 50 in the firewalls on that path";
+                        + "; check that the firewalls on that path allow IP protocol 50";
             case PEER_OFF -> "it has encrypt off, or its agent or kernel cannot encrypt";
             case REFUSED ->
                 settings.required()

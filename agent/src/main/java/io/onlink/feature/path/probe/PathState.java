@@ -570,8 +570,8 @@ final class PathState {
             case BLACK_HOLE -> "black hole above " + mtu + " bytes";
             case ONE_WAY, GUARD_DROPS -> outage.text(verdict, lastHeard, now);
             case PROTOCOL_4_DROPPED, INDIRECT_ONLY ->
-                "the agents can talk, but no tunnel packet arrives: do all firewalls allow "
-                        + target.hop().needs() + "?";
+                "the agents can talk, but no tunnel packet arrives; the tunnel needs "
+                        + target.hop().needs();
             case NO_KEYS -> "waiting for keys: encryption is required, and does not work yet";
             case AGENT_SILENT -> "agent silent: it answers neither gossip nor probes";
             case ROUTE_MISSING -> "route missing";

@@ -71,7 +71,7 @@ public final class NatTable implements AutoCloseable {
     private static final NftMatch LOCAL = ANY.then(loadSourceType(), compareU32(Comparison.EQ, RTN_LOCAL));
 
     /** With br_netfilter, packets between two ports of the bridge pass this table too. */
-    private static final List<Prefix> NOT_ROUTED = List.of(
+    public static final List<Prefix> NOT_ROUTED = List.of(
             Prefix.parse("224.0.0.0/4"),
             Prefix.parse("255.255.255.255/32"),
             Prefix.parse("fe80::/10"),

@@ -23,7 +23,7 @@ class OutageTest {
     private static final NodeName H2 = new NodeName("h2");
     private static final Duration WITHIN = Duration.ofSeconds(15);
     private static final String BLOCKED =
-            "the agents can talk, but no tunnel packet arrives: do all firewalls allow IP protocol 4 (IPIP)?";
+            "the agents can talk, but no tunnel packet arrives; the tunnel needs IP protocol 4 (IPIP)";
     private static final String ONLY_IN = "one way only: its packets arrive here, but ours do not reach it";
     private static final String ONLY_OUT = "one way only: our packets reach it, but its packets do not arrive here";
     private static final String NO_AGENT = "not measured: packets pass, but no agent there answers probes";

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProberTest {
     private static final Duration WITHIN = Duration.ofSeconds(15);
     private static final String BLOCKED =
-            "the agents can talk, but no tunnel packet arrives: do all firewalls allow IP protocol 4 (IPIP)?";
+            "the agents can talk, but no tunnel packet arrives; the tunnel needs IP protocol 4 (IPIP)";
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 10, 40})
