@@ -1,0 +1,65 @@
+package io.onlink.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.core.status.Code;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** advice.txt says for each problem code which scenario runs its command. This does not run them. */
+class AdviceTest {
+    /** From a code to the end of its statement, or to the next code. */
+    private static final Pattern USE =
+            Pattern.compile("(?s)\\bCode\\.([A-Z_]+)\\s*\\.(?:error|note)\\((.*?)(?=;\n|\\bCode\\.)");
+
+    private static final Pattern COMMAND = Pattern.compile(
+            "\\.run\\([^)]|'(onlink (un)?set |onlink invite|modprobe|sysctl)|Problem\\.(invite|INVITE)");
+
+    private static List<List<String>> rows() throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources/advice.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> List.of(line.split(" *\\| ", -1)))
+                .toList();
+    }
+
+    @Test
+    void everyCodeIsListed() throws IOException {
+        assertThat(rows()).map(row -> Code.valueOf(row.get(0))).containsExactly(Code.values());
+    }
+
+    @Test
+    void everyCommandHasATestOrAReason() throws IOException {
+        for (List<String> row : rows()) {
+            assertThat(row).hasSize(row.get(1).equals("words") ? 2 : 3);
+            if (!row.get(1).matches("words|untested")) {
+                assertThat(Path.of("../lab/scenarios", row.get(1))).content().contains(row.get(2));
+            }
+        }
+    }
+
+    @Test
+    void adviceInWordsHasNoCommand() throws IOException {
+        Set<String> withCommand = new HashSet<>();
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                USE.matcher(Files.readString(file))
+                        .results()
+                        .filter(use -> COMMAND.matcher(use.group(2)).find())
+                        .forEach(use -> withCommand.add(use.group(1)));
+            }
+        }
+        assertThat(withCommand)
+                .contains("MTU")
+                .doesNotContainAnyElementsOf(rows().stream()
+                        .filter(row -> row.get(1).equals("words"))
+                        .map(row -> row.get(0))
+                        .toList());
+    }
+}
