@@ -40,7 +40,9 @@ record Firewalld(String zone) implements HostFirewall {
     /** A policy covers all zones, and stays when {@link #open} writes our zone again. */
     @Override
     public String onlyFromOneAddress(int port) {
-        return "firewall-cmd --permanent --new-policy=onlink-metrics; firewall-cmd --permanent --policy=onlink-metrics --add-ingress-zone=ANY --add-egress-zone=HOST"
+        String policy = "; firewall-cmd --permanent --policy=onlink-metrics";
+        return "firewall-cmd --permanent --new-policy=onlink-metrics" + policy + " --add-ingress-zone=ANY" + policy
+                + " --add-egress-zone=HOST" + policy
                 + " --add-rich-rule='rule family=ipv4 source not address=ADDRESS port port=" + port
                 + " protocol=tcp reject'; firewall-cmd --reload";
     }
