@@ -207,7 +207,7 @@ final class CommandTable {
                         Return settings of this host to their defaults.
                         Works like 'onlink set'.
                         $ onlink unset mtu"""),
-                new Command("renumber", CHANGE, PLACE, AgentCommands::request, """
+                new Command("renumber", CHANGE, PLACE, AgentCommands::renumber, """
                         Choose another subnet, if another host has this one's.
                         Needs subnet: auto. This host's workloads then need new addresses.
                         $ onlink renumber"""),

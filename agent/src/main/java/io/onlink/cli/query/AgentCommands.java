@@ -7,6 +7,7 @@ import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.Privileges;
+import io.onlink.base.http.Tree;
 import io.onlink.base.inet.Ip;
 import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.ControlClient.Reply;
@@ -21,6 +22,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.feature.workload.ContainerRuntime;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.Path;
@@ -166,6 +168,37 @@ public final class AgentCommands {
         AgentCommands agent = of(call);
         agent.print(agent.ask("GET", page));
         return call.written(0);
+    }
+
+    /** Returns when the agent has its new subnet, because a restart before that would bring the old one back. */
+    public static int renumber(Invocation call) throws ConfigException, ExitException {
+        AgentCommands agent = of(call);
+        boolean refused = agent.problems().stream()
+                .anyMatch(one -> one.code() == Code.OWN_CLAIM && !one.command().isEmpty());
+        List<Tree> before = agent.statusJson().list("self", "subnets");
+        int status = request(call);
+        if (refused) {
+            AgentWait.untilNone(
+                            () -> {
+                                Tree now = agent.statusJson();
+                                return now.isTrue("ready")
+                                                && !now.list("self", "subnets").equals(before)
+                                        ? List.of()
+                                        : List.of("note: the agent is not ready yet; see 'onlink status'");
+                            },
+                            AgentWait.PATIENCE)
+                    .forEach(call.out()::println);
+        }
+        return status;
+    }
+
+    /** Empty while no agent answers. */
+    private Tree statusJson() {
+        try {
+            return Tree.parse(get("/v1/status.json").getBytes(StandardCharsets.UTF_8));
+        } catch (ExitException e) {
+            return Tree.NONE;
+        }
     }
 
     /** Asks the agent to do what the command's name says. */
