@@ -48,7 +48,8 @@ public final class SubnetSearch {
     private final boolean hadSubnet;
     private final SubnetAcks ownAcks = new SubnetAcks();
     private final Queue<Ack> received = new ArrayBlockingQueue<>(2 * SubnetAcks.MAX_PEERS);
-    private volatile MembershipSnapshot mesh = MembershipSnapshot.NONE;
+    private volatile boolean alone = true;
+    private MembershipSnapshot mesh = MembershipSnapshot.NONE;
     private volatile Optional<Prefix> told = Optional.empty();
     private volatile String problem = "starting";
     private Collection<Prefix> used = List.of();
@@ -134,8 +135,10 @@ public final class SubnetSearch {
         mesh = batch.gossip() == null ? mesh : batch.gossip();
         boolean reads = now - readAt >= 0;
         if (reads || batch.gossip() != null) {
-            report(choose(reads, now), now);
+            String trouble = choose(reads, now);
             tellOthers();
+            report(trouble, now);
+            alone = !mesh.complete();
         }
         for (Ack ack = received.poll(); ack != null; ack = received.poll()) {
             choice.acknowledged(ack.boot, ack.subnet);
@@ -214,7 +217,7 @@ public final class SubnetSearch {
 
     /** Whether no seed has answered yet. Any thread. */
     public boolean isAlone() {
-        return !mesh.complete();
+        return alone;
     }
 
     /** Whether it only waits for objections to the subnet that it wants. Any thread. */
