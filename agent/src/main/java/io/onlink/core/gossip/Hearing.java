@@ -12,13 +12,15 @@ public final class Hearing {
 
     private final LongSupplier clock;
     private final LongSupplier responseTimeout;
+    private final LongSupplier overloadDelay;
     private long heardAt;
 
     /** The two nodes that were heard last, the latest first. */
     private List<Contact> latest = List.of();
 
-    /** Both suppliers count nanoseconds, and the clock is monotonic. */
-    public Hearing(LongSupplier clock, LongSupplier responseTimeout) {
+    /** The suppliers count nanoseconds, and the clock is monotonic. */
+    public Hearing(LongSupplier clock, LongSupplier responseTimeout, LongSupplier overloadDelay) {
+        this.overloadDelay = overloadDelay;
         this.clock = clock;
         this.responseTimeout = responseTimeout;
         this.heardAt = clock.getAsLong();
@@ -55,5 +57,10 @@ public final class Hearing {
     /** How long the answer to a gossip message may take at present, in nanoseconds. */
     public long responseTimeout() {
         return responseTimeout.getAsLong();
+    }
+
+    /** See {@link Membership#overloadDelay}. */
+    public long overloadDelay() {
+        return overloadDelay.getAsLong();
     }
 }
