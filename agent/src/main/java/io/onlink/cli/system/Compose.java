@@ -14,7 +14,10 @@ public final class Compose {
     /** The start of the shell command, up to Compose's own flags. {@code shell} runs a command. */
     public static Optional<String> command(Function<String, Programs.Result> shell) {
         // The package podman-docker has a command of that name too.
-        boolean docker = shell.apply("docker --version").output().startsWith("Docker");
+        boolean client = shell.apply("docker --version").output().startsWith("Docker");
+        boolean podman = shell.apply("command -v podman").succeeded();
+        boolean docker =
+                client && (!podman || shell.apply("test -S /run/docker.sock").succeeded());
         if (docker && shell.apply("docker compose version").succeeded()) {
             return Optional.of("docker compose");
         }
@@ -22,7 +25,7 @@ public final class Compose {
         if (docker && standalone) {
             return Optional.of("docker-compose");
         }
-        if (!shell.apply("command -v podman").succeeded()) {
+        if (!podman) {
             return Optional.empty();
         }
         // Podman starts containers at boot only by this unit.
