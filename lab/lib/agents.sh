@@ -143,9 +143,9 @@ sync_monitors() {
 }
 monitor_prints() { ip_on "$1" "route add blackhole $2" "route del blackhole $2" && has_lines "$LAB_RUN/$1/monitor" "$2 " 1; }
 
-# no_route_changed HOST...: since watch_routes. Prints the changes.
+# no_route_changed HOST...: since watch_routes. Prints the changes. Unreachable routes do not count, because an upgrade adds them.
 no_route_changed() {
   local host
   sync_monitors "$@"
-  for host; do lacks '10\.42\.' cat "$LAB_RUN/$host/monitor" || return; done
+  for host; do lacks '10\.42\.' sed '/ metric 4294967295/d' "$LAB_RUN/$host/monitor" || return; done
 }
