@@ -107,7 +107,7 @@ public final class GossipDriver implements Membership {
         Bytes token = settings.keys().map(RunKeys::leaveToken).orElseGet(() -> RunKeys.newToken(random));
         this.advertised = settings.self();
         this.swim = new Swim(io.now(), self, signed(advertised), token, random);
-        this.hearing = new Hearing(io::now, swim::responseTimeout, swim::overloadDelay);
+        this.hearing = new Hearing(io::now, swim::responseTimeout);
         this.delivery = new Delivery(settings, io, new ForDelivery(), hearing, random);
         this.rejoinPlaces = new RejoinPlaces(swim, rejoinStore, delivery.mappings());
         this.confirmations =

@@ -12,15 +12,13 @@ public final class Hearing {
 
     private final LongSupplier clock;
     private final LongSupplier responseTimeout;
-    private final LongSupplier overloadDelay;
     private long heardAt;
 
     /** The two nodes that were heard last, the latest first. */
     private List<Contact> latest = List.of();
 
-    /** The suppliers count nanoseconds, and the clock is monotonic. */
-    public Hearing(LongSupplier clock, LongSupplier responseTimeout, LongSupplier overloadDelay) {
-        this.overloadDelay = overloadDelay;
+    /** Both suppliers count nanoseconds, and the clock is monotonic. */
+    public Hearing(LongSupplier clock, LongSupplier responseTimeout) {
         this.clock = clock;
         this.responseTimeout = responseTimeout;
         this.heardAt = clock.getAsLong();
@@ -57,10 +55,5 @@ public final class Hearing {
     /** How long the answer to a gossip message may take at present, in nanoseconds. */
     public long responseTimeout() {
         return responseTimeout.getAsLong();
-    }
-
-    /** See {@link Membership#overloadDelay}. */
-    public long overloadDelay() {
-        return overloadDelay.getAsLong();
     }
 }

@@ -54,11 +54,6 @@ public final class SignOfLife implements Suspects {
     /** The maximum number of hosts asked because of a suspicion. */
     static final int MAX_EARLY = 64;
 
-    /** The delay for overload above this value adds to the wait for a relayed peer, times the factor: at most 24 s. */
-    private static final int LIGHT_OVERLOAD_MILLIS = 1000;
-
-    private static final int OVERLOAD_FACTOR = 8;
-
     private record Slow(long at, long millis) {}
 
     private final GossipIo io;
@@ -206,8 +201,7 @@ public final class SignOfLife implements Suspects {
             int usual = peer.hasPlaceholder() ? (int) BEHIND_NAT.toMillis() : usualMillis(place);
             if (notSent && waitedMillis >= LATE_MILLIS) {
                 end(failure());
-            } else if (waitedMillis
-                    >= Math.max(usual, listener == null ? MOST_MILLIS : LEAST_MILLIS) + overloadMillis()) {
+            } else if (waitedMillis >= Math.max(usual, listener == null ? MOST_MILLIS : LEAST_MILLIS)) {
                 end(
                         onUnderlay
                                 ? Reachability.UNDERLAY
@@ -216,12 +210,6 @@ public final class SignOfLife implements Suspects {
                 late = true;
                 listener.accept(Reachability.LATE);
             }
-        }
-
-        /** Only WireGuard leads to a relayed peer. Its kernel threads wait for the CPU as this agent does, so their queues may hold the answer. */
-        private long overloadMillis() {
-            long delay = TimeUnit.NANOSECONDS.toMillis(hearing.overloadDelay());
-            return relayed ? OVERLOAD_FACTOR * Math.max(0, delay - LIGHT_OVERLOAD_MILLIS) : 0;
         }
 
         private Reachability failure() {

@@ -27,7 +27,7 @@ class DeliveryTest {
             new GossipSettings(A.nodeIp(), 5114, List.of(), A, Node.KEYRING, List.of(), Optional.empty()),
             io,
             new ForgedRecord(),
-            new Hearing(() -> 0, () -> 0, () -> 0),
+            new Hearing(() -> 0, () -> 0),
             new Random(1));
 
     @Test

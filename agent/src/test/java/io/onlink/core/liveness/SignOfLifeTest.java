@@ -36,8 +36,7 @@ class SignOfLifeTest {
 
     private final Hosts io = new Hosts();
     private long responseTimeout;
-    private long overloadDelay;
-    private final Hearing hearing = new Hearing(io::now, () -> responseTimeout, () -> overloadDelay);
+    private final Hearing hearing = new Hearing(io::now, () -> responseTimeout);
     private final SignOfLife hosts = new SignOfLife(io, hearing, io);
 
     private record Asked(Contact to, CompletableFuture<Answer> underlay, LongConsumer took) {}
@@ -395,15 +394,5 @@ class SignOfLifeTest {
         io.at(0.6);
         io.throughTunnel.get(0).complete(Answer.ACCEPTED_OR_REFUSED);
         assertThat(results).containsExactly(TUNNEL);
-    }
-
-    @Test
-    void overloadedHostWaitsLongerForWireGuard() {
-        overloadDelay = 4_000_000_000L;
-        List<Reachability> results = askAndHearAnother(atHome());
-        io.at(30.9);
-        assertThat(results).doesNotContain(SILENT);
-        io.at(31);
-        assertThat(results).endsWith(SILENT);
     }
 }
