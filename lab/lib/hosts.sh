@@ -126,6 +126,8 @@ remove_hosts() {
   for name in "${BEFORE_REMOVAL[@]}"; do "$name" || status=1; done
   ((!FAILING)) || tail -v -n 30 "$LAB_RUN"/*/*log 2>/dev/null || true
   disown -a # bash would report each of them as killed
+  # The agents end together. Otherwise their logs would show the deaths of the hosts that are removed first.
+  for name in "${!CREATED[@]}"; do ip netns pids "$LAB_PREFIX$name" 2>/dev/null || true; done | xargs -r kill -9 2>/dev/null || true
   for name in "${!CREATED[@]}"; do
     [[ -e /run/netns/$LAB_PREFIX$name ]] || continue
     ip netns pids "$LAB_PREFIX$name" 2>/dev/null | xargs -r kill -9 2>/dev/null || true
