@@ -123,6 +123,9 @@ public final class JoinCommand {
             keys.writeNodeKey(nat.nodeKey());
         }
         write(invitation, settings, config);
+        if (config.sharedNat()) {
+            host.offerFirewallAgain(config);
+        }
         unacceptedLans(config)
                 .forEach(lan ->
                         out.println("other hosts reach " + lan + " once they have it in the setting accept-lans"));

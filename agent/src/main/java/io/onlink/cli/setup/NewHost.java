@@ -37,6 +37,7 @@ final class NewHost {
     private final Questions questions;
     private final boolean service;
     private boolean restarting;
+    private boolean openedFirewall;
 
     NewHost(Invocation call, HostSettings settings, Preflight preflight, Questions questions) {
         this.call = call;
@@ -73,7 +74,8 @@ final class NewHost {
             throw ExitException.config(unfit.get());
         }
         List<Problem> problems = preflight.check(config, service);
-        if (offerFirewall(config, problems.stream().anyMatch(Doctor::isFirewall))) {
+        openedFirewall = offerFirewall(config, problems.stream().anyMatch(Doctor::isFirewall));
+        if (openedFirewall) {
             problems = preflight.check(config, service);
         }
         problems.stream()
@@ -90,6 +92,11 @@ final class NewHost {
     boolean offerFirewall(Config config, boolean inTheWay) throws ExitException {
         boolean flag = call.has(Options.OPEN_FIREWALL);
         return (flag || inTheWay) && HostFirewall.offer(config, DoctorChecks.underlay(config), flag, questions, out);
+    }
+
+    /** For settings that need more openings than those of {@link #check}. A user who has declined is not asked again. */
+    void offerFirewallAgain(Config config) throws ExitException {
+        offerFirewall(config, openedFirewall);
     }
 
     /** An agent runs, although its control socket may be missing for a moment. */
