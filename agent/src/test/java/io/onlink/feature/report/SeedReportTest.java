@@ -191,4 +191,11 @@ class SeedReportTest {
         assertThat(Statuses.text(report("172.31.7.1")))
                 .contains("not joined the mesh; this agent gets too little CPU time");
     }
+
+    /** From such a seed, this host's private address may lead to another machine. */
+    @ParameterizedTest
+    @CsvSource({"198.51.100.11", "seed.example"})
+    void adviceSendsNoKeyToAnUncertainAddress(String seed) throws Exception {
+        assertThat(Statuses.text(report(seed))).contains("root@HOST").doesNotContain("root@" + SELF);
+    }
 }
