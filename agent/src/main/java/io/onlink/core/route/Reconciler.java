@@ -141,7 +141,7 @@ public final class Reconciler {
             }
             dump = configureDevices(dump, plan, tunnelMtu, applied, failures);
             List<Change> wireGuard = WireGuardPlan.configure(
-                    dump, plan, now.isEmpty() ? Set.of() : stuckPeers.due(plan, facts, now.getAsLong()));
+                    dump, plan, now.isEmpty() ? Set.of() : stuckPeers.due(dump, plan, facts, now.getAsLong()));
             apply(wireGuard, applied, failures);
             dump = wireGuard.isEmpty() ? dump : dump();
         }

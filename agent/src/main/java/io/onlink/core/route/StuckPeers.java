@@ -6,6 +6,7 @@ import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.route.plan.Way;
 import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Dump;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.stream.LongStream;
 
 /**
  * Finds the WireGuard peers whose trials keep failing while their agents run. The pass deletes them and adds them again.
+ * That loses packets, so a peer stays while the kernel receives anything from it.
  *
  * <p>The kernel keeps two facts for as long as a peer exists: the endpoint that it has learned, and the time of the last handshake.
  * It refuses older handshakes, so a clock that was set back stops the pair ({@code drivers/net/wireguard/noise.c}).
@@ -28,19 +30,25 @@ final class StuckPeers {
     /** The wait doubles up to this, because the path may be closed for good. */
     private static final long LONGEST = TimeUnit.MINUTES.toNanos(5);
 
-    private record Wait(long since, long nanos) {}
+    /** {@code received} is the kernel's count of bytes from the peer when the wait began. */
+    private record Wait(long since, long nanos, long received) {}
 
     private Map<Change.DeleteWireGuardPeer, Wait> waits = Map.of();
 
     /** The deletions that are due. */
-    Set<Change.DeleteWireGuardPeer> due(Plan plan, PathFacts facts, long now) {
+    Set<Change.DeleteWireGuardPeer> due(Dump dump, Plan plan, PathFacts facts, long now) {
         Set<Change.DeleteWireGuardPeer> due = new HashSet<>();
         Map<Change.DeleteWireGuardPeer, Wait> next = new HashMap<>();
         for (Change.DeleteWireGuardPeer peer : failing(plan, facts)) {
-            Wait wait = waits.getOrDefault(peer, new Wait(now, FIRST));
-            if (now - wait.since >= wait.nanos) {
+            long received = dump.link(peer.link())
+                    .map(link -> link.tunnel().wireGuard().received().get(peer.key()))
+                    .orElse(0L);
+            Wait wait = waits.get(peer);
+            if (wait == null || wait.received != received) {
+                wait = new Wait(now, FIRST, received);
+            } else if (now - wait.since >= wait.nanos) {
                 due.add(peer);
-                wait = new Wait(now, Math.min(2 * wait.nanos, LONGEST));
+                wait = new Wait(now, Math.min(2 * wait.nanos, LONGEST), 0);
             }
             next.put(peer, wait);
         }

@@ -21,6 +21,7 @@ import io.onlink.linux.netlink.Uapi;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +45,7 @@ final class WireGuardLinks implements AutoCloseable {
     private static final int WGPEER_A_FLAGS = 3;
     private static final int WGPEER_A_ENDPOINT = 4;
     private static final int WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL = 5;
+    private static final int WGPEER_A_RX_BYTES = 7;
     private static final int WGPEER_A_ALLOWEDIPS = 9;
     private static final int WGPEER_F_REMOVE_ME = 1;
     private static final int WGPEER_F_REPLACE_ALLOWEDIPS = 2;
@@ -92,9 +94,11 @@ final class WireGuardLinks implements AutoCloseable {
                                 key -> new WireGuardPeer(key, peer.endpoint(), new HashSet<>(), peer.keepalive()))
                         .allowed()
                         .addAll(peer.allowed())));
+        Map<WireGuardKey, Long> received = new HashMap<>();
+        parts.forEach(part -> received.putAll(part.received()));
         return parts.isEmpty()
                 ? WireGuardState.NONE
-                : new WireGuardState(parts.get(0).key(), parts.get(0).port(), List.copyOf(peers.values()));
+                : new WireGuardState(parts.get(0).key(), parts.get(0).port(), List.copyOf(peers.values()), received);
     }
 
     private static WireGuardState decode(MessageReader message) throws NetlinkException {
@@ -103,17 +107,22 @@ final class WireGuardLinks implements AutoCloseable {
                 device.find(WGDEVICE_A_PUBLIC_KEY) ? Optional.of(WireGuardKey.of(device.bytes())) : Optional.empty();
         int port = device.find(WGDEVICE_A_LISTEN_PORT) ? device.u16At(0) : 0;
         List<WireGuardPeer> peers = new ArrayList<>();
+        Map<WireGuardKey, Long> received = new HashMap<>();
         for (AttributeReader list = device.findNest(WGDEVICE_A_PEERS); list.next(); ) {
             AttributeReader peer = list.nest();
             if (peer.find(WGPEER_A_PUBLIC_KEY)) {
+                WireGuardKey theirs = WireGuardKey.of(peer.bytes());
+                if (peer.find(WGPEER_A_RX_BYTES)) {
+                    received.put(theirs, peer.u64At(0));
+                }
                 peers.add(new WireGuardPeer(
-                        WireGuardKey.of(peer.bytes()),
+                        theirs,
                         endpoint(peer),
                         allowed(peer),
                         peer.find(WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL) ? peer.u16At(0) : 0));
             }
         }
-        return new WireGuardState(key, port, peers);
+        return new WireGuardState(key, port, peers, received);
     }
 
     /** Empty also for an IPv6 address. */

@@ -3,6 +3,7 @@ package io.onlink.core.route;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.WireGuardKey;
 import io.onlink.core.route.plan.LinkPlan;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Device;
@@ -566,5 +567,10 @@ public final class FakeKernel implements Kernel, Links {
         return link == null
                 ? "no " + name
                 : name + " " + (link.up() ? "UP" : "DOWN") + " mtu " + link.mtu() + " " + link.addresses();
+    }
+
+    /** A packet arrives from a peer of a WireGuard link. */
+    public void receive(String link, WireGuardKey peer) {
+        links.computeIfPresent(link, (name, before) -> FakeWireGuard.afterPacketFrom(before, peer));
     }
 }

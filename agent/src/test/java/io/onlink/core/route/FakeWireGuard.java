@@ -6,6 +6,7 @@ import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.WireGuardPeer;
 import io.onlink.linux.model.WireGuardState;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ final class FakeWireGuard {
         WireGuardState state = link.tunnel().wireGuard();
         if (change instanceof Change.SetWireGuard set && set.link().equals(link.name())) {
             return link.with(new WireGuardState(
-                    Optional.of(set.settings().keys().key()), set.settings().port(), state.peers()));
+                    Optional.of(set.settings().keys().key()), set.settings().port(), state.peers(), state.received()));
         }
         Map<WireGuardKey, WireGuardPeer> peers = new LinkedHashMap<>();
         state.peers().forEach(peer -> peers.put(peer.key(), peer));
@@ -52,6 +53,15 @@ final class FakeWireGuard {
         } else {
             return link;
         }
-        return link.with(new WireGuardState(state.key(), state.port(), List.copyOf(peers.values())));
+        Map<WireGuardKey, Long> received = new HashMap<>(state.received());
+        received.keySet().retainAll(peers.keySet());
+        return link.with(new WireGuardState(state.key(), state.port(), List.copyOf(peers.values()), received));
+    }
+
+    static Link afterPacketFrom(Link link, WireGuardKey peer) {
+        WireGuardState state = link.tunnel().wireGuard();
+        Map<WireGuardKey, Long> received = new HashMap<>(state.received());
+        received.merge(peer, 32L, Long::sum);
+        return link.with(new WireGuardState(state.key(), state.port(), state.peers(), received));
     }
 }

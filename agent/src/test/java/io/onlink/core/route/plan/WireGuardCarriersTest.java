@@ -313,6 +313,20 @@ class WireGuardCarriersTest implements PathFacts {
         assertThat(changesAfter(1)).isEqualTo(renewal);
     }
 
+    /** Under overload, gossip needs more than 20 s to find that the peer's agent has stopped. */
+    @Test
+    void peerIsNotRenewedWhileItsPacketsArrive() throws Exception {
+        onWireGuardBehindAGateway();
+        trials(Trial.FAILS, Trial.FAILS, Trial.UNKNOWN);
+        pass();
+        kernel.receive("ol-wg", KEY);
+
+        assertThat(changesAfter(20)).isEmpty();
+        assertThat(changesAfter(20)).contains("wg set ol-wg peer C remove");
+        assertThat(changesAfter(39)).isEmpty();
+        assertThat(changesAfter(1)).contains("wg set ol-wg peer C remove");
+    }
+
     @Test
     void stuckRelayedPeerKeepsItsRelay() throws Exception {
         relay();
