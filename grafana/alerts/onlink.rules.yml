@@ -24,11 +24,14 @@ groups:
       # Time from a change of the mesh to the route in the kernel, 99th percentile.
       - record: job:onlink_convergence_duration_seconds:p99_30m
         expr: histogram_quantile(0.99, sum by (job, le) (rate(onlink_convergence_duration_seconds_bucket[30m])))
-      # How many took more than 5 s. The label is le="5.0" in the text format and le="5" in protobuf.
+      # How many took more than 5 s, or 10 s for a removal: a silent host behind NAT has 7 s to answer.
+      # The label is le="5.0" in the text format and le="5" in protobuf.
       - record: job:onlink_convergence_late:increase30m
         expr: |-
           sum by (job) (increase(onlink_convergence_duration_seconds_bucket{le="+Inf"}[30m]))
-          - sum by (job) (increase(onlink_convergence_duration_seconds_bucket{le=~"5([.]0)?"}[30m]))
+          - sum by (job) (
+            increase(onlink_convergence_duration_seconds_bucket{kind="join", le=~"5([.]0)?"}[30m])
+            or increase(onlink_convergence_duration_seconds_bucket{kind="leave", le=~"10([.]0)?"}[30m]))
       - alert: OnlinkAgentDown
         expr: up{job=~"onlink.*"} == 0
         for: 5m

@@ -775,6 +775,15 @@ tests:
       - { eval_time: 26m, expr: ALERTS, exp_samples: [] }
       - { eval_time: 45m, expr: ALERTS, exp_samples: [] }
       - { eval_time: 90m, expr: ALERTS, exp_samples: [] }
+  - name: OnlinkConvergenceSlow is silent when ten hosts wait 7 s for a dead host behind NAT
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
+      - { series: 'onlink_convergence_duration_seconds_bucket{job="onlink", instance="a", kind="leave", le="5.0"}', values: '0x200' }
+      - { series: 'onlink_convergence_duration_seconds_bucket{job="onlink", instance="a", kind="leave", le="10.0"}', values: '0x19 10x200' }
+      - { series: 'onlink_convergence_duration_seconds_bucket{job="onlink", instance="a", kind="leave", le="+Inf"}', values: '0x19 10x200' }
+    promql_expr_test:
+      - { eval_time: 16m, expr: ALERTS, exp_samples: [] }
   - name: OnlinkConvergenceSlow is silent while changes take less than 5 s
     interval: 30s
     input_series:
