@@ -61,8 +61,7 @@ class LiveMeshIT {
             start(host);
         }
         ipip = new Ipip(net);
-        // Prometheus would report agents that have not started yet as absent.
-        awaitUp(1, 2, 3, 4, 5);
+        awaitStarted(1, 2, 3, 4, 5);
         prometheus = new Prometheus(net, WATCHER, 1, 2, 3, 4, 5);
         await().atMost(SOON).until(prometheus::ready);
     }
@@ -88,12 +87,15 @@ class LiveMeshIT {
         agents[host] = net.agent(host, "--http", Prometheus.address(host));
     }
 
-    private void awaitUp(int... hosts) {
+    /** Before that, alerts would rightly report agents that are absent, or that overload this machine while they start together. */
+    private void awaitStarted(int... hosts) {
         for (int host : hosts) {
-            String page = "http://" + Prometheus.address(host) + "/livez";
+            String page = "http://" + Prometheus.address(host) + "/metrics";
             await().atMost(SOON)
                     .pollInterval(Duration.ofMillis(200))
-                    .untilAsserted(() -> Netns.run("ip", "netns", "exec", net.ns(WATCHER), "curl", "-sSf", page));
+                    .untilAsserted(
+                            () -> assertThat(Netns.run("ip", "netns", "exec", net.ns(WATCHER), "curl", "-sSf", page))
+                                    .contains("\nonlink_routes_installed " + (hosts.length - 1)));
         }
     }
 
@@ -131,7 +133,7 @@ class LiveMeshIT {
 
         // A host joins and leaves: no alert.
         start(6);
-        awaitUp(6);
+        awaitStarted(1, 2, 3, 4, 5, 6);
         prometheus.scrape(1, 2, 3, 4, 5, 6);
         awaitWhole(6);
         // Removed from the targets first, or it would count as down.
