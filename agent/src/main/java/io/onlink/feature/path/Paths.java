@@ -294,6 +294,7 @@ public final class Paths implements ProbeResults {
 
     private void offer(long now) {
         Map<NodeName, Fallback> before = fallbacks.agreed();
+        fallbacks.overloaded(io.gossip().overloadDelay());
         if (fallbacks.tick(now)) {
             nextOffers.within(Fallbacks.TICK, now);
         }

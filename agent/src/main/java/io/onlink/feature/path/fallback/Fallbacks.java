@@ -59,6 +59,7 @@ public final class Fallbacks {
 
     private long numbers;
     private int sent;
+    private long overloadDelay;
     private Map<NodeName, Fallback> agreed = Map.of();
 
     /**
@@ -91,6 +92,11 @@ public final class Fallbacks {
     /** What this node has agreed with each peer, as of the last {@link #tick}. The map never changes. */
     public Map<NodeName, Fallback> agreed() {
         return agreed;
+    }
+
+    /** Takes {@code Membership.overloadDelay}. Offers are repeated that much later. */
+    public void overloaded(long delay) {
+        overloadDelay = delay;
     }
 
     /** Takes the result of a pass. */
@@ -144,7 +150,7 @@ public final class Fallbacks {
         pairing.offer(
                 new Offer(need, first, self.keys.key(), self.address, pairing.search.relay()), () -> ++numbers, now);
         if (peer.agent().isPresent() && sent < MAX_MESSAGES) {
-            pairing.due(now).ifPresent(message -> send(peer, message, pairing.attempt(now)));
+            pairing.due(overloadDelay, now).ifPresent(message -> send(peer, message, pairing.attempt(now)));
         }
         if (pairing.isOver(now) && !peer.hasWireGuardWay()) {
             pairings.remove(peer.name());

@@ -123,9 +123,9 @@ final class Pairing {
         return need == Need.RELAY || now - firstSentAt >= Attempt.PATIENCE.toNanos() ? Attempt.REPEAT : Attempt.FIRST;
     }
 
-    /** The message to send now. */
-    Optional<PathMessage> due(long now) {
-        boolean retry = !acknowledged && now - retryAt >= 0;
+    /** The message to send now. A repeat waits {@code delay} longer. */
+    Optional<PathMessage> due(long delay, long now) {
+        boolean retry = !acknowledged && now - retryAt >= (retries == 0 ? 0 : delay);
         if (ours == null || !(retry || owesReply)) {
             return Optional.empty();
         }

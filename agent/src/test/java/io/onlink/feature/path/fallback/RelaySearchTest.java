@@ -84,7 +84,7 @@ class RelaySearchTest implements PathFacts {
         now += seconds * SECOND;
         List<PeerEntry> asked = search.due(peers.all().iterator().next(), installed, peers, this, new Random(1), now);
         pairing.offer(OFFER, () -> ++numbers, now);
-        if (pairing.due(now).isPresent() && agentOfZRuns) {
+        if (pairing.due(0, now).isPresent() && agentOfZRuns) {
             pairing.receive(new PathMessage.Tell(1, numbers, false, OFFER), now);
         }
         return asked.stream().map(peer -> peer.name().text()).sorted().toList();
@@ -202,9 +202,18 @@ class RelaySearchTest implements PathFacts {
         List<Attempt> attempts = new ArrayList<>();
         for (long at = 0; at <= 2 * SECOND / 5; at += SECOND / 5) {
             pairing.receive(new PathMessage.Tell(1, 0, true, OFFER), at);
-            assertThat(pairing.due(at)).isPresent();
+            assertThat(pairing.due(0, at)).isPresent();
             attempts.add(pairing.attempt(at));
         }
         assertThat(attempts).containsExactly(Attempt.FIRST, Attempt.FIRST, Attempt.REPEAT);
+    }
+
+    @Test
+    void overloadedAgentRepeatsItsOfferLater() {
+        pairing.offer(OFFER, () -> 1, 0);
+
+        assertThat(pairing.due(4 * SECOND, 0)).isPresent();
+        assertThat(pairing.due(4 * SECOND, 4 * SECOND)).isEmpty();
+        assertThat(pairing.due(4 * SECOND, 5 * SECOND)).isPresent();
     }
 }
