@@ -18,6 +18,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectableChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,15 @@ final class GossipSocket implements NioIoHandle {
 
     /** The maximum number of nanoseconds that one datagram adds to the backlog. So a single pause of the process is no backlog. */
     private static final long LONGEST_READ = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /**
+     * After this many nanoseconds of work without an empty queue, the waiting datagrams are dropped. A queue that keeps growing makes
+     * every answer late, so handshakes and pings would all fail, and be repeated.
+     */
+    static final long STANDING = TimeUnit.SECONDS.toNanos(2);
+
+    /** More datagrams than fit into the kernel's buffer. */
+    private static final int MAX_DROPPED = 4096;
 
     private static final Logger LOG = LoggerFactory.getLogger(GossipSocket.class);
 
@@ -56,6 +66,9 @@ final class GossipSocket implements NioIoHandle {
     private final byte[] packet = new byte[FrameCodec.MAX_DATAGRAM + 1];
 
     private long backlog;
+
+    /** Nanoseconds of work since the queue was empty. */
+    private long busy;
 
     private GossipSocket(DatagramChannel channel, Reader reader, LongSupplier clock) {
         this.channel = channel;
@@ -104,15 +117,9 @@ final class GossipSocket implements NioIoHandle {
 
     private void readBatch() {
         for (int i = 0; i < MAX_BATCH; i++) {
-            in.clear();
-            SocketAddress source;
-            try {
-                source = channel.receive(in);
-            } catch (IOException e) {
-                LOG.debug("cannot receive gossip: {}", e.toString());
-                return;
-            }
+            SocketAddress source = receive();
             if (source == null) {
+                busy = 0;
                 return;
             }
             in.flip();
@@ -120,7 +127,32 @@ final class GossipSocket implements NioIoHandle {
             in.get(packet, 0, length);
             long began = clock.getAsLong();
             read(length, (InetSocketAddress) source);
-            backlog += Math.min(clock.getAsLong() - began, LONGEST_READ);
+            long took = Math.min(clock.getAsLong() - began, LONGEST_READ);
+            backlog += took;
+            busy += took;
+            if (busy >= STANDING) {
+                dropWaiting();
+                return;
+            }
+        }
+    }
+
+    private void dropWaiting() {
+        int dropped = 0;
+        while (dropped < MAX_DROPPED && receive() != null) {
+            dropped++;
+        }
+        busy = 0;
+        LOG.debug("gossip is overloaded; dropped {} waiting datagrams", dropped);
+    }
+
+    /** Returns the source, or null if no datagram waits. */
+    private @Nullable SocketAddress receive() {
+        try {
+            return channel.receive(in.clear());
+        } catch (IOException e) {
+            LOG.debug("cannot receive gossip: {}", e.toString());
+            return null;
         }
     }
 

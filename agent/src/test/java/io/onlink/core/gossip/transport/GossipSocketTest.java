@@ -47,6 +47,38 @@ class GossipSocketTest {
         }
     }
 
+    /** Each datagram takes 100 ms. Fifty wait, so the last one would be answered after 5 s. */
+    @Test
+    void queueThatStandsForTwoSecondsIsDropped() throws Exception {
+        MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        CompletableFuture<Boolean> filled = new CompletableFuture<>();
+        AtomicLong clock = new AtomicLong();
+        List<Integer> lengths = new CopyOnWriteArrayList<>();
+        GossipSocket.Reader reader = (packet, length, from) -> {
+            filled.join();
+            clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
+            lengths.add(length);
+        };
+        InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (GossipSocket socket = GossipSocket.open(here, group.next(), reader, clock::get);
+                DatagramChannel sender = DatagramChannel.open()) {
+            SocketAddress to = ((DatagramChannel) socket.selectableChannel()).getLocalAddress();
+            for (int i = 0; i < 50; i++) {
+                assertThat(sender.send(ByteBuffer.allocate(1), to)).isOne();
+            }
+            filled.complete(true);
+            await().atMost(30, TimeUnit.SECONDS).until(() -> !lengths.isEmpty());
+            assertThat(group.submit(lengths::size).get(30, TimeUnit.SECONDS)).isEqualTo(20);
+
+            assertThat(sender.send(ByteBuffer.allocate(2), to)).isEqualTo(2);
+
+            await().atMost(30, TimeUnit.SECONDS).until(() -> lengths.contains(2));
+            assertThat(lengths).hasSize(21);
+        } finally {
+            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
     @Test
     void errorDropsOnlyThatDatagram() throws Exception {
         CompletableFuture<Throwable> caught = new CompletableFuture<>();
