@@ -14,6 +14,7 @@ import io.onlink.cli.call.Command;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Option;
 import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.setup.HostPreflight;
@@ -57,6 +58,8 @@ final class CommandTable {
                     Setting.CONFIG),
             Options.OPEN_FIREWALL,
             Options.METRICS,
+            Options.JSON,
+            Options.FORMAT,
             Option.of(Setting.MASQUERADE, "Default: true."),
             Option.of(Setting.OVERLAY_CIDR, "Default: a private /16 that this host does not use."),
             Option.of(Setting.NODE_IP, "Default: the address from which this host reaches other networks."),
@@ -67,6 +70,8 @@ final class CommandTable {
             settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.EPHEMERAL, Setting.LAN, Setting.CONFIG),
             Options.OPEN_FIREWALL,
             Options.METRICS,
+            Options.JSON,
+            Options.FORMAT,
             Options.OVERLAPPING,
             Option.of(Setting.PUBLIC_IP, "Default: auto."),
             Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),
@@ -116,7 +121,9 @@ final class CommandTable {
                         "init",
                         SET_UP,
                         INIT,
-                        call -> new InitCommand(call, preflight, Questions.atTerminal(call.streams(), false)).run(),
+                        Outcome.of((call, outcome) -> new InitCommand(
+                                        call, preflight, Questions.atTerminal(call.streams(), false))
+                                .run(outcome)),
                         """
                         Start a new mesh with this host as the first one.
                         Checks the host, writes its settings and the mesh key, and starts its agent. Can be repeated.
@@ -128,7 +135,12 @@ final class CommandTable {
                         A grant needs the new host's name and node IP. Without --subnet, it allows any in the overlay.
                         $ onlink invite | ssh root@NEW-HOST onlink join
                         $ onlink invite --authority /srv/mesh --node-name b --node-ip 172.16.0.7"""),
-                new Command("join", SET_UP, JOIN, call -> new JoinCommand(call, preflight).run(), """
+                new Command(
+                        "join",
+                        SET_UP,
+                        JOIN,
+                        Outcome.of((call, outcome) -> new JoinCommand(call, preflight).run(outcome)),
+                        """
                         Join a mesh with an invitation.
                         Reads the invitation from standard input, checks the host, writes its settings, starts its agent, \
                         and waits until a packet has passed through the tunnel. Can be repeated.
@@ -190,19 +202,20 @@ final class CommandTable {
                 new Command(
                         "set",
                         CHANGE,
-                        with(PLACE, Options.ASSIGNMENTS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
-                        call -> new SetCommand(call, preflight).set(),
+                        with(PAGE, Options.ASSIGNMENTS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
+                        Outcome.of((call, outcome) -> SetCommand.set(call, outcome, preflight)),
                         """
                         Change settings of this host safely.
                         Checks the change, edits the file, updates the firewall openings that Onlink has made, and restarts the agent. \
                         If that fails, it restores the old settings. For a setting that all hosts share, it prints the command for the others.
                         $ onlink set                    # the commands for metrics, IPv6, names and encryption
-                        $ onlink set encrypt=prefer names=true"""),
+                        $ onlink set encrypt=prefer names=true
+                        $ onlink set seed+=192.0.2.7"""),
                 new Command(
                         "unset",
                         CHANGE,
-                        with(PLACE, Options.KEYS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
-                        call -> new SetCommand(call, preflight).unset(),
+                        with(PAGE, Options.KEYS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
+                        Outcome.of((call, outcome) -> SetCommand.unset(call, outcome, preflight)),
                         """
                         Return settings of this host to their defaults.
                         Works like 'onlink set'.
@@ -257,10 +270,16 @@ final class CommandTable {
                         (ONLINK_NODE_IP), or else from the YAML file (node-ip). Otherwise it has its default. \
                         A boolean flag without a value means true.
                         $ onlink agent --subnet 10.42.2.0/24 --seed 172.16.0.1"""),
-                new Command("config", BY_HAND, ALL, HostCommands::config, """
+                new Command(
+                        "config",
+                        BY_HAND,
+                        with(ALL, Options.KEY, Options.JSON, Options.FORMAT),
+                        Outcome.of(HostCommands::config),
+                        """
                         Check the settings, and print each with its source.
                         Reads flags, environment and files as 'onlink agent' does. Warns if encrypt: require would cut off known peers.
-                        $ onlink config --config new.yaml"""),
+                        $ onlink config --config new.yaml
+                        $ onlink config encrypt"""),
                 new Command("keygen", BY_HAND, List.of(), HostCommands::keygen, """
                         Print a new mesh key.
                         'onlink key rotate' changes the key of a mesh. To do that by hand, append the new key to the key file on every host; then move it \

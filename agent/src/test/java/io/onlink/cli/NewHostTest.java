@@ -10,6 +10,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
 import io.onlink.cli.admin.MonitoringCommand;
 import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Streams;
 import io.onlink.cli.setup.InitCommand;
 import io.onlink.cli.setup.OneAnswer;
@@ -234,7 +235,7 @@ class NewHostTest {
                         "--state-dir=" + work),
                 Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()),
                 streams(""));
-        assertThat(new InitCommand(call, HEALTHY, question -> answers.next()).run())
+        assertThat(new InitCommand(call, HEALTHY, question -> answers.next()).run(new Outcome()))
                 .isZero();
         assertThat(Files.readString(file("onlink.yaml")).contains("\nencrypt: require\n"))
                 .isEqualTo(encrypts);

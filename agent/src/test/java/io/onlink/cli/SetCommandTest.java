@@ -91,7 +91,14 @@ class SetCommandTest {
             set mtu=1400 --dryrun   | 78 | dryrun
             set state-dir=/srv      | 78 | environment ONLINK_STATE_DIR overrides the file
             set grant=/nonexistent  | 78 | /nonexistent
-            set --encrypt=prefer    | 78 | onlink set encrypt=prefer
+            set --dry-run --mtu=1400 | 0 | mtu would change from auto to 1400
+            set --mtu               | 78 | is not KEY=VALUE
+            set mtu+=1400           | 78 | mtu is no list
+            set seed-=b             | 0  | was not changed
+            set lan-=10.0.0.300/24  | 78 | lan:
+            set seed+=              | 78 | seed:
+            set subnet-=10.42.1.0/24 | 78 | subnet:
+            config encrpyt          | 78 | did you mean encrypt?
             set metrics=true        | 78 | onlink set http=node-ip:5115
             unset                   | 78 | give the key
             get encrypt             | 64 | onlink config
@@ -188,5 +195,64 @@ class SetCommandTest {
         environment.put("ONLINK_KUBERNETES", "true");
         assertThat(run("set --force node-name=b")).isEqualTo(78);
         assertThat(printed()).contains("name of its Node").doesNotContain("kubectl");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            seed+=d             | [b, c, d]
+            --seed+=d,b         | [b, c, d]
+            seed+=b:5114        | [b, c]
+            seed-=b:5114        | c
+            seed-=b seed+=d     | [c, d]
+            seed-=b,c           | none
+            --seed d            | d
+            """)
+    void listGrowsAndShrinks(String words, String list) throws IOException {
+        Files.writeString(file, TEXT + "seed: [b, c]\n");
+
+        assertThat(run("set " + words)).as(printed()).isZero();
+
+        assertThat(file).hasContent(TEXT + "seed: " + list + "\n");
+    }
+
+    /** The exit status and the standard output. */
+    private String forScript(String line) {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        Streams apart = new Streams(streams.in(), new PrintStream(output, true, StandardCharsets.UTF_8), out, false);
+        return new OnlinkCommand(root, apart).run(line.split(" ", -1), environment) + " "
+                + output.toString(StandardCharsets.UTF_8).strip();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            set --json mtu=1400           | 0 {"changed":true,"changes":[{"key":"mtu","from":"auto","to":"1400"}]}
+            set --json --dry-run mtu=1400 | 0 {"changed":true,"changes":[{"key":"mtu","from":"auto","to":"1400"}]}
+            set --json node-name=a        | 0 {"changed":false,"changes":[]}
+            unset -o json mtu             | 0 {"changed":false,"changes":[]}
+            set --json mtu+=1             | 78 {"changed":false,"error":"set: mtu is no list; give mtu=VALUE"}
+            config subnet                 | 0 10.42.1.0/24
+            config --json mtu             | 0 {"changed":false,"settings":{"mtu":{"value":"auto","source":"default"}}}
+            """)
+    void scriptGetsOnlyTheResult(String line, String result) {
+        assertThat(forScript(line)).isEqualTo(result);
+    }
+
+    @Test
+    void refusalTellsAScriptTheSafeFirstStep() {
+        ListFile.nodes(StateDirectory.of(work)).keep(List.of(KnownNode.parse("c 192.0.2.3 - NO 0")));
+
+        assertThat(forScript("set --json encrypt=require"))
+                .startsWith("1 {\"changed\":false,")
+                .contains("\"first\":[[\"set\",\"encrypt=prefer\"]]");
+        assertThat(forScript("set --json encrypt=require gossip-port=6000")).contains("\"first\":[]");
+    }
+
+    @Test
+    void fileFromATemplateGetsANote() throws IOException {
+        Files.writeString(file, "# Ansible managed\n" + TEXT);
+
+        assertThat(run("set mtu=1400")).isZero();
+
+        assertThat(printed()).contains("make the same change in its template");
     }
 }

@@ -9,14 +9,17 @@ import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.error.Privileges;
+import io.onlink.base.http.Json;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostFirewall;
+import io.onlink.cli.system.HostSettings;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.status.Code;
@@ -36,8 +39,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -82,10 +87,30 @@ public final class HostCommands {
         }
     }
 
-    public static int config(Invocation call) throws ConfigException, ExitException {
+    public static int config(Invocation call, Outcome outcome) throws ConfigException, ExitException {
+        Optional<Setting> only = call.values(Options.KEY).isEmpty()
+                ? Optional.empty()
+                : Optional.of(HostSettings.setting(call.value(Options.KEY, "")));
         Config config = call.config();
-        config.effective().forEach(call.out()::println);
+        Map<String, Object> settings = new LinkedHashMap<>();
+        for (Config.Effective line : config.effective()) {
+            if (only.orElse(line.setting()) == line.setting()) {
+                settings.put(line.setting().key(), Json.object("value", line.value(), "source", line.origin()));
+                if (!call.wantsJson()) {
+                    call.out().println(only.isPresent() ? line.value() : line);
+                }
+            }
+        }
+        outcome.put("settings", settings);
+        return call.written(only.isPresent() ? 0 : check(config, call, outcome));
+    }
+
+    /** Checks the files that the settings name, and the peers. Returns the exit status. */
+    private static int check(Config config, Invocation call, Outcome outcome) {
         List<String> problems = ConfigFileCheck.problems(config);
+        if (!problems.isEmpty()) {
+            outcome.put("error", String.join("\n", problems));
+        }
         problems.forEach(problem -> call.streams().err().println("onlink: " + problem));
         List<String> cutOff = config.encrypt() == Config.Encrypt.REQUIRE ? unencryptedPeers(call, config) : List.of();
         if (!cutOff.isEmpty()) {
@@ -94,7 +119,7 @@ public final class HostCommands {
                     .println("onlink: warning: encrypt: require cuts off " + Problem.some(cutOff)
                             + "; 'onlink members' says when it is safe");
         }
-        return call.written(problems.isEmpty() ? 0 : ExitException.CONFIG);
+        return problems.isEmpty() ? 0 : ExitException.CONFIG;
     }
 
     /** The stored peers without ESP, unless WireGuard encrypts now and will go on; and those with which a running agent fails. */

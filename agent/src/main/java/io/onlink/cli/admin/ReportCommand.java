@@ -6,6 +6,7 @@ import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.cli.call.Command;
 import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Streams;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.system.Programs;
@@ -42,7 +43,7 @@ public final class ReportCommand {
             inner.out().print(AgentCommands.of(inner).get("/v1/settings"));
             return 0;
         }));
-        print(call, "onlink config", output(call, HostCommands::config));
+        print(call, "onlink config", output(call, Outcome.of(HostCommands::config)));
         print(call, "onlink status", output(call, AgentCommands::status));
         print(call, "onlink doctor", output(call, HostCommands::doctor));
         print(call, "onlink history", output(call, inner -> {

@@ -53,8 +53,11 @@ public final class Options {
     public static final Option FORCE = optional("--force", "", "Leave hosts behind that cannot get the new key.");
     public static final Option KEEP_KEY =
             optional("--keep-key", "", "Do not change the mesh key: the host is merely gone.");
-    public static final Option ASSIGNMENTS =
-            optional("", "KEY=VALUE...", "The settings. Commas separate the values of a list.");
+    public static final Option ASSIGNMENTS = optional(
+            "",
+            "KEY=VALUE...",
+            "The settings, also as --KEY=VALUE. Commas separate the values of a list. KEY+=VALUE adds to a list, and KEY-=VALUE removes from it.");
+    public static final Option KEY = optional("", "KEY", "A setting. Only its value is printed.");
     public static final Option KEYS = required("", "KEY...", "The settings.");
     public static final Option DRY_RUN =
             optional("--dry-run", "", "Check and describe the change, but do not make it.");

@@ -9,6 +9,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
@@ -36,12 +37,14 @@ public final class InitCommand {
         this.questions = questions;
     }
 
-    public int run() throws ConfigException, ExitException {
+    public int run(Outcome outcome) throws ConfigException, ExitException {
         HostSettings settings = new HostSettings(call);
         settings.checkPermission();
-        NewHost host = new NewHost(call, settings, preflight, questions);
+        NewHost host = new NewHost(call, outcome, settings, preflight, questions);
         OwnAddresses own = OwnAddresses.read();
-        Config config = settings.exist() ? keep(settings, host) : create(settings, host, own);
+        boolean isNew = !settings.exist();
+        Config config = isNew ? create(settings, host, own) : keep(settings, host);
+        outcome.changedIf(isNew);
         host.start(config, false);
 
         out.println("To add a host, run this where you can log in to both:");

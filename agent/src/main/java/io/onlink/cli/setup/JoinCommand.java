@@ -10,6 +10,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.cli.admin.Invitation;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.call.Streams;
 import io.onlink.cli.system.HostFiles;
@@ -42,7 +43,7 @@ public final class JoinCommand {
         this.out = call.out();
     }
 
-    public int run() throws ConfigException, ExitException {
+    public int run(Outcome outcome) throws ConfigException, ExitException {
         if (call.flags().stream().anyMatch(flag -> flag.contains(Invitation.START))) {
             throw new ExitException(
                     ExitException.USAGE,
@@ -55,7 +56,7 @@ public final class JoinCommand {
         Invitation invitation = readInvitation();
         settings.addAll(invitation.settings());
 
-        NewHost host = new NewHost(call, settings, preflight, Questions.atTerminal(call.streams(), true));
+        NewHost host = new NewHost(call, outcome, settings, preflight, Questions.atTerminal(call.streams(), true));
         host.addDefaults();
         settings.add(Setting.PUBLIC_IP, "auto");
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
@@ -70,12 +71,13 @@ public final class JoinCommand {
         boolean needsPeer = true;
         if (!settings.exist()) {
             config = create(keys, relation, settings, host);
+            outcome.changed();
         } else if (relation != JoinKeys.Relation.NEW
                 || (invitation.content(Setting.KEY_FILE).isEmpty()
                         && settings.existing().insecure())) {
             config = settings.existing();
             host.offerFirewall(config, false);
-            Rejoin rejoin = new Rejoin(settings, keys, out);
+            Rejoin rejoin = new Rejoin(settings, keys, outcome, out);
             needsPeer = !rejoin.isOwnInvitation();
             if (rejoin.run(relation)) {
                 host.agentRestarts();

@@ -8,6 +8,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.AgentWait;
@@ -31,6 +32,7 @@ final class NewHost {
     static final Duration RESTART = Duration.ofSeconds(30);
 
     private final Invocation call;
+    private final Outcome outcome;
     private final PrintStream out;
     private final HostSettings settings;
     private final Preflight preflight;
@@ -39,7 +41,8 @@ final class NewHost {
     private boolean restarting;
     private boolean openedFirewall;
 
-    NewHost(Invocation call, HostSettings settings, Preflight preflight, Questions questions) {
+    NewHost(Invocation call, Outcome outcome, HostSettings settings, Preflight preflight, Questions questions) {
+        this.outcome = outcome;
         this.call = call;
         this.out = call.out();
         this.settings = settings;
@@ -91,7 +94,8 @@ final class NewHost {
     /** Without the flag, it asks only if the firewall is in the way. */
     boolean offerFirewall(Config config, boolean inTheWay) throws ExitException {
         boolean flag = call.has(Options.OPEN_FIREWALL);
-        return (flag || inTheWay) && HostFirewall.offer(config, DoctorChecks.underlay(config), flag, questions, out);
+        return (flag || inTheWay)
+                && outcome.changedIf(HostFirewall.offer(config, DoctorChecks.underlay(config), flag, questions, out));
     }
 
     /** For settings that need more openings than those of {@link #check}. A user who has declined is not asked again. */
@@ -131,6 +135,7 @@ final class NewHost {
             return;
         }
         if (!runs) {
+            outcome.changed();
             Service.install(out);
             Service.allowCni(config);
             Service.start();
@@ -155,6 +160,7 @@ final class NewHost {
         Runtimes.find().filter(runtime -> !Runtimes.isConnected(runtime)).ifPresent(runtime -> {
             try {
                 out.println(new AgentCommands(call, agent).connect(runtime));
+                outcome.changed();
             } catch (ExitException e) {
                 out.println("warning: " + e.text() + "; to try again: onlink network " + runtime.label() + " --apply");
             }

@@ -10,6 +10,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.admin.Invitation;
 import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.call.Outcome;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFiles;
@@ -57,11 +58,13 @@ final class Rejoin {
     private final Invitation invitation;
     private final Config config;
     private final FactsFile facts;
+    private final Outcome outcome;
     private final PrintStream out;
     private boolean changed;
     private boolean stopped;
 
-    Rejoin(HostSettings settings, JoinKeys keys, PrintStream out) {
+    Rejoin(HostSettings settings, JoinKeys keys, Outcome outcome, PrintStream out) {
+        this.outcome = outcome;
         this.settings = settings;
         this.keys = keys;
         this.invitation = keys.invitation();
@@ -148,6 +151,7 @@ final class Rejoin {
             stopped = true;
         }
         changed = true;
+        outcome.changed();
     }
 
     /** With {@code all}, the agent also gets those that it has, and so knows that it was invited. */

@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 
 /** Why a change of the settings would cut off peers or lose packets. Each text names the safe order, if there is one. */
 record Risks(Config before, Config after, Optional<Authority> authority) {
+    private static final String FIRST = "; first run on all hosts: onlink ";
+
     /** Peers, seed lists or the kernel depend on these. */
     private static final Set<Setting> INTERRUPTING = EnumSet.of(
             Setting.NODE_NAME,
@@ -91,6 +93,15 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         }
     }
 
+    /** The commands that all hosts have to run first, each as its arguments. None if any risk would remain. */
+    static List<List<String>> firstSteps(List<String> risks) {
+        return risks.stream().allMatch(risk -> risk.contains(FIRST))
+                ? risks.stream()
+                        .map(risk -> List.of(risk.split(FIRST, 2)[1].split(" ", -1)))
+                        .toList()
+                : List.of();
+    }
+
     /** The risks that no change on another host removes. */
     List<String> certain(Mesh mesh) {
         List<String> risks = new ArrayList<>();
@@ -137,11 +148,11 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         add(
                 risks,
                 before.encrypt() == Config.Encrypt.OFF && startsToRequire(mesh),
-                "encrypt=require would cut off hosts that do not encrypt yet; first run on all hosts: onlink set encrypt=prefer");
+                "encrypt=require would cut off hosts that do not encrypt yet" + FIRST + "set encrypt=prefer");
         add(
                 risks,
                 before.carriers().key() != 0 && after.carriers().key() != 0 && changes(Setting.KEY),
-                "two GRE keys would lose packets; first run on all hosts: onlink unset key");
+                "two GRE keys would lose packets" + FIRST + "unset key");
         return risks;
     }
 
@@ -156,8 +167,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         add(
                 risks,
                 stopsEncrypting && !strict.isEmpty(),
-                "encrypt=off would cut off " + Problem.some(strict)
-                        + ", where encryption is required; first run on all hosts: onlink set encrypt=prefer");
+                "encrypt=off would cut off " + Problem.some(strict) + ", where encryption is required" + FIRST
+                        + "set encrypt=prefer");
         List<NodeName> outside = mesh.names(peer ->
                 peer.subnets().stream().anyMatch(subnet -> accepts(before, subnet) && !accepts(after, subnet))
                         || peer.attachment().lans().stream()

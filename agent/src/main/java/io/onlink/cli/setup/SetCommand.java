@@ -2,25 +2,26 @@ package io.onlink.cli.setup;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.InputText;
-import io.onlink.base.config.Listen;
+import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
-import io.onlink.base.config.Suggestions;
 import io.onlink.base.error.ExitException;
-import io.onlink.base.error.IoErrors;
+import io.onlink.base.http.Json;
 import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Interruption;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Outcome;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Openings;
 import io.onlink.cli.system.Service;
 import io.onlink.cli.system.ServiceAccess;
 import io.onlink.cli.system.SettingsEdit;
+import io.onlink.cli.system.SettingsLock;
 import io.onlink.control.InvitationPage;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.state.PeerCacheFile;
@@ -28,12 +29,9 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.GrantFiles;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,7 +42,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** {@code onlink set} and {@code onlink unset}: check a change of this host's settings, make it, and say what is left to do. */
 public final class SetCommand {
@@ -52,6 +49,7 @@ public final class SetCommand {
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
     private final Invocation call;
+    private final Outcome outcome;
     private final PrintStream out;
     private final Preflight preflight;
     private final boolean dryRun;
@@ -60,82 +58,84 @@ public final class SetCommand {
     /** A key without values is removed. */
     private final Map<String, List<String>> changes = new LinkedHashMap<>();
 
-    public SetCommand(Invocation call, Preflight preflight) throws ExitException {
+    private final List<Assignment> assignments = new ArrayList<>();
+
+    private SetCommand(Invocation call, Outcome outcome, Preflight preflight) throws ExitException {
         this.call = call;
+        this.outcome = outcome;
         this.out = call.out();
         this.preflight = preflight;
         this.dryRun = call.has(Options.DRY_RUN);
         this.force = call.has(Options.ANYWAY);
     }
 
-    public int set() throws ConfigException, ExitException {
-        for (String flag : call.flags()) {
-            String assignment = flag.replaceFirst("^--", "");
-            if (Setting.ofKey(assignment.split("=", 2)[0])
-                    .filter(one -> one != Setting.CONFIG && !call.settings().contains(one))
-                    .isPresent()) {
-                throw ExitException.config("set: give the setting without dashes: onlink set "
-                        + Problem.word(Problem.printable(assignment)));
-            }
-        }
-        for (String word : call.values(Options.ASSIGNMENTS)) {
-            String[] parts = word.split("=", 2);
-            if (parts.length < 2) {
+    public static int set(Invocation call, Outcome outcome, Preflight preflight) throws ConfigException, ExitException {
+        List<String> words = new ArrayList<>(call.values(Options.ASSIGNMENTS));
+        List<String> flags = new ArrayList<>();
+        call.flags().forEach(flag -> (Assignment.isOne(flag, call) ? words : flags).add(flag));
+        SetCommand command = new SetCommand(
+                new Invocation(call.command(), call.own(), flags, call.environment(), call.streams()),
+                outcome,
+                preflight);
+        for (String word : words) {
+            Assignment next = Assignment.parse(word);
+            if (!next.isRelative() && command.assignments.stream().anyMatch(one -> one.setting() == next.setting())) {
                 throw ExitException.config(
-                        "set: '" + Problem.printable(word) + "' is not KEY=VALUE, such as encrypt=prefer or seed=a,b");
+                        "set: " + next.setting().key() + " is given twice; commas separate the values of a list");
             }
-            List<String> values =
-                    setting(parts[0]).repeatable() ? InputText.values(parts[1]) : List.of(InputText.value(parts[1]));
-            if (changes.put(parts[0], values.isEmpty() ? List.of("") : values) != null) {
-                throw ExitException.config(
-                        "set: " + parts[0] + " is given twice; commas separate the values of a list");
-            }
+            command.assignments.add(next);
         }
-        return run();
+        return command.run();
     }
 
-    public int unset() throws ConfigException, ExitException {
-        call.values(Options.KEYS).forEach(key -> changes.put(key, List.of()));
-        if (changes.isEmpty()) {
+    public static int unset(Invocation call, Outcome outcome, Preflight preflight)
+            throws ConfigException, ExitException {
+        SetCommand command = new SetCommand(call, outcome, preflight);
+        call.values(Options.KEYS).forEach(key -> command.changes.put(key, List.of()));
+        if (command.changes.isEmpty()) {
             throw ExitException.config("unset: give the key of a setting, such as mtu");
         }
-        return run();
+        return command.run();
     }
 
-    private static Setting setting(String key) throws ExitException {
-        if (key.equals("metrics")) {
-            throw ExitException.config("metrics: no such setting; for metrics, run: onlink set http=" + Listen.METRICS);
+    /** The settings before the change. They may have a mistake, so they are read only for {@code +=} and {@code -=}. */
+    private interface Present {
+        Config read() throws ConfigException, ExitException;
+    }
+
+    private void resolveAssignments(Present present) throws ConfigException, ExitException {
+        for (Assignment one : assignments) {
+            String key = one.setting().key();
+            if (!one.isRelative() || changes.containsKey(key)) {
+                changes.put(key, one.applyTo(changes.getOrDefault(key, List.of())));
+                continue;
+            }
+            Config config = present.read();
+            List<String> before = List.of(config.text(one.setting()).split(",", -1));
+            List<String> after = one.applyTo(before);
+            if (config.isSet(one.setting()) || !after.equals(before)) {
+                changes.put(key, after);
+            }
         }
-        String similar = Suggestions.suggest(
-                key, Stream.of(Setting.values()).map(Setting::key).toList());
-        return Setting.ofKey(key)
-                .orElseThrow(() -> ExitException.config(Problem.printable(key) + ": no such setting"
-                        + (similar.isEmpty() ? "; 'onlink agent --help' lists all" : similar)));
     }
 
     private int run() throws ConfigException, ExitException {
+        outcome.put("changes", List.of());
         HostSettings settings = new HostSettings(call);
         checkPlace(settings);
-        // Two commands at once would undo each other's work.
-        Path lock = settings.file().resolveSibling(".onlink.lock");
-        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            if (channel.tryLock() == null) {
-                throw ExitException.unavailable("another command is changing the settings; try again");
-            }
-            Interruption interruption = new Interruption(call.streams().err());
-            try (interruption) {
-                change(settings.file());
-            } finally {
-                Files.deleteIfExists(lock);
-            }
-        } catch (IOException e) {
-            throw new ExitException(ExitException.NOT_WRITTEN, "cannot write " + lock + ": " + IoErrors.text(e));
+        SettingsLock lock = SettingsLock.take(
+                settings.file(), SettingsLock.PATIENCE, call.streams().err());
+        Interruption interruption = new Interruption(call.streams().err());
+        try (lock;
+                interruption) {
+            change(settings.file());
         }
         return call.written(0);
     }
 
-    private void checkPlace(HostSettings settings) throws ExitException {
+    private void checkPlace(HostSettings settings) throws ConfigException, ExitException {
         if ("true".equals(call.environment().get(Setting.KUBERNETES.variable()))) {
+            resolveAssignments(() -> new ConfigReader().readWithAnySubnet(call.flags(), call.environment()));
             if (changes.containsKey(Setting.NODE_NAME.key())) {
                 throw ExitException.config(
                         "node-name: a pod has the name of its Node; register the Node under another name");
@@ -143,7 +143,8 @@ public final class SetCommand {
             StringBuilder command = new StringBuilder("kubectl -n kube-system set env daemonset/onlink");
             for (Map.Entry<String, List<String>> change : changes.entrySet()) {
                 command.append(' ')
-                        .append(Problem.word(setting(change.getKey()).variable()
+                        .append(Problem.word(HostSettings.setting(change.getKey())
+                                        .variable()
                                 + (change.getValue().isEmpty() ? "-" : "=" + String.join(",", change.getValue()))));
             }
             throw ExitException.config(
@@ -161,11 +162,12 @@ public final class SetCommand {
     }
 
     private void change(Path file) throws ConfigException, ExitException {
-        SettingsEdit edit = new SettingsEdit(file, changes);
         SettingsInUse inUse = SettingsInUse.of(call, file);
+        resolveAssignments(() -> new SettingsEdit(file, Map.of()).after(inUse.environment()));
+        SettingsEdit edit = new SettingsEdit(file, changes);
         checkKeys(file, inUse);
         Config after = edit.after(inUse.environment());
-        if (changes.isEmpty()) {
+        if (changes.isEmpty() && assignments.isEmpty()) {
             SettingsAdvice.commonChanges(after, out);
             return;
         }
@@ -175,14 +177,18 @@ public final class SetCommand {
         if (valid.isEmpty() || !before.differences(after).isEmpty()) {
             apply(edit, before, after, inUse.service());
         } else {
+            outcome.changedIf(edit.changesFile());
             if (!dryRun) {
                 edit.apply();
-                SettingsSwitch.finishFirewall(after, out);
+                outcome.changedIf(SettingsSwitch.finishFirewall(after, out));
             }
             out.println(after.nodeName() + " already has these settings; " + file
                     + (!edit.changesFile()
                             ? " was not changed"
                             : dryRun ? " would get them too" : " now has them too"));
+        }
+        if (edit.changesFile() && HostFiles.read(file).contains("Ansible managed")) {
+            out.println("note: " + file + " says \"Ansible managed\"; make the same change in its template");
         }
         if (!call.has(Options.BRIEF)) {
             adviseOnOthers(before, after);
@@ -193,7 +199,7 @@ public final class SetCommand {
         for (String key : changes.keySet()) {
             // A misspelt key can be removed from the file.
             if (Setting.ofKey(key).isEmpty() && !new SettingsEdit(file, Map.of(key, List.of())).changesFile()) {
-                var unused = setting(key);
+                var unused = HostSettings.setting(key);
             }
             Optional<Config.Effective> override = inUse.overrides().stream()
                     .filter(line -> line.setting().key().equals(key))
@@ -208,6 +214,13 @@ public final class SetCommand {
 
     private void apply(SettingsEdit edit, Config before, Config after, boolean service) throws ExitException {
         List<Problem> warnings = check(before, after, service);
+        outcome.changed();
+        outcome.put(
+                "changes",
+                before.differences(after).stream()
+                        .map(setting -> Json.object(
+                                "key", setting.key(), "from", before.text(setting), "to", after.text(setting)))
+                        .toList());
         before.differences(after)
                 .forEach(setting -> out.println(
                         before.nodeName() + ": " + setting.key() + (dryRun ? " would change from " : " changes from ")
@@ -289,8 +302,9 @@ public final class SetCommand {
         return problems;
     }
 
-    private static void refuse(List<String> risks, Config config) throws ExitException {
+    private void refuse(List<String> risks, Config config) throws ExitException {
         if (!risks.isEmpty()) {
+            outcome.put("first", Risks.firstSteps(risks));
             throw new ExitException(
                     1,
                     String.join("\nonlink: ", risks) + "\nNothing was changed on " + config.nodeName()

@@ -43,11 +43,10 @@ final class SettingsSwitch {
                 : Optional.empty();
     }
 
-    /** For an agent that has its settings already, after an edit by hand or an interrupted command. */
-    static void finishFirewall(Config config, PrintStream out) throws ExitException {
-        if (opened(config).isPresent()) {
-            HostFirewall.offer(config, DoctorChecks.underlay(config), true, question -> "", out);
-        }
+    /** For an agent that has its settings already, after an edit by hand or an interrupted command. Returns whether it has changed a rule. */
+    static boolean finishFirewall(Config config, PrintStream out) throws ExitException {
+        return opened(config).isPresent()
+                && HostFirewall.offer(config, DoctorChecks.underlay(config), true, question -> "", out);
     }
 
     Optional<HostFirewall> firewall() {

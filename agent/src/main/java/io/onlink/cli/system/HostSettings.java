@@ -8,6 +8,7 @@ import io.onlink.base.config.InputText;
 import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
 import io.onlink.base.config.SettingsText;
+import io.onlink.base.config.Suggestions;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.Privileges;
 import io.onlink.cli.call.Invocation;
@@ -231,5 +232,17 @@ public final class HostSettings {
     /** The first part of the setting's help. */
     private static String comment(Setting setting) {
         return setting.help().split("[.:;] ", 2)[0].replaceFirst("\\.$", "");
+    }
+
+    /** The setting that a user has named. The error suggests a similar one. */
+    public static Setting setting(String key) throws ExitException {
+        if (key.equals("metrics")) {
+            throw ExitException.config("metrics: no such setting; for metrics, run: onlink set http=" + Listen.METRICS);
+        }
+        String similar = Suggestions.suggest(
+                key, Stream.of(Setting.values()).map(Setting::key).toList());
+        return Setting.ofKey(key)
+                .orElseThrow(() -> ExitException.config(Problem.printable(key) + ": no such setting"
+                        + (similar.isEmpty() ? "; 'onlink agent --help' lists all" : similar)));
     }
 }

@@ -1,0 +1,86 @@
+package io.onlink.cli.setup;
+
+import io.onlink.base.config.InputText;
+import io.onlink.base.config.Seed;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Prefix;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.system.HostSettings;
+import io.onlink.core.status.Problem;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An argument of {@code onlink set}: {@code KEY=VALUE}, or for a list {@code KEY+=VALUE} or {@code KEY-=VALUE}.
+ *
+ * @param operator empty, plus or minus
+ */
+record Assignment(Setting setting, String operator, List<String> values) {
+    private static final Pattern FORM = Pattern.compile("(?:--)?([^=]*?)([+-]?)=(.*)", Pattern.DOTALL);
+
+    /** Whether a flag of {@code onlink set} is an assignment. The flags {@code --config} and {@code --run-dir} say where the agent is. */
+    static boolean isOne(String flag, Invocation call) {
+        return Setting.ofKey(flag.replaceFirst("^--", "").split("[+-]?=", 2)[0])
+                .filter(one -> !call.settings().contains(one))
+                .isPresent();
+    }
+
+    static Assignment parse(String word) throws ExitException {
+        Matcher parts = FORM.matcher(word);
+        if (!parts.matches()) {
+            throw ExitException.config(
+                    "set: '" + Problem.printable(word) + "' is not KEY=VALUE, such as encrypt=prefer or seed=a,b");
+        }
+        Setting setting = HostSettings.setting(parts.group(1));
+        List<String> values =
+                setting.repeatable() ? InputText.values(parts.group(3)) : List.of(InputText.value(parts.group(3)));
+        Assignment assignment = new Assignment(setting, parts.group(2), values.isEmpty() ? List.of("") : values);
+        if (assignment.isRelative() && !setting.repeatable()) {
+            throw ExitException.config("set: " + setting.key() + " is no list; give " + setting.key() + "=VALUE");
+        }
+        return assignment;
+    }
+
+    /** Whether the result depends on the present values. */
+    boolean isRelative() {
+        return !operator.isEmpty();
+    }
+
+    /** The list after this assignment. A value is not added twice, and the removal of a missing value changes nothing. */
+    List<String> applyTo(List<String> present) throws ExitException {
+        if (!isRelative()) {
+            return values;
+        }
+        Map<Object, String> list = new LinkedHashMap<>();
+        for (String value : present) {
+            if (!value.matches("none|")) {
+                list.put(meaning(value), value);
+            }
+        }
+        int before = list.size();
+        for (String value : values) {
+            if (operator.equals("+")) {
+                list.putIfAbsent(meaning(value), value);
+            } else {
+                list.remove(meaning(value));
+            }
+        }
+        return list.size() == before ? present : list.isEmpty() ? List.of("none") : List.copyOf(list.values());
+    }
+
+    /** A seed or a prefix has several spellings. */
+    private Object meaning(String value) throws ExitException {
+        try {
+            if (setting == Setting.SEED) {
+                return Seed.parse(value);
+            }
+            return setting == Setting.MIN_PREFIX_LENGTH || value.startsWith("auto") ? value : Prefix.parse(value);
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(setting.key() + ": " + Problem.printable(String.valueOf(e.getMessage())));
+        }
+    }
+}
