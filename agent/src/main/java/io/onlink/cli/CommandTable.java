@@ -17,6 +17,7 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.query.PingCommands;
 import io.onlink.cli.setup.HostPreflight;
 import io.onlink.cli.setup.InitCommand;
 import io.onlink.cli.setup.JoinCommand;
@@ -175,6 +176,15 @@ final class CommandTable {
                         $ onlink paths
                         $ onlink paths b
                         $ onlink paths --all"""),
+                new Command("ping", SEE, with(PLACE, Options.PINGED, Options.COUNT), PingCommands::ping, """
+                        Test the path to a peer now: carrier, round trip and MTU.
+                        Ends with exit status 1 if the peer answers no probe. The probes are small; the MTU is the one that the agent has measured.
+                        $ onlink ping b
+                        $ onlink ping -c 1 b"""),
+                new Command("ip", SEE, with(PLACE, Options.OWNER), PingCommands::ip, """
+                        Print the address of this host or of a peer in the mesh.
+                        $ onlink ip
+                        $ ssh "$(onlink ip b)" uptime"""),
                 new Command("explain", SEE, with(PAGE, Options.ADDRESS), AgentCommands::explain, """
                         Show how packets get to an address, or why there is no route.
                         $ onlink explain b

@@ -20,6 +20,7 @@ import io.onlink.feature.address.PublicAddress;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.hostcheck.HostChecks;
 import io.onlink.feature.names.HostNames;
+import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SeedReport;
 import io.onlink.feature.rotation.Rotations;
@@ -134,6 +135,11 @@ public final class ControlApi implements AutoCloseable {
                 new Endpoint("GET", "/v1/history.json", false, () -> Response.json(history.json())),
                 Endpoint.below("/v1/explain/", address -> explain(address, false)),
                 Endpoint.below("/v1/explain.json/", address -> explain(address, true)),
+                Endpoint.below(
+                        "/v1/ip/",
+                        name -> PingPage.address(
+                                status(false), name, config.bridge().isPresent())),
+                new Endpoint("GET", "/v1/ping/", false, this::ping),
                 Endpoint.below("/v1/network/", this::network),
                 new Endpoint("POST", "/v1/rekey", false, this::rekey),
                 new Endpoint("GET", "/v1/names", false, this::names),
@@ -246,6 +252,14 @@ public final class ControlApi implements AutoCloseable {
     private Response explain(String address, boolean json) {
         return new Explanation(status(false), config.overlay(), workloads(), Explanation.kernel(config.tunnel()))
                 .response(address, json);
+    }
+
+    private CompletionStage<Response> ping(String name) {
+        return PingPage.ping(
+                status(false),
+                name,
+                (peer, family) ->
+                        subsystems.find(PathSubsystem.class).orElseThrow().ping(peer, family));
     }
 
     private Response network(String label) {

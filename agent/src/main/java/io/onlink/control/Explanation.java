@@ -5,7 +5,6 @@ import io.onlink.base.http.Response;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
@@ -53,7 +52,7 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
     }
 
     private Optional<Ip> addressOf(String name) {
-        return new NodeName(status.self().name()).isCalled(name)
+        return status.isSelf(name)
                 ? status.self().subnets().stream().findFirst().map(Prefix::tunnelAddress)
                 : status.peer(name).map(PeerStatus::address);
     }

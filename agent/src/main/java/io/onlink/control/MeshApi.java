@@ -244,8 +244,13 @@ public final class MeshApi implements Subsystem {
     /** The status is 504 if the host's agent gives no answer. */
     private CompletionStage<Response> statusOf(String name, Page page) {
         List<MemberStatus> all = roster.members();
+        List<NodeName> called =
+                NodeName.called(name, all.stream().map(MemberStatus::name).toList());
+        if (called.size() > 1) {
+            return now(Response.text(409, StatusPage.ambiguous(called)));
+        }
         List<MemberStatus> found = all.stream()
-                .filter(one -> one.name().isCalled(name)
+                .filter(one -> called.contains(one.name())
                         || one.address().shown().toString().equals(name))
                 .toList();
         List<NodeName> names = found.stream().map(MemberStatus::name).distinct().toList();

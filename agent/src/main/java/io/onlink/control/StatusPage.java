@@ -3,6 +3,7 @@ package io.onlink.control;
 import io.onlink.base.config.Suggestions;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.NodeStatus.Line;
@@ -220,8 +221,17 @@ public final class StatusPage {
         return String.join("\n", lines) + "\n";
     }
 
+    static String ambiguous(List<NodeName> names) {
+        return "several names begin that way; give one of " + Problem.some(names);
+    }
+
     /** The answer to a command that names an unknown peer. */
     static Response noPeer(NodeStatus status, String word) {
+        List<NodeName> called = NodeName.called(word, status.names());
+        if (!called.isEmpty()) {
+            return Response.text(
+                    400, called.size() > 1 ? ambiguous(called) : word + " is this host; give the name of a peer");
+        }
         String similar = Suggestions.suggest(
                 word,
                 status.peers().stream().map(one -> one.peer().name().text()).toList());

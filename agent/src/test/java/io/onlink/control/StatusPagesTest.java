@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.http.Response;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -18,11 +19,13 @@ import io.onlink.core.status.PathVerdict;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
+import io.onlink.feature.path.probe.Pings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -255,5 +258,38 @@ class StatusPagesTest {
         Status after = new Status(true, true, 0, 0, 0, view, () -> 0, List.of(), 0, true, Map.of());
 
         assertThat(Statuses.of(Statuses.loop(after, null)).errors()).isEqualTo(errors);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''        | 200 10.42.1.1
+            a         | 200 10.42.1.1
+            a.example | 200 10.42.2.0
+            web       | 200 10.42.3.0
+            192.0.2.3 | 200 10.42.3.0
+            db        | 400 several names begin that way; give one of db.east, db.west
+            """)
+    void uniqueFirstLabelFindsItsHost(String word, String answer) {
+        Stream.of("a.example", "web.example", "db.east", "db.west").forEach(name -> peer(name, "ipip", PathVerdict.OK));
+
+        Response response = PingPage.address(build(), word, true);
+
+        assertThat(response.status() + " " + response.body().strip()).isEqualTo(answer);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            REPLY   | 200 | b (10.42.2.0) by udp: 2.5 ms, MTU 1480
+            REFUSED | 200 | b (10.42.2.0) by udp: its kernel answers, but its agent does not; MTU 1480
+            LOST    | 504 | b (10.42.2.0) by udp: no answer within 3 s
+            """)
+    void pingShowsTheFreshResult(Pings.Kind kind, int code, String line) {
+        peer("b", "udp", PathVerdict.OK);
+
+        assertThat(PingPage.ping(
+                        build(),
+                        "b",
+                        (peer, family) -> CompletableFuture.completedStage(new Pings.Result(kind, 2_500_000))))
+                .isCompletedWithValue(Response.text(code, line));
     }
 }

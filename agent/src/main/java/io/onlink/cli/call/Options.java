@@ -21,6 +21,10 @@ public final class Options {
     public static final Option HOST =
             optional("", "NAME", "The name or node IP of another host, whose agent is asked.");
     public static final Option PEER = optional("", "NAME", "The name or node IP of a peer. Only its paths are shown.");
+    public static final Option PINGED = required("", "NAME", "The name or node IP of a peer.");
+    public static final Option COUNT =
+            optional("-c", "COUNT", "How many probes to send, one each second.\nDefault: 3.");
+    public static final Option OWNER = optional("", "NAME", "The name or node IP of a peer.\nDefault: this host.");
     public static final Option OUTPUT = required("", "DIR", "The directory to write; it is created if necessary.");
     public static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
     public static final Option YES = optional("--yes", "", "Do not ask.");

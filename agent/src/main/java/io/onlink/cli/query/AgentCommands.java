@@ -40,7 +40,7 @@ public final class AgentCommands {
     private static final int NOT_FOUND = 404;
 
     /** Another host's agent does not answer (RFC 9110 section 15.6.5). */
-    private static final int GATEWAY_TIMEOUT = 504;
+    static final int GATEWAY_TIMEOUT = 504;
 
     /** The argument is neither an address nor a peer. */
     private static final int BAD_REQUEST = 400;
@@ -222,7 +222,7 @@ public final class AgentCommands {
         return 0; // the agent has done it, whether this was printed or not
     }
 
-    private static Reply accepted(Reply reply) throws ExitException {
+    static Reply accepted(Reply reply) throws ExitException {
         if (reply.status() == BAD_REQUEST) {
             throw ExitException.config(refusal(reply));
         }

@@ -1,6 +1,8 @@
 package io.onlink.core.mesh;
 
 import io.onlink.base.inet.Ipv4;
+import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A node's name. It should be unique in the mesh. */
@@ -34,9 +36,23 @@ public final class NodeName implements Comparable<NodeName> {
         return text;
     }
 
-    /** Whether a person means this name by the word, which may end with {@link #DOMAIN}. */
-    public boolean isCalled(String word) {
-        return word.equals(text) || word.equals(text + DOMAIN);
+    /** The text before the first dot. */
+    public String firstLabel() {
+        return text.split("\\.", 2)[0];
+    }
+
+    /** The names that a person can mean by the word: that name, with or without {@link #DOMAIN}, or else all with that first label. */
+    public static List<NodeName> called(String word, Collection<NodeName> names) {
+        List<NodeName> exact = names.stream()
+                .filter(name -> word.equals(name.text) || word.equals(name.text + DOMAIN))
+                .limit(1)
+                .toList();
+        return exact.isEmpty()
+                ? names.stream()
+                        .filter(name -> name.firstLabel().equals(word))
+                        .distinct()
+                        .toList()
+                : exact;
     }
 
     private static boolean allowed(int c) {
@@ -76,7 +92,7 @@ public final class NodeName implements Comparable<NodeName> {
     /** The command that gives a host with this name and address a name of its own. */
     public String renaming(Ipv4 address) {
         String end = "-" + address.toString().replace('.', '-');
-        String label = text.split("\\.", 2)[0];
+        String label = firstLabel();
         return "onlink set --force node-name=" + label.substring(0, Math.min(label.length(), MAX_LENGTH - end.length()))
                 + end;
     }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The state of a node at one time. The pages of the agent are functions of this value.
@@ -55,10 +56,24 @@ public record NodeStatus(
         return causes().stream().filter(problem -> !problem.isNote()).count();
     }
 
-    /** The peer with this name or node IP, or the only one that has this address behind shared NAT. */
+    /** The names of this host and of its peers. */
+    public List<NodeName> names() {
+        return Stream.concat(
+                        Stream.of(new NodeName(self.name)),
+                        peers.stream().map(one -> one.peer().name()))
+                .toList();
+    }
+
+    /** Whether a person means this host by the word; see {@link NodeName#called}. */
+    public boolean isSelf(String word) {
+        return NodeName.called(word, names()).equals(List.of(new NodeName(self.name)));
+    }
+
+    /** The only peer with this name, first label, node IP, or address behind shared NAT. */
     public Optional<PeerStatus> peer(String word) {
+        List<NodeName> called = NodeName.called(word, names());
         return peers.stream()
-                .filter(one -> one.peer().name().isCalled(word)
+                .filter(one -> called.equals(List.of(one.peer().name()))
                         || one.peer().nodeIp().toString().equals(word))
                 .findFirst()
                 .or(() -> behindNatAt(word));

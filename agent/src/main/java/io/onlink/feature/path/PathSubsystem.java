@@ -15,6 +15,7 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.PathFacts;
@@ -34,6 +35,7 @@ import io.onlink.feature.path.fallback.Fallbacks;
 import io.onlink.feature.path.fallback.PathMessage;
 import io.onlink.feature.path.fallback.Relay;
 import io.onlink.feature.path.probe.Flows;
+import io.onlink.feature.path.probe.Pings;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.observe.history.History;
@@ -139,6 +141,11 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
     /** See {@link Paths#table}. */
     public PathFacts table() {
         return thread.read(Paths::table);
+    }
+
+    /** Sends one probe on a path that the status lists. */
+    public CompletableFuture<Pings.Result> ping(Peer peer, Family family) {
+        return thread.ping(peer, family);
     }
 
     /** See {@link Paths#esp}. */

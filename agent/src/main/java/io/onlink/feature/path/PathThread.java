@@ -6,7 +6,9 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Worker;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Peer;
 import io.onlink.feature.path.probe.Packet;
+import io.onlink.feature.path.probe.Pings;
 import io.onlink.feature.path.probe.ProbeIo;
 import io.onlink.linux.SocketPoll;
 import io.onlink.linux.TunnelSocket;
@@ -61,6 +63,11 @@ final class PathThread implements ProbeIo, AutoCloseable {
     synchronized CompletableFuture<Boolean> askHost(Advertisement peer) {
         poll.wake();
         return paths.askHost(peer, System.nanoTime());
+    }
+
+    synchronized CompletableFuture<Pings.Result> ping(Peer peer, Family family) {
+        poll.wake();
+        return paths.of(family).ping(peer, System.nanoTime());
     }
 
     /** See {@link Probes#takeSent}. */

@@ -27,17 +27,20 @@ import io.onlink.feature.path.fallback.Fallbacks;
 import io.onlink.feature.path.fallback.Offer;
 import io.onlink.feature.path.fallback.PathMessage;
 import io.onlink.feature.path.probe.Packet;
+import io.onlink.feature.path.probe.Pings;
 import io.onlink.feature.path.probe.ProbeIo;
 import io.onlink.feature.path.probe.Probes;
 import io.onlink.feature.path.probe.Target;
 import io.onlink.feature.path.probe.Targets;
 import io.onlink.linux.model.Device;
 import io.onlink.observe.metrics.Scrapes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -58,8 +61,12 @@ class PathsTest implements ProbeIo {
     private final Paths paths =
             new Paths(QuietAgent.settings("tunl0", Config.Encrypt.PREFER), this, agent, new Random(1), 0);
 
+    private final List<Packet> sent = new ArrayList<>();
+
     @Override
-    public void sendProbe(Ip to, int port, Packet packet, int ecn) {}
+    public void sendProbe(Ip to, int port, Packet packet, int ecn) {
+        sent.add(packet);
+    }
 
     @Override
     public void sendTrial(String link, Ip from, Ip to, Packet packet) {}
@@ -157,5 +164,43 @@ class PathsTest implements ProbeIo {
         paths.tick(now);
 
         assertThat(paths.table().blocked(B.name(), Family.IPV4)).isTrue();
+    }
+
+    private CompletableFuture<Pings.Result> ping(boolean routed) {
+        Probes probes = paths.of(Family.IPV4);
+        probes.peers(
+                List.of(Targets.of(B.name(), List.of(Ipv4.parse("10.42.2.0")), true, routed, B.nodeIp(), 0)), 1480, 0);
+        return probes.ping(B, 0);
+    }
+
+    @Test
+    void pingTakesOnlyTheReplyToItsOwnProbe() {
+        CompletableFuture<Pings.Result> result = ping(true);
+        Packet probe = sent.get(0);
+
+        paths.probeReceived(
+                Ipv4.parse("10.42.2.0"), new Packet(true, probe.size(), 0, probe.run(), probe.number() - 1), 100);
+        paths.probeReceived(
+                Ipv4.parse("10.42.2.0"), new Packet(true, probe.size(), 0, probe.run(), probe.number()), 700);
+
+        assertThat(result).isCompletedWithValue(new Pings.Result(Pings.Kind.REPLY, 700));
+    }
+
+    @Test
+    void pingWithoutAnAnswerEndsAfterThreeSeconds() {
+        CompletableFuture<Pings.Result> result = ping(true);
+        long now = 0;
+        for (long idle = paths.tick(now); !result.isDone(); idle = paths.tick(now)) {
+            now += idle;
+        }
+
+        assertThat(now).isEqualTo(TimeUnit.SECONDS.toNanos(3));
+        assertThat(result).isCompletedWithValue(new Pings.Result(Pings.Kind.LOST, 0));
+    }
+
+    @Test
+    void pingWithoutARouteSendsNothing() {
+        assertThat(ping(false)).isCompletedWithValue(new Pings.Result(Pings.Kind.NOT_SENT, 0));
+        assertThat(sent).isEmpty();
     }
 }

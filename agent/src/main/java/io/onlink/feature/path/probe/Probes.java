@@ -7,6 +7,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.PathStatus;
@@ -30,6 +31,7 @@ import java.util.random.RandomGenerator;
  *   <li>{@link Prober} probes the carrier that each peer uses.
  *   <li>{@link Trials} probes the other carriers of a peer.
  *   <li>{@link HostQuestions} asks the hosts of silent agents for a sign of life.
+ *   <li>{@link Pings} waits for the probes that a person has asked for.
  * </ul>
  *
  * <p>Not thread-safe; times are nanoseconds of a monotonic clock.
@@ -43,6 +45,7 @@ public final class Probes {
     private final ProbeIo io;
     private final Prober prober;
     private final HostQuestions hostQuestions = new HostQuestions(PORT);
+    private final Pings pings = new Pings();
     private final Trials trials;
     private final FallbackWindows windows = new FallbackWindows();
 
@@ -120,6 +123,7 @@ public final class Probes {
     /** Takes an authenticated probe or reply. */
     public void probeReceived(Ip from, Packet packet, long now) {
         hostQuestions.answered(from);
+        pings.received(from, packet, now);
         noteAnswer(from, packet.reply());
         prober.received(from, packet, now).ifPresent(reply -> send(from, PORT, reply));
     }
@@ -133,6 +137,7 @@ public final class Probes {
     /** The kernel at that address reports that nothing listens at the port. */
     public void refused(Ip to, int port, long now) {
         hostQuestions.answered(to);
+        pings.refused(to);
         noteAnswer(to, true);
         trials.refused(to, now);
         if (port == PORT) {
@@ -149,6 +154,17 @@ public final class Probes {
     /** Whether the peer's host has answered a probe or a trial since it has routes. */
     public boolean hasAnswered(NodeName peer) {
         return answered.contains(peer);
+    }
+
+    /** Sends one small probe now, by the carrier in use. Without a route it sends none, because that probe would follow the default route. */
+    public CompletableFuture<Pings.Result> ping(Peer peer, long now) {
+        Ip to = prober.address(peer.nodeIp(), peer.subnets()).orElse(null);
+        if (to == null || !trouble.isEmpty()) {
+            return CompletableFuture.completedFuture(new Pings.Result(Pings.Kind.NOT_SENT, 0));
+        }
+        Packet probe = prober.hostQuestion(to, now);
+        send(to, PORT, probe);
+        return pings.sent(to, probe, now);
     }
 
     /** Asks a host for an answer through the tunnel, at its {@link #addresses}. Empty if it has none. */
@@ -174,6 +190,7 @@ public final class Probes {
      * @param minInterval the least time between two probes; 0 unless this host is overloaded
      */
     public News tick(long minInterval, long now) {
+        pings.expire(now);
         if (!trouble.isEmpty()) {
             return new News(List.of(), List.of(), List.of(), false);
         }
@@ -208,9 +225,10 @@ public final class Probes {
 
     /** The time until the next {@link #tick} is due. */
     public long idle(long now) {
-        return trouble.isEmpty()
+        long probing = trouble.isEmpty()
                 ? Math.min(prober.next() - now, Math.min(hostQuestions.idle(now), trials.idle(now)))
                 : Long.MAX_VALUE;
+        return Math.min(probing, pings.idle(now));
     }
 
     /** The peer reports by gossip that its probes get no replies. */

@@ -1,0 +1,64 @@
+package io.onlink.control;
+
+import io.onlink.base.http.Response;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.PathStatus;
+import io.onlink.core.status.PeerStatus;
+import io.onlink.feature.path.probe.Pings;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/** The pages of {@code onlink ping} and {@code onlink ip}. */
+final class PingPage {
+    private PingPage() {}
+
+    /** The address to ping. An empty word means this host, which has a bridge or not. */
+    static Response address(NodeStatus status, String word, boolean bridge) {
+        if (!word.isEmpty() && !status.isSelf(word)) {
+            return status.peer(word)
+                    .map(peer -> Response.text(200, peer.address().toString()))
+                    .orElseGet(() -> StatusPage.noPeer(status, word));
+        }
+        return status.self().subnets().stream()
+                .min(Comparator.comparing(Prefix::family))
+                .map(subnet -> Response.text(200, (bridge ? subnet.firstHost() : subnet.tunnelAddress()).toString()))
+                .orElse(Response.text(503, "this host has no subnet yet; see 'onlink status'"));
+    }
+
+    /** Sends one probe of each family, and has a line for each. The status is 504 if no probe is answered. */
+    static CompletionStage<Response> ping(
+            NodeStatus status, String word, BiFunction<Peer, Family, CompletionStage<Pings.Result>> probe) {
+        PeerStatus peer = status.peer(word).orElse(null);
+        if (peer == null) {
+            return CompletableFuture.completedStage(StatusPage.noPeer(status, word));
+        }
+        return peer.paths().stream()
+                .map(path -> probe.apply(peer.peer(), path.address().family()).thenApply(result -> line(path, result)))
+                .reduce((ipv4, ipv6) -> ipv4.thenCombine(
+                        ipv6,
+                        (one, other) ->
+                                Response.lines(Math.min(one.status(), other.status()), one.body() + other.body())))
+                .orElseGet(() -> CompletableFuture.completedStage(Response.text(
+                        409,
+                        "this host sends no probes to " + peer.peer().name()
+                                + "; both hosts need the setting probe. Run: ping " + peer.address())));
+    }
+
+    private static Response line(PathStatus path, Pings.Result result) {
+        String way = path.peer() + " (" + path.address() + ") by " + path.carrier() + ": ";
+        String mtu = path.mtu() == 0 ? "MTU not measured yet" : "MTU " + path.mtu();
+        return switch (result.kind()) {
+            case REPLY ->
+                Response.text(200, way + String.format(Locale.ROOT, "%.1f ms, %s", result.nanos() / 1e6, mtu));
+            case REFUSED -> Response.text(200, way + "its kernel answers, but its agent does not; " + mtu);
+            case LOST -> Response.text(504, way + "no answer within " + Pings.TIMEOUT.toSeconds() + " s");
+            case NOT_SENT -> Response.text(504, way + "no probe can be sent; see 'onlink status'");
+        };
+    }
+}
