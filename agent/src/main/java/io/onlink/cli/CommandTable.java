@@ -149,10 +149,16 @@ final class CommandTable {
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink join                # then paste the invitation
                         $ ssh root@FIRST-HOST onlink invite | onlink join --subnet 10.42.7.0/24"""),
-                new Command("status", SEE, with(PAGE, Options.HOST, Options.CHECK), AgentCommands::status, """
+                new Command(
+                        "status",
+                        SEE,
+                        with(PAGE, Options.HOST, Options.CHECK, Options.WATCH),
+                        AgentCommands::status,
+                        """
                         Show whether the mesh works: problems, peers and routes.
                         The output has colour on a terminal, unless NO_COLOR is set.
                         $ onlink status
+                        $ onlink status --watch
                         $ onlink status --check --json
                         $ onlink status b"""),
                 new Command("members", SEE, PAGE, call -> AgentCommands.show(call, ""), """

@@ -11,6 +11,7 @@ import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Job;
 import io.onlink.core.status.Code;
+import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
@@ -18,6 +19,7 @@ import io.onlink.core.status.Progress;
 import io.onlink.feature.Subsystems;
 import io.onlink.feature.address.PublicAddress;
 import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.HostChecks;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.path.PathSubsystem;
@@ -42,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -98,6 +101,8 @@ public final class ControlApi implements AutoCloseable {
         this.subsystems = subsystems;
         this.watchdog = watchdog;
         this.problems = new ProblemLog(history);
+        TrafficRates rates = new TrafficRates(() ->
+                subsystems.find(PacketGuard.class).map(PacketGuard::traffic).orElse(Map.of()));
         List<Endpoint> own = List.of(
                 new Endpoint("GET", "/livez", true, this::live),
                 new Endpoint("GET", "/readyz?strict", true, this::strictlyReady),
@@ -108,6 +113,10 @@ public final class ControlApi implements AutoCloseable {
                         accept -> new Response(200, metrics.contentType(accept), metrics.scrape(accept))),
                 page("/v1/status", status -> Response.lines(200, StatusPage.text(status))),
                 page("/v1/status.tty", status -> Response.lines(200, StatusTable.text(status))),
+                fitted("/v1/table/", columns -> StatusTable.text(status(), columns)),
+                fitted(
+                        "/v1/watch/",
+                        columns -> StatusTable.watch(status(), columns, rates.at(System.nanoTime()), members())),
                 page("/v1/status.json", status -> Response.json(StatusJson.status(status))),
                 page(
                         "/v1/check",
@@ -165,6 +174,19 @@ public final class ControlApi implements AutoCloseable {
 
     private Endpoint page(String path, Function<NodeStatus, Response> render) {
         return new Endpoint("GET", path, false, () -> render.apply(status()));
+    }
+
+    /** The number of the terminal's columns follows the path. */
+    private static Endpoint fitted(String path, IntFunction<String> render) {
+        return Endpoint.below(
+                path,
+                columns -> columns.matches("[0-9]{1,5}")
+                        ? Response.lines(200, render.apply(Integer.parseInt(columns)))
+                        : Response.text(400, "give the number of columns after " + path));
+    }
+
+    private List<MemberStatus> members() {
+        return subsystems.find(Roster.class).map(Roster::members).orElse(List.of());
     }
 
     /** A page for all peers, and the same page for one peer. */

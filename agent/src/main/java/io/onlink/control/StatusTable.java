@@ -1,23 +1,35 @@
 package io.onlink.control;
 
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.NodeStatus.Line;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PathVerdict;
 import io.onlink.core.status.PeerStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The output of {@code onlink status} on a terminal, with the colour codes of ECMA-48 section 8.3.117. */
-final class StatusTable {
+public final class StatusTable {
     /** With more peers than this, the table has only the first of those that are not ok. */
     private static final int MAX_ROWS = 20;
+
+    /** The width of a terminal that is not known. */
+    public static final int USUAL_COLUMNS = 100;
+
+    /** The maximum number of dead hosts that a watch shows. */
+    private static final int MAX_DEAD = 3;
 
     private static final String BOLD = "1";
     private static final String RED = "1;31";
@@ -30,6 +42,74 @@ final class StatusTable {
     private StatusTable() {}
 
     static String text(NodeStatus status) {
+        return text(status, USUAL_COLUMNS);
+    }
+
+    static String text(NodeStatus status, int columns) {
+        List<PeerStatus> shown = status.peers().stream()
+                .filter(peer -> status.peers().size() <= MAX_ROWS || !isWell(peer))
+                .limit(MAX_ROWS)
+                .toList();
+        Stream<Line> facts = status.facts().stream()
+                .filter(line -> !HIDDEN.contains(line.label()))
+                .map(line -> line.label().equals("filter") ? new Line("guard", line.text()) : line);
+        return head(status)
+                + peers(
+                        status,
+                        shown,
+                        NarrowTable.fit(rows(shown), columns, status.names(), List.of("SUBNETS", "ADDRESS")))
+                + "\n" + StatusPage.aligned(facts);
+    }
+
+    /** One screen of {@code onlink status --watch}. In a large mesh, it has the peers that are not ok, and then the busiest. */
+    static String watch(
+            NodeStatus status, int columns, Map<Ipv4, TrafficRates.Rate> rates, List<MemberStatus> members) {
+        // The guard counts the packets of all direct routes together.
+        Function<PeerStatus, Optional<TrafficRates.Rate>> rate =
+                one -> Optional.ofNullable(rates.get(one.peer().nodeIp()))
+                        .filter(any -> !one.carrier().contains("direct"));
+        List<PeerStatus> shown = status.peers().size() <= MAX_ROWS
+                ? status.peers()
+                : status.peers().stream()
+                        .sorted(Comparator.comparing(StatusTable::isWell)
+                                .thenComparingDouble(one -> rate.apply(one)
+                                        .map(both -> -both.sent() - both.received())
+                                        .orElse(0.0)))
+                        .limit(MAX_ROWS)
+                        .toList();
+        List<List<String>> rows = rows(shown);
+        int beforeState = rows.get(0).size() - 1;
+        rows.get(0).addAll(beforeState, List.of("      SENT", "  RECEIVED"));
+        for (int row = 1; row < rows.size(); row++) {
+            rows.get(row)
+                    .addAll(
+                            beforeState,
+                            rate.apply(shown.get(row - 1))
+                                    .map(both ->
+                                            List.of(TrafficRates.text(both.sent()), TrafficRates.text(both.received())))
+                                    .orElse(List.of("         -", "         -")));
+        }
+        List<String> optional = List.of("SUBNETS", "ADDRESS", "PING");
+        return head(status)
+                + peers(status, shown, NarrowTable.fit(rows, columns, status.names(), optional))
+                + dead(members);
+    }
+
+    /** A dead host is no peer, so its row has gone. */
+    private static String dead(List<MemberStatus> members) {
+        return members.stream()
+                .filter(host -> host.deadSince().isPresent())
+                .sorted(Comparator.comparing(
+                                (MemberStatus host) -> host.deadSince().orElseThrow())
+                        .reversed())
+                .limit(MAX_DEAD)
+                .map(host -> "\n" + colour(RED, "dead      ") + host.name() + ", since "
+                        + host.deadSince().orElseThrow())
+                .collect(Collectors.joining());
+    }
+
+    /** The verdict and its causes. */
+    private static String head(NodeStatus status) {
         StringBuilder text = new StringBuilder();
         text.append(colour(status.errors() == 0 ? GREEN : RED, StatusPage.verdict(status)));
         text.append(": ").append(StatusPage.summary(status)).append('\n');
@@ -39,41 +119,43 @@ final class StatusTable {
                     .append(line.text())
                     .append('\n');
         }
-        if (!status.peers().isEmpty()) {
-            peers(status.peers(), text.append('\n'));
-        }
-        Stream<Line> facts = status.facts().stream()
-                .filter(line -> !HIDDEN.contains(line.label()))
-                .map(line -> line.label().equals("filter") ? new Line("guard", line.text()) : line);
-        return text + "\n" + StatusPage.aligned(facts);
+        return text.toString();
     }
 
     /** For another host, which lets no escape sequence pass. */
     static String withoutColour(NodeStatus status) {
-        return text(status).replaceAll("\u001b\\[[0-9;]*m", "");
+        return plain(text(status));
     }
 
-    private static void peers(List<PeerStatus> peers, StringBuilder text) {
-        boolean all = peers.size() <= MAX_ROWS;
-        List<PeerStatus> shown = peers.stream()
-                .filter(peer -> all || !isWell(peer))
-                .limit(MAX_ROWS)
-                .toList();
-        List<List<String>> rows = new ArrayList<>(
-                List.of(List.of("PEER", "ADDRESS", "SUBNETS", "PING", "CARRIER", "ROUND TRIP", "STATE")));
-        shown.forEach(one -> rows.add(List.of(
+    /** The text without its colours. */
+    public static String plain(String coloured) {
+        return coloured.replaceAll("\u001b\\[[0-9;]*m", "");
+    }
+
+    /** With the headings. The caller may add columns. */
+    private static List<List<String>> rows(List<PeerStatus> shown) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(new ArrayList<>(List.of("PEER", "ADDRESS", "SUBNETS", "PING", "CARRIER", "ROUND TRIP", "STATE")));
+        shown.forEach(one -> rows.add(new ArrayList<>(List.of(
                 one.peer().name().text(),
                 one.peer().hostAddress().toString(),
                 Prefix.joined(one.peer().subnets()),
                 one.address().toString(),
                 one.carrier(),
                 StatusPage.roundTrip(one),
-                state(one))));
+                state(one)))));
+        return rows;
+    }
+
+    /** The table, and the numbers of the peers that it leaves out. */
+    private static String peers(NodeStatus status, List<PeerStatus> shown, List<List<String>> rows) {
+        List<PeerStatus> peers = status.peers();
+        StringBuilder text = new StringBuilder(peers.isEmpty() ? "" : "\n");
         if (!shown.isEmpty()) {
             String[] headAndRows = StatusPage.table(rows).split("\n", 2);
             text.append(colour(BOLD, headAndRows[0])).append('\n').append(headAndRows[1]);
         }
-        if (!all) {
+        if (shown.size() < peers.size()) {
             Map<String, Long> rest = new TreeMap<>();
             Set<PeerStatus> listed = new HashSet<>(shown);
             peers.stream()
@@ -85,6 +167,7 @@ final class StatusTable {
                     .append('\n'));
             text.append("'onlink paths' lists all\n");
         }
+        return text.toString();
     }
 
     /** The output of {@code onlink paths} on a terminal. */

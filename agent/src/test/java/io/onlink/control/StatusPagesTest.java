@@ -19,6 +19,7 @@ import io.onlink.core.status.PathVerdict;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
+import io.onlink.feature.guard.rules.GuardCounts;
 import io.onlink.feature.path.probe.Pings;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One status in a pipe, on a terminal and as JSON. The JSON is documented: fields may be added, but not changed. */
 class StatusPagesTest {
@@ -291,5 +293,66 @@ class StatusPagesTest {
                         "b",
                         (peer, family) -> CompletableFuture.completedStage(new Pings.Result(kind, 2_500_000))))
                 .isCompletedWithValue(Response.text(code, line));
+    }
+
+    private static String rowsOf(String screen) {
+        return StatusTable.plain(screen).split("\n\n", -1)[1].strip();
+    }
+
+    @Test
+    void cloudNamesLoseTheirDomainOnlyInANarrowTerminal() {
+        peer("ip-172-31-20-113.eu-central-1.compute.internal", "ipip+esp", PathVerdict.OK);
+        peer("a.example", "ipip+esp", PathVerdict.OK);
+
+        assertThat(rowsOf(terminal())).isEqualTo("""
+                PEER              ADDRESS    SUBNETS       PING       CARRIER   ROUND TRIP  STATE
+                ip-172-31-20-113  192.0.2.2  10.42.2.0/24  10.42.2.0  ipip+esp  0.4 ms      ok
+                a.example         192.0.2.3  10.42.3.0/24  10.42.3.0  ipip+esp  0.4 ms      ok""");
+        assertThat(StatusTable.text(build(), 120)).contains("compute.internal");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {80, 100, 120})
+    void longestNameFitsTheTerminal(int columns) {
+        peer("gke-" + "x".repeat(54) + "-7f3k", "wireguard", PathVerdict.PROTOCOL_4_DROPPED);
+
+        for (String screen :
+                List.of(StatusTable.text(build(), columns), StatusTable.watch(build(), columns, Map.of(), List.of()))) {
+            assertThat(rowsOf(screen).lines()).allMatch(line -> line.length() <= columns);
+            assertThat(rowsOf(screen)).contains("gke-", "-7f3k", "wireguard", "no tunnel packets");
+        }
+    }
+
+    @Test
+    void watchShowsTheTrafficSinceTheLastReading() {
+        peer("b", "ipip", PathVerdict.OK);
+        peer("c", "ipip", PathVerdict.OK);
+        Ipv4 b = peers.get(0).nodeIp();
+        Ipv4 c = peers.get(1).nodeIp();
+        GuardCounts.Traffic start = new GuardCounts.Traffic(1, 500, 1, 500);
+        // The counters of c start again.
+        TrafficRates rates = new TrafficRates(List.of(
+                        Map.of(b, start, c, start),
+                        Map.of(b, new GuardCounts.Traffic(2, 1500, 2, 25_000_500), c, GuardCounts.Traffic.NONE))
+                .iterator()::next);
+
+        assertThat(rates.at(0)).isEmpty();
+        assertThat(rowsOf(StatusTable.watch(build(), 80, rates.at(2_000_000_000L), List.of())))
+                .isEqualTo("""
+                PEER  ADDRESS    PING       CARRIER  ROUND TRIP        SENT    RECEIVED  STATE
+                b     192.0.2.2  10.42.2.0  ipip     0.4 ms      100.0 Mb/s    4.0 kb/s  ok
+                c     192.0.2.3  10.42.3.0  ipip     0.4 ms               -           -  ok""");
+    }
+
+    @Test
+    void watchOfALargeMeshBeginsWithFaultsAndTraffic() {
+        for (int i = 0; i < 30; i++) {
+            peer("h" + i, "ipip", i == 29 ? PathVerdict.ONE_WAY : PathVerdict.OK);
+        }
+
+        String screen =
+                StatusTable.watch(build(), 100, Map.of(peers.get(25).nodeIp(), new TrafficRates.Rate(1, 1)), List.of());
+
+        assertThat(rowsOf(screen)).containsSubsequence("h29 ", "h25 ", "h0 ", "10 more peers: ok by ipip");
     }
 }

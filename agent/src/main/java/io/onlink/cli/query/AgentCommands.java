@@ -16,6 +16,7 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
+import io.onlink.control.StatusTable;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
@@ -26,8 +27,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /** The commands that ask the running agent over its control socket. */
 public final class AgentCommands {
@@ -46,7 +49,7 @@ public final class AgentCommands {
     private static final int BAD_REQUEST = 400;
 
     private static final String LEAVE = "/v1/leave";
-    private static final String COLOUR = "\u001b\\[[0-9;]*m";
+    private static final Duration REDRAW = Duration.ofSeconds(1);
 
     private final Invocation call;
     private final AgentLocation agent;
@@ -73,6 +76,13 @@ public final class AgentCommands {
         boolean check = call.has(Options.CHECK);
         boolean json = call.wantsJson();
         AgentCommands agent = of(call);
+        if (call.has(Options.WATCH)) {
+            if (check || json || !call.values(Options.HOST).isEmpty()) {
+                throw ExitException.config(
+                        "status: --watch shows the table of this host; give it without a name, --check and --json");
+            }
+            return agent.watch();
+        }
         String name = call.value(Options.HOST, "");
         if (!call.values(Options.HOST).isEmpty()) {
             try {
@@ -96,10 +106,43 @@ public final class AgentCommands {
     }
 
     private Reply statusText() throws ExitException {
-        Reply reply = call.streams().terminal() ? getEither("/v1/status.tty", "/v1/status") : ask("GET", "/v1/status");
-        boolean colour = call.environment().getOrDefault("NO_COLOR", "").isEmpty()
-                && !"dumb".equals(call.environment().get("TERM"));
-        return colour ? reply : new Reply(reply.status(), reply.body().replaceAll(COLOUR, ""));
+        if (!call.streams().terminal()) {
+            return ask("GET", "/v1/status");
+        }
+        Reply reply = ask("GET", "/v1/table/" + Terminal.read().columns());
+        reply = reply.status() == NOT_FOUND ? getEither("/v1/status.tty", "/v1/status") : reply;
+        return new Reply(reply.status(), coloured(reply.body()));
+    }
+
+    private boolean hasScreen() {
+        return call.streams().terminal() && !"dumb".equals(call.environment().get("TERM"));
+    }
+
+    private String coloured(String text) {
+        return hasScreen() && call.environment().getOrDefault("NO_COLOR", "").isEmpty()
+                ? text
+                : StatusTable.plain(text);
+    }
+
+    /** Runs until a signal, or until nobody reads the output. It outlasts a restart of the agent. */
+    private int watch() throws ExitException {
+        for (boolean first = true; !call.out().checkError(); first = false) {
+            Terminal terminal = Terminal.read();
+            String text;
+            try {
+                text = coloured(get("/v1/watch/" + terminal.columns()));
+            } catch (ExitException e) {
+                if (first) {
+                    throw e;
+                }
+                text = e.text();
+            }
+            call.out()
+                    .print(hasScreen() ? (first ? Terminal.CLEAR : "") + terminal.screen(text) : text.strip() + "\n\n");
+            call.out().flush();
+            LockSupport.parkNanos(REDRAW.toNanos());
+        }
+        return call.written(0);
     }
 
     public static int explain(Invocation call) throws ConfigException, ExitException {

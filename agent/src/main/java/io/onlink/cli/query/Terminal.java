@@ -1,0 +1,37 @@
+package io.onlink.cli.query;
+
+import io.onlink.cli.system.Programs;
+import io.onlink.control.StatusTable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The size of the terminal at standard output, in characters. The control sequences are those of ECMA-48 section 8.3. */
+record Terminal(int rows, int columns) {
+    static final String CLEAR = "\u001b[2J";
+    private static final String HOME = "\u001b[H";
+    private static final String ERASE_BELOW = "\u001b[J";
+    private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,4}) ([1-9][0-9]{0,4})");
+
+    /** Asks stty(1). Without an answer, it assumes a usual width and no limit of the height. */
+    static Terminal read() {
+        Matcher size =
+                SIZE.matcher(Programs.run("stty", "-F", "/dev/tty", "size").output());
+        return size.matches()
+                ? new Terminal(Integer.parseInt(size.group(1)), Integer.parseInt(size.group(2)))
+                : new Terminal(Integer.MAX_VALUE, StatusTable.USUAL_COLUMNS);
+    }
+
+    /** What replaces the screen's content with this text. Lines that would scroll the screen are left out. */
+    String screen(String text) {
+        StringBuilder screen = new StringBuilder(HOME + ERASE_BELOW);
+        int used = 0;
+        for (String line : text.lines().toList()) {
+            used += Math.max(1, (StatusTable.plain(line).length() + columns - 1) / columns);
+            if (used >= rows) {
+                return screen + "...";
+            }
+            screen.append(line).append('\n');
+        }
+        return screen.toString();
+    }
+}
