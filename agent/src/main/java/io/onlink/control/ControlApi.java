@@ -52,6 +52,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP pages of the agent: all of them on the control socket, health, metrics and targets also on a TCP port if one is set.
+ * A second socket has the {@link UserPages}.
  *
  * <p>Routes do not depend on these pages, so the agent runs on without them. It tries again until the port is free, and
  * creates the control socket again if its file was deleted.
@@ -66,6 +67,7 @@ public final class ControlApi implements AutoCloseable {
     private final LoopWatchdog watchdog;
     private final ProblemLog problems;
     private final HttpServer server;
+    private final HttpServer forUsers;
     private final Job job = new Job("onlink-listen", this::check);
 
     private final StrictReadiness strict = new StrictReadiness(StrictReadiness::forwards);
@@ -161,7 +163,7 @@ public final class ControlApi implements AutoCloseable {
                 }),
                 Endpoint.later("POST", "/v1/leave", agent::requestLeave),
                 Endpoint.later("POST", "/v1/renumber", () -> agent.requestRenumber(status(false))));
-        this.server = new HttpServer(Stream.of(
+        List<Endpoint> all = Stream.of(
                         own,
                         paths("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
                         paths("/v1/paths.tty", status -> Response.lines(200, StatusTable.paths(status))),
@@ -169,7 +171,10 @@ public final class ControlApi implements AutoCloseable {
                         MeshApi.endpoints(() -> subsystems.find(MeshApi.class)),
                         new KeysApi(() -> subsystems.find(Rotations.class)).endpoints())
                 .flatMap(List::stream)
-                .toList());
+                .toList();
+        this.server = new HttpServer(all);
+        this.forUsers =
+                HttpServer.forAllUsers(UserPages.among(all, () -> members().size(), System::nanoTime));
     }
 
     private Endpoint page(String path, Function<NodeStatus, Response> render) {
@@ -386,6 +391,14 @@ public final class ControlApi implements AutoCloseable {
                     "the control socket " + socket + " was deleted and cannot be created again yet: " + reason));
         }
         try {
+            if (!forUsers.hasSocketFile() && server.hasSocketFile()) {
+                forUsers.bindUnix(config.location().usersSocket());
+            }
+        } catch (IOException e) {
+            now.add(Code.HTTP_PORT.note(
+                    "only root can ask this agent: " + IoErrors.text(e).split(";", 2)[0]));
+        }
+        try {
             if (config.http().isPresent()) {
                 listen(config.http().get());
             }
@@ -400,6 +413,8 @@ public final class ControlApi implements AutoCloseable {
     @Override
     public void close() throws IOException {
         job.close();
-        server.close();
+        try (server) {
+            forUsers.close();
+        }
     }
 }

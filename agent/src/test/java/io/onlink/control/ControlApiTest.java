@@ -7,6 +7,7 @@ import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Version;
 import io.onlink.base.http.Response;
 import io.onlink.base.thread.Resources;
+import io.onlink.cli.call.ControlClient;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
@@ -16,10 +17,12 @@ import io.onlink.daemon.Platform;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.Subsystems;
 import io.onlink.observe.metrics.AgentMetrics;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ControlApiTest {
     private static final Status GOOD =
@@ -48,6 +51,28 @@ class ControlApiTest {
                     .isEqualTo(Response.lines(503, "not ready\nloop      " + hang + "\n" + Statuses.text(GOOD)));
             watchdog.passed(LoopWatchdog.ROUTES);
             assertThat(api.live().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void usersGetOnlyThePagesOfFiveCommands(@TempDir Path run) throws Exception {
+        Config config =
+                FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--http=off", "--run-dir=" + run), Map.of());
+        AgentMetrics metrics = new AgentMetrics("0", "0", 0);
+        Daemon agent = new Daemon(config, new Version("0", "0"), Platform.HOST, false);
+        try (ControlApi api = new ControlApi(
+                config, agent, new Subsystems(new Resources(), metrics), watchdog, metrics, Statuses.history())) {
+            api.open();
+            ControlClient user = new ControlClient(config.location().usersSocket());
+
+            assertThat(user.request("GET", "/v1/status").status()).isEqualTo(200);
+            assertThat(user.request("POST", "/v1/restart").status()).isEqualTo(404);
+            assertThat(user.request("GET", "/v1/mesh")
+                            .body()
+                            .strip()
+                            .split("Available: ", 2)[1]
+                            .split(", "))
+                    .allMatch(page -> page.matches("GET /v1/(status|table|watch|check|members|paths|ping|ip)\\b.*"));
         }
     }
 }

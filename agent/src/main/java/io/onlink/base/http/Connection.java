@@ -33,6 +33,7 @@ import io.onlink.base.thread.InputFaults;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,12 +50,14 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     private final Router router;
     private final Unread unread;
+    private final Throttle throttle;
     private Phase phase = Phase.IDLE;
     private @Nullable HttpRequest request;
     private int bodyBytes;
     private @Nullable Future<?> deadline;
 
-    private Connection(Router router, Unread unread) {
+    private Connection(Router router, Unread unread, Throttle throttle) {
+        this.throttle = throttle;
         this.unread = unread;
         this.router = router;
     }
@@ -71,11 +74,12 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     /** Fills the pipeline of an accepted channel. */
-    static void open(ChannelPipeline pipeline, Router router, Unread unread) {
-        Connection connection = new Connection(router, unread);
+    static void open(ChannelPipeline pipeline, Router router, Unread unread, Throttle throttle) {
+        Connection connection = new Connection(router, unread, throttle);
         pipeline.addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+                throttle.await();
                 connection.requestStarted(pipeline.context(connection));
                 ctx.fireChannelRead(bytes);
             }
@@ -139,8 +143,12 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         ctx.channel().config().setAutoRead(false);
         await(ctx, Limits.ANSWER, () -> refuse(ctx, 503, "No answer within 30 s; the agent's log may say why."));
         String accept = String.join(",", current.headers().getAll(HttpHeaderNames.ACCEPT));
+        throttle.await();
+        long began = System.nanoTime();
+        CompletionStage<Response> answer = router.answer(current.method().name(), current.uri(), accept);
+        throttle.worked(System.nanoTime() - began);
         FatalErrors.onResult(
-                router.answer(current.method().name(), current.uri(), accept),
+                answer,
                 response -> later(ctx.channel(), () -> {
                     // After the deadline, or if the client is gone, the response is dropped.
                     if (phase == Phase.ANSWERING && request == current) {

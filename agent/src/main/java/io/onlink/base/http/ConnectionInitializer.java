@@ -12,9 +12,11 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final Router router;
     private final ChannelGroup clients;
     private final Unread unread = new Unread();
+    private final Throttle throttle;
     private int open;
 
-    ConnectionInitializer(Router router, ChannelGroup clients) {
+    ConnectionInitializer(Router router, ChannelGroup clients, Throttle throttle) {
+        this.throttle = throttle;
         this.router = router;
         this.clients = clients;
     }
@@ -22,6 +24,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
         clients.add(channel);
+        throttle.await();
         if (open == Limits.CONNECTIONS) {
             String reason = open + " connections are open, which is the limit; try again later.";
             channel.pipeline().addLast(new HttpServerCodec());
@@ -36,7 +39,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         }
         open++;
         EventLoops.onDone(channel.closeFuture(), closed -> open--);
-        Connection.open(channel.pipeline(), router, unread);
+        Connection.open(channel.pipeline(), router, unread, throttle);
     }
 
     @Override

@@ -35,6 +35,8 @@ public final class HttpServer implements AutoCloseable {
     private static final int FIRST_UNPRIVILEGED = 1024;
 
     private final Router router;
+    private final Throttle throttle;
+    private final String socketMode;
     private final IoEventLoopGroup loop = EventLoops.create("onlink-http", NioIoHandler.newFactory());
     private final ChannelGroup channels = new DefaultChannelGroup(loop.next());
     private volatile @Nullable SocketFile socketFile;
@@ -46,8 +48,19 @@ public final class HttpServer implements AutoCloseable {
      * @throws IllegalArgumentException if two endpoints have the same method and path
      */
     public HttpServer(List<Endpoint> endpoints) {
+        this(endpoints, Throttle.NONE, "rw-rw----");
+    }
+
+    private HttpServer(List<Endpoint> endpoints, Throttle throttle, String socketMode) {
         this.router = Router.of(endpoints);
+        this.throttle = throttle;
+        this.socketMode = socketMode;
         keepTimer();
+    }
+
+    /** A server whose unix socket every local user may use (mode 0666). All of them together get only a small share of one core. */
+    public static HttpServer forAllUsers(List<Endpoint> endpoints) {
+        return new HttpServer(endpoints, new Throttle(true), "rw-rw-rw-");
     }
 
     /** Without any timer, Netty wakes its thread every second. */
@@ -87,7 +100,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Serves all endpoints on a unix socket that owner and group may use (mode 0660). Replaces a stale socket file. If the
+     * Serves all endpoints on a unix socket, by default for owner and group (mode 0660). Replaces a stale socket file. If the
      * file has been removed, a second call creates the socket again.
      *
      * @throws IOException if the path is too long, is not a socket, or another agent answers on it
@@ -102,7 +115,7 @@ public final class HttpServer implements AutoCloseable {
                 path.toString(),
                 "; choose another --run-dir");
         try {
-            file.publish();
+            file.publish(socketMode);
         } catch (IOException e) {
             bound.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
             throw e;
@@ -129,7 +142,7 @@ public final class HttpServer implements AutoCloseable {
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
                         new FixedRecvByteBufAllocator(Limits.READ).maxMessagesPerRead(1))
-                .childHandler(new ConnectionInitializer(router, channels));
+                .childHandler(new ConnectionInitializer(router, channels, throttle));
     }
 
     private Channel bind(ServerBootstrap listener, SocketAddress address, String name, String advice)
@@ -146,6 +159,7 @@ public final class HttpServer implements AutoCloseable {
     /** Deletes the socket file, sends responses that are ready, closes all connections and stops the thread. */
     @Override
     public void close() throws IOException {
+        throttle.end();
         try {
             if (socketFile != null) {
                 socketFile.delete();

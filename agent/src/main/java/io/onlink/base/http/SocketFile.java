@@ -16,8 +16,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of a unix socket. The socket is bound under a temporary name and renamed after its mode is set. So other users
- * can never connect, and a stale file is replaced atomically.
+ * The file of a unix socket. The socket is bound under a temporary name and renamed after its mode is set. So no client
+ * connects before that, and a stale file is replaced atomically.
  */
 final class SocketFile {
     private final Path path;
@@ -69,8 +69,8 @@ final class SocketFile {
     }
 
     /** Sets the mode of the bound socket and renames it. */
-    void publish() throws IOException {
-        Files.setPosixFilePermissions(staging, PosixFilePermissions.fromString("rw-rw----"));
+    void publish(String mode) throws IOException {
+        Files.setPosixFilePermissions(staging, PosixFilePermissions.fromString(mode));
         fileKey = keyOf(staging);
         Files.move(staging, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }

@@ -17,6 +17,7 @@ import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.control.StatusTable;
+import io.onlink.control.UserPages;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
@@ -26,6 +27,7 @@ import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -334,7 +336,30 @@ public final class AgentCommands {
         try {
             return new ControlClient(agent.socket()).request(method, page);
         } catch (IOException e) {
-            throw noAnswer(page, e);
+            ExitException failure = noAnswer(page, e);
+            if (failure.status() == ExitException.NO_PERMISSION && UserPages.has(page)) {
+                return askAsUser(page, failure);
+            }
+            throw failure;
+        }
+    }
+
+    private Reply askAsUser(String page, ExitException denied) throws ExitException {
+        Path socket = agent.usersSocket();
+        try {
+            return new ControlClient(socket).request("GET", page);
+        } catch (IOException e) {
+            if (Files.isWritable(socket) && !(e instanceof ConnectException)) {
+                throw ExitException.unavailable("the agent at " + agent.runDir() + " does not answer: " + e.getMessage()
+                        + "; other users may keep it busy, so try again as root");
+            }
+            // An agent of an earlier release has no such socket.
+            if (Files.exists(socket)
+                    || (Service.isInstalled() && !Service.state("ActiveState").equals("active"))) {
+                throw ExitException.unavailable(
+                        "no agent is running at " + agent.runDir() + "; to see why, run this command as root");
+            }
+            throw denied;
         }
     }
 

@@ -28,7 +28,8 @@ public final class Service {
             "onlink-key.service",
             "onlink-names.path",
             "onlink-names.service",
-            "onlink-subnet.service");
+            "onlink-subnet.service",
+            "onlink-users.service");
     private static final Path UNIT_DIRECTORY = Path.of("/etc/systemd/system");
     private static final Path PACKAGED_NETWORK = Path.of("/etc/systemd/network/10-onlink.network");
     private static final String CNI_GROUP = "onlink-cni";

@@ -10,6 +10,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -161,6 +162,23 @@ class SocketFileTest {
         try (RawClient raw = RawClient.unix(path)) {
             return raw.send("GET /v1/status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
                     .readToEnd();
+        }
+    }
+
+    /** The budget has 100 steps at once, and then 50 a second. Each request takes at least three. */
+    @Test
+    void socketForAllUsersIsThrottled() throws IOException {
+        Path path = dir.resolve("users.sock");
+        try (HttpServer server = HttpServer.forAllUsers(PAGES)) {
+            server.bindUnix(path);
+            long start = System.nanoTime();
+            for (int i = 0; i < 60; i++) {
+                assertThat(status(path)).endsWith("all is well\n");
+            }
+
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(1500));
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                    .isEqualTo("rw-rw-rw-");
         }
     }
 }
