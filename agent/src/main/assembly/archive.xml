@@ -20,6 +20,7 @@
         <include>licenses/*</include>
         <include>docs/**</include>
         <include>deploy/onlink.yaml</include>
+        <include>deploy/ansible/**</include>
         <include>deploy/compose.yaml</include>
         <include>deploy/iproute2-onlink.conf</include>
         <include>deploy/kubernetes/*.yaml</include>

@@ -338,13 +338,13 @@ public final class AgentCommands {
         } catch (IOException e) {
             ExitException failure = noAnswer(page, e);
             if (failure.status() == ExitException.NO_PERMISSION && UserPages.has(page)) {
-                return askAsUser(page, failure);
+                return askAsUser(page);
             }
             throw failure;
         }
     }
 
-    private Reply askAsUser(String page, ExitException denied) throws ExitException {
+    private Reply askAsUser(String page) throws ExitException {
         Path socket = agent.usersSocket();
         try {
             return new ControlClient(socket).request("GET", page);
@@ -353,13 +353,8 @@ public final class AgentCommands {
                 throw ExitException.unavailable("the agent at " + agent.runDir() + " does not answer: " + e.getMessage()
                         + "; other users may keep it busy, so try again as root");
             }
-            // An agent of an earlier release has no such socket.
-            if (Files.exists(socket)
-                    || (Service.isInstalled() && !Service.state("ActiveState").equals("active"))) {
-                throw ExitException.unavailable(
-                        "no agent is running at " + agent.runDir() + "; to see why, run this command as root");
-            }
-            throw denied;
+            throw ExitException.unavailable("no agent serves ordinary users at " + agent.runDir()
+                    + "; it may be stopped. To see why, run this command as root");
         }
     }
 
