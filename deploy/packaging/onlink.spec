@@ -43,8 +43,9 @@ cp -a "%{_topdir}/files/." "%{buildroot}"
 /usr/lib/onlink
 /usr/lib/systemd/system/onlink*
 /usr/share/bash-completion/completions/onlink
+/usr/share/zsh/site-functions/_onlink
 %doc /usr/share/doc/onlink
-%doc /usr/share/man/man1/onlink*
+%doc /usr/share/man/man[15]/onlink*
 
 %pre
 #LIFECYCLE#

@@ -6,10 +6,10 @@ make_man_pages() {
   gzip -9n "$WORK"/man/*
 }
 
-# install_files ROOT
+# install_files ROOT NAME: Debian and the rpm distributions have different names for zsh's directory.
 install_files() {
-  local file
-  mkdir -p "$1"/usr/{bin,lib/{onlink,systemd/system},share/{doc/onlink,bash-completion/completions}}
+  local file completion=(agent/target/commands/table.sh deploy/completion/candidates.sh)
+  mkdir -p "$1"/usr/{bin,lib/{onlink,systemd/system},share/{doc/onlink,bash-completion/completions,"zsh/$2"}}
   for file in "$WORK/$ARCH"/onlink/*; do
     case ${file##*/} in
       bin | cds | jre | lib | native) cp -a "$file" "$1/usr/lib/onlink/" ;;
@@ -21,9 +21,11 @@ install_files() {
   install -Dm 644 deploy/iproute2-onlink.conf "$1/etc/iproute2/rt_protos.d/onlink.conf"
   install -Dm 644 deploy/systemd/10-onlink.network -t "$1/etc/systemd/network"
   install -Dm 644 deploy/networkmanager/onlink.conf -t "$1/etc/NetworkManager/conf.d"
-  sed 1d agent/target/commands/onlink.bash >"$1/usr/share/bash-completion/completions/onlink" # without #!
+  cat "${completion[@]}" deploy/completion/bash.sh >"$1/usr/share/bash-completion/completions/onlink"
+  cat - "${completion[@]}" deploy/completion/body.zsh <<<'#compdef onlink' >"$1/usr/share/zsh/$2/_onlink"
   install -Dm 644 deploy/onlink.yaml -t "$1/usr/share/doc/onlink/examples"
-  install -Dm 644 "$WORK"/man/* -t "$1/usr/share/man/man1"
+  install -Dm 644 "$WORK"/man/*.1.gz -t "$1/usr/share/man/man1"
+  install -Dm 644 "$WORK"/man/*.5.gz -t "$1/usr/share/man/man5"
 }
 
 # with_lifecycle FILE: prints it with lifecycle.sh in place of each #LIFECYCLE#. Some scripts run while the package has no files.
@@ -46,7 +48,7 @@ debian_depends() {
 
 make_deb() (
   local build=$WORK/$ARCH/deb root=$WORK/$ARCH/deb/debian/onlink built_using='' depends file
-  install_files "$root"
+  install_files "$root" vendor-completions
   for file in deploy/debian/*; do with_lifecycle "$file" >"$build/debian/${file##*/}"; done
   printf 'onlink (%s) stable; urgency=medium\n\n  * See CHANGELOG.md.\n\n -- %s  %s\n' "$VERSION" \
     "$(sed -n 's/^Maintainer: //p' deploy/debian/control)" "$(date -Rud "@$SOURCE_DATE_EPOCH")" >"$build/debian/changelog"
@@ -74,7 +76,7 @@ make_deb() (
 )
 
 make_rpm() {
-  install_files "$WORK/$ARCH/rpm/files"
+  install_files "$WORK/$ARCH/rpm/files" site-functions
   date_files "$WORK/$ARCH/rpm/files"
   build_rpm "$WORK/$ARCH/rpm" "${VERSION//-/\~}" "${PROCESSOR[$ARCH]}"
   mv "$WORK/$ARCH"/rpm/RPMS/*/*.rpm "$DIST/"

@@ -46,7 +46,7 @@ build_release() {
 compile_release() {
   if [[ -e deploy/package ]]; then
     say -Pquick >.mvn/maven.config
-    find agent/src/test/java -name '*.java' ! -name CommandDocs.java -delete
+    find agent/src/test/java -name '*.java' ! -name CommandDocs.java ! -name CompletionTable.java -delete
     sed -i -E '/^make_(archive|image|sbom)$/d; s/^for part in archive deb rpm image;/for part in deb;/' deploy/package
     DPKG_DEB_COMPRESSOR_TYPE=none deploy/package && mv dist/onlink_*.deb result/onlink.deb
   else
