@@ -1,0 +1,14 @@
+# The group "onlink" is one mesh. Its first host starts the mesh, so the others must be able to reach that host.
+onlink:
+  hosts:
+    a:
+      ansible_host: 192.0.2.1
+    b:
+      ansible_host: 192.0.2.2
+    c:
+      ansible_host: 192.0.2.3
+  vars:
+    ansible_user: root
+    onlink_package: ../../dist/onlink_0.5.0_amd64.deb
+    onlink_settings:
+      encrypt: require

@@ -1,0 +1,33 @@
+onlink_file: /var/cache/onlink.{{ 'rpm' if onlink_package is search('[.]rpm($|[?#])') else 'deb' }}
+
+onlink_wanted: "{{ onlink_settings | combine(onlink_host_settings) | dict2items }}"
+onlink_unwanted: "{{ onlink_wanted | selectattr('value', 'none') | map(attribute='key') | list }}"
+
+# One flag on each line. YAML reads an unquoted "off" as false.
+onlink_flag_lines: |
+  {% for one in onlink_wanted | rejectattr('value', 'none') %}
+  {% if one.value is false and one.key in ['direct', 'encrypt', 'guard', 'http', 'relay'] %}
+  --{{ one.key }}=off
+  {% else %}
+  --{{ one.key }}={{ one.value | string | lower if one.value is boolean else [one.value] | flatten | map('trim') | join(',') }}
+  {% endif %}
+  {% endfor %}
+onlink_flags: "{{ onlink_flag_lines.split('\n') | select | list }}"
+
+onlink_setup_flags: "{{ ['--json'] + (['--open-firewall'] if onlink_open_firewall | bool else []) }}"
+onlink_set_flags: "{{ ['--json', '--brief'] + (['--dry-run'] if ansible_check_mode else []) }}"
+
+# With --check, a host may lack the new package, and its commands cannot run.
+onlink_has_command: "{{ not (ansible_check_mode and (onlink_fetched or onlink_installed)) }}"
+onlink_fetched: "{{ onlink_copy is changed or onlink_download is changed }}"
+onlink_installed: "{{ onlink_apt is changed or onlink_dnf is changed }}"
+
+# What this run has found on the hosts of the mesh. Hosts that are out of reach, or outside --limit, are missing.
+onlink_seen: "{{ groups[onlink_group] | map('extract', hostvars) | map(attribute='onlink_host', default=none) | select | list }}"
+onlink_unseen: "{{ groups[onlink_group] | difference(onlink_seen | map(attribute='name') | list) }}"
+onlink_is_new_mesh: "{{ onlink_seen | selectattr('member') | list | length == 0 }}"
+
+# A host that has missed a change of the key hears no peer, so the member that hears most peers invites.
+onlink_inviters: >-
+  {{ (onlink_seen | rejectattr('retired') if onlink_is_new_mesh
+      else onlink_seen | selectattr('runs') | sort(attribute='peers,ready', reverse=true)) | map(attribute='name') | list }}
