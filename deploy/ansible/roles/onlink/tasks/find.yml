@@ -23,7 +23,7 @@
   vars:
     onlink_answer: "{{ onlink_status.stdout | default('{}', true) | from_json }}"
 
-# This is the only task that reads the facts of all hosts.
+# Reading the facts of all hosts is slow, so it happens once.
 - name: Choose the host that invites # noqa: run-once[task]
   ansible.builtin.set_fact:
     onlink_mesh:

@@ -15,7 +15,7 @@
   register: onlink_first
   throttle: 1
   check_mode: false
-  changed_when: true
+  changed_when: onlink_first.rc == 0
 
 # The hosts need a moment to exchange their keys. With --check, the first steps were not taken.
 - name: Change the remaining settings
@@ -27,5 +27,5 @@
   delay: 5
   throttle: 1
   check_mode: false
-  changed_when: true
+  changed_when: onlink_rest.rc == 0
   when: onlink_try.rc == 1 and not (ansible_check_mode and onlink_first is changed)

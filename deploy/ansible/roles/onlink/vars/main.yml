@@ -1,6 +1,6 @@
 onlink_file: /var/cache/onlink.{{ 'rpm' if onlink_package is search('[.]rpm($|[?#])') else 'deb' }}
 
-onlink_wanted: "{{ onlink_settings | combine(onlink_host_settings) | dict2items }}"
+onlink_wanted: "{{ (onlink_settings or {}) | combine(onlink_host_settings or {}) | dict2items }}"
 onlink_unwanted: "{{ onlink_wanted | selectattr('value', 'none') | map(attribute='key') | list }}"
 
 # One flag on each line. YAML reads an unquoted "off" as false.
@@ -8,11 +8,13 @@ onlink_flag_lines: |
   {% for one in onlink_wanted | rejectattr('value', 'none') %}
   {% if one.value is false and one.key in ['direct', 'encrypt', 'guard', 'http', 'relay'] %}
   --{{ one.key }}=off
+  {% elif one.value == [] %}
+  --{{ one.key }}=none
   {% else %}
   --{{ one.key }}={{ one.value | string | lower if one.value is boolean else [one.value] | flatten | map('trim') | join(',') }}
   {% endif %}
   {% endfor %}
-onlink_flags: "{{ onlink_flag_lines.split('\n') | select | list }}"
+onlink_flags: "{{ (onlink_flag_lines or '').split('\n') | select | list }}"
 
 onlink_setup_flags: "{{ ['--json'] + (['--open-firewall'] if onlink_open_firewall | bool else []) }}"
 onlink_set_flags: "{{ ['--json', '--brief'] + (['--dry-run'] if ansible_check_mode else []) }}"
@@ -23,7 +25,8 @@ onlink_fetched: "{{ onlink_copy is changed or onlink_download is changed }}"
 onlink_installed: "{{ onlink_apt is changed or onlink_dnf is changed }}"
 
 # What this run has found on the hosts of the mesh. Hosts that are out of reach, or outside --limit, are missing.
-onlink_seen: "{{ groups[onlink_group] | map('extract', hostvars) | map(attribute='onlink_host', default=none) | select | list }}"
+onlink_seen: >-
+  {{ groups[onlink_group] | map('extract', hostvars) | selectattr('onlink_host', 'defined') | map(attribute='onlink_host') | list }}
 onlink_unseen: "{{ groups[onlink_group] | difference(onlink_seen | map(attribute='name') | list) }}"
 onlink_is_new_mesh: "{{ onlink_seen | selectattr('member') | list | length == 0 }}"
 
