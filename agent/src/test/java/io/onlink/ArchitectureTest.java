@@ -262,11 +262,11 @@ class ArchitectureTest {
                 .check(MAIN);
     }
 
-    /** The log's thread is below that package. It is a plain thread, so its faults end the agent too. The stages of MeshApi end in Router. */
+    /** The log's thread is below that package. It is a plain thread, so its faults end the agent too. The stages of MeshApi and PingPage end in Router. */
     @Test
     void onlyTheThreadPackageStartsThreadsAndTasks() {
         assertThat(users(ArchitectureTest::startsTask))
-                .containsExactly("EventLoops", "FatalErrors", "LineQueue", "MeshApi", "Worker");
+                .containsExactly("EventLoops", "FatalErrors", "LineQueue", "MeshApi", "PingPage", "Worker");
     }
 
     private static boolean startsTask(AccessTarget target) {
@@ -320,18 +320,22 @@ class ArchitectureTest {
                 .anyMatch(caught -> caught.getSimpleName().matches(unexpected));
     }
 
-    /** Five wait for another process, and encryption limits the rate of its passes. All others wait for events. */
+    /** These wait for another process, repeat a command, or limit a rate. All others wait for events. */
     @Test
     void onlyListedClassesSleep() {
         assertThat(users(target -> target.getFullName().matches("java\\..*\\.(sleep|park\\w*)\\(.*")))
                 .containsExactly(
+                        "AgentCommands",
                         "AgentWait",
                         "Cluster",
                         "Doctor",
                         "EncryptionThread",
                         "KeyCommands",
                         "NamespaceLock",
-                        "Preparation");
+                        "PingCommands",
+                        "Preparation",
+                        "SettingsLock",
+                        "Throttle");
     }
 
     /** No decision may depend on the wall clock, because it can jump. These classes only display it, and Roster lists dead hosts by it for monitoring. */

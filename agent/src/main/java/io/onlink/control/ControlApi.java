@@ -11,7 +11,6 @@ import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Job;
 import io.onlink.core.status.Code;
-import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
@@ -116,9 +115,7 @@ public final class ControlApi implements AutoCloseable {
                 page("/v1/status", status -> Response.lines(200, StatusPage.text(status))),
                 page("/v1/status.tty", status -> Response.lines(200, StatusTable.text(status))),
                 fitted("/v1/table/", columns -> StatusTable.text(status(), columns)),
-                fitted(
-                        "/v1/watch/",
-                        columns -> StatusTable.watch(status(), columns, rates.at(System.nanoTime()), members())),
+                fitted("/v1/watch/", columns -> StatusTable.watch(status(), columns, rates.at(System.nanoTime()))),
                 page("/v1/status.json", status -> Response.json(StatusJson.status(status))),
                 page(
                         "/v1/check",
@@ -173,8 +170,7 @@ public final class ControlApi implements AutoCloseable {
                 .flatMap(List::stream)
                 .toList();
         this.server = new HttpServer(all);
-        this.forUsers =
-                HttpServer.forAllUsers(UserPages.among(all, () -> members().size(), System::nanoTime));
+        this.forUsers = HttpServer.forAllUsers(UserPages.among(all, this::members, System::nanoTime));
     }
 
     private Endpoint page(String path, Function<NodeStatus, Response> render) {
@@ -190,8 +186,11 @@ public final class ControlApi implements AutoCloseable {
                         : Response.text(400, "give the number of columns after " + path));
     }
 
-    private List<MemberStatus> members() {
-        return subsystems.find(Roster.class).map(Roster::members).orElse(List.of());
+    private int members() {
+        return subsystems
+                .find(Roster.class)
+                .map(roster -> roster.members().size())
+                .orElse(0);
     }
 
     /** A page for all peers, and the same page for one peer. */

@@ -3,7 +3,7 @@ package io.onlink.control;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PeerStatus;
@@ -33,13 +33,13 @@ final class PingPage {
 
     /** Sends one probe of each family, and has a line for each. The status is 504 if no probe is answered. */
     static CompletionStage<Response> ping(
-            NodeStatus status, String word, BiFunction<Peer, Family, CompletionStage<Pings.Result>> probe) {
+            NodeStatus status, String word, BiFunction<NodeName, Family, CompletionStage<Pings.Result>> probe) {
         PeerStatus peer = status.peer(word).orElse(null);
         if (peer == null) {
             return CompletableFuture.completedStage(StatusPage.noPeer(status, word));
         }
         return peer.paths().stream()
-                .map(path -> probe.apply(peer.peer(), path.address().family()).thenApply(result -> line(path, result)))
+                .map(path -> probe.apply(path.peer(), path.address().family()).thenApply(result -> line(path, result)))
                 .reduce((ipv4, ipv6) -> ipv4.thenCombine(
                         ipv6,
                         (one, other) ->

@@ -2,7 +2,6 @@ package io.onlink.control;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.NodeStatus.Line;
 import io.onlink.core.status.PathStatus;
@@ -17,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The output of {@code onlink status} on a terminal, with the colour codes of ECMA-48 section 8.3.117. */
@@ -27,9 +25,6 @@ public final class StatusTable {
 
     /** The width of a terminal that is not known. */
     public static final int USUAL_COLUMNS = 100;
-
-    /** The maximum number of dead hosts that a watch shows. */
-    private static final int MAX_DEAD = 3;
 
     private static final String BOLD = "1";
     private static final String RED = "1;31";
@@ -62,8 +57,7 @@ public final class StatusTable {
     }
 
     /** One screen of {@code onlink status --watch}. In a large mesh, it has the peers that are not ok, and then the busiest. */
-    static String watch(
-            NodeStatus status, int columns, Map<Ipv4, TrafficRates.Rate> rates, List<MemberStatus> members) {
+    static String watch(NodeStatus status, int columns, Map<Ipv4, TrafficRates.Rate> rates) {
         // The guard counts the packets of all direct routes together.
         Function<PeerStatus, Optional<TrafficRates.Rate>> rate =
                 one -> Optional.ofNullable(rates.get(one.peer().nodeIp()))
@@ -90,22 +84,7 @@ public final class StatusTable {
                                     .orElse(List.of("         -", "         -")));
         }
         List<String> optional = List.of("SUBNETS", "ADDRESS", "PING");
-        return head(status)
-                + peers(status, shown, NarrowTable.fit(rows, columns, status.names(), optional))
-                + dead(members);
-    }
-
-    /** A dead host is no peer, so its row has gone. */
-    private static String dead(List<MemberStatus> members) {
-        return members.stream()
-                .filter(host -> host.deadSince().isPresent())
-                .sorted(Comparator.comparing(
-                                (MemberStatus host) -> host.deadSince().orElseThrow())
-                        .reversed())
-                .limit(MAX_DEAD)
-                .map(host -> "\n" + colour(RED, "dead      ") + host.name() + ", since "
-                        + host.deadSince().orElseThrow())
-                .collect(Collectors.joining());
+        return head(status) + peers(status, shown, NarrowTable.fit(rows, columns, status.names(), optional));
     }
 
     /** The verdict and its causes. */

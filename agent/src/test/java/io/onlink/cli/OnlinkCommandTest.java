@@ -316,11 +316,11 @@ class OnlinkCommandTest {
     @ParameterizedTest
     @CsvSource({
         "false, status,                200,         /v1/status,                     0",
-        "true,  status,                200,         /v1/status.tty,                 0",
-        "true,  status,                404 200,     /v1/status.tty /v1/status,      0",
+        "true,  status,                200,         /v1/table/,                     0",
+        "true,  status,                404 404 200, /v1/table/ /v1/status.tty /v1/status, 0",
         "true,  status --json,         200,         /v1/status.json,                0",
         "false, status --check,        200 200,     /v1/status /v1/check,           0",
-        "true,  status --check,        200 409,     /v1/status.tty /v1/check,       1",
+        "true,  status --check,        200 409,     /v1/table/ /v1/check,           1",
         "false, status --check --json, 200 409,     /v1/status.json /v1/check,      1",
         "false, status --check,        200 404 200, /v1/status /v1/check /readyz,   0",
         "false, status --check,        200 404 503, /v1/status /v1/check /readyz,   1",
@@ -331,7 +331,8 @@ class OnlinkCommandTest {
         environment.put("ONLINK_RUN_DIR", directory.toString());
         try (OneAnswer agent = new OneAnswer(directory, answers(statuses, "page"))) {
             assertThat(run(words.split(" ", -1))).isEqualTo(exit);
-            assertThat(String.join(" ", agent.pages())).isEqualTo(pages);
+            assertThat(String.join(" ", agent.pages()).replaceFirst("table/[0-9]+", "table/"))
+                    .isEqualTo(pages);
         }
         assertThat(printed(out)).isEqualTo("page\n");
         assertThat(printed(err)).isEmpty();
@@ -345,7 +346,7 @@ class OnlinkCommandTest {
         String page = "\u001b[1;32mworks\u001b[m [0m\n";
         try (OneAnswer agent = new OneAnswer(directory, answers("200", page))) {
             assertThat(run("status", "--run-dir", directory.toString())).isZero();
-            assertThat(agent.pages()).containsExactly("/v1/status.tty");
+            assertThat(agent.pages()).singleElement().asString().startsWith("/v1/table/");
         }
         assertThat(printed(out)).isEqualTo(colour ? page : "works [0m\n");
     }
@@ -511,7 +512,7 @@ class OnlinkCommandTest {
 
         assertThat(printed(out))
                 .contains("\n  status     Show", "\n  paths      Show")
-                .doesNotContainPattern("\n  [a-z]+ {9}");
+                .doesNotContainPattern("\n  [a-z]+ {10}");
     }
 
     @Test

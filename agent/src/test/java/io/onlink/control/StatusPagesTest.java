@@ -317,7 +317,7 @@ class StatusPagesTest {
         peer("gke-" + "x".repeat(54) + "-7f3k", "wireguard", PathVerdict.PROTOCOL_4_DROPPED);
 
         for (String screen :
-                List.of(StatusTable.text(build(), columns), StatusTable.watch(build(), columns, Map.of(), List.of()))) {
+                List.of(StatusTable.text(build(), columns), StatusTable.watch(build(), columns, Map.of()))) {
             assertThat(rowsOf(screen).lines()).allMatch(line -> line.length() <= columns);
             assertThat(rowsOf(screen)).contains("gke-", "-7f3k", "wireguard", "no tunnel packets");
         }
@@ -337,7 +337,7 @@ class StatusPagesTest {
                 .iterator()::next);
 
         assertThat(rates.at(0)).isEmpty();
-        assertThat(rowsOf(StatusTable.watch(build(), 80, rates.at(2_000_000_000L), List.of())))
+        assertThat(rowsOf(StatusTable.watch(build(), 80, rates.at(2_000_000_000L))))
                 .isEqualTo("""
                 PEER  ADDRESS    PING       CARRIER  ROUND TRIP        SENT    RECEIVED  STATE
                 b     192.0.2.2  10.42.2.0  ipip     0.4 ms      100.0 Mb/s    4.0 kb/s  ok
@@ -350,8 +350,7 @@ class StatusPagesTest {
             peer("h" + i, "ipip", i == 29 ? PathVerdict.ONE_WAY : PathVerdict.OK);
         }
 
-        String screen =
-                StatusTable.watch(build(), 100, Map.of(peers.get(25).nodeIp(), new TrafficRates.Rate(1, 1)), List.of());
+        String screen = StatusTable.watch(build(), 100, Map.of(peers.get(25).nodeIp(), new TrafficRates.Rate(1, 1)));
 
         assertThat(rowsOf(screen)).containsSubsequence("h29 ", "h25 ", "h0 ", "10 more peers: ok by ipip");
     }

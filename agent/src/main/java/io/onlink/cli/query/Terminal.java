@@ -2,6 +2,7 @@ package io.onlink.cli.query;
 
 import io.onlink.cli.system.Programs;
 import io.onlink.control.StatusTable;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,14 +25,18 @@ record Terminal(int rows, int columns) {
     /** What replaces the screen's content with this text. Lines that would scroll the screen are left out. */
     String screen(String text) {
         StringBuilder screen = new StringBuilder(HOME + ERASE_BELOW);
-        int used = 0;
-        for (String line : text.lines().toList()) {
-            used += Math.max(1, (StatusTable.plain(line).length() + columns - 1) / columns);
-            if (used >= rows) {
-                return screen + "...";
-            }
-            screen.append(line).append('\n');
+        List<String> lines = text.lines().flatMap(line -> wrapped(line).lines()).toList();
+        lines.stream().limit(rows - 1L).forEach(line -> screen.append(line).append('\n'));
+        return screen + (lines.size() < rows ? "" : "...");
+    }
+
+    /** Breaks a long line between words, or within a word that is longer than the screen. Each part ends with a line feed. */
+    private String wrapped(String line) {
+        if (StatusTable.plain(line).length() <= columns) {
+            return line + "\n";
         }
-        return screen.toString();
+        String character = "(?>(?:\u001b\\[[0-9;]*m)*.)";
+        return line.replaceAll(
+                "(" + character + "{1," + columns + "})(?: |$)|(" + character + "{" + columns + "})", "$1$2\n");
     }
 }

@@ -15,7 +15,6 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.PathFacts;
@@ -144,7 +143,7 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
     }
 
     /** Sends one probe on a path that the status lists. */
-    public CompletableFuture<Pings.Result> ping(Peer peer, Family family) {
+    public CompletableFuture<Pings.Result> ping(NodeName peer, Family family) {
         return thread.ping(peer, family);
     }
 

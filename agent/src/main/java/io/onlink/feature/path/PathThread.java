@@ -6,7 +6,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Worker;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.feature.path.probe.Packet;
 import io.onlink.feature.path.probe.Pings;
 import io.onlink.feature.path.probe.ProbeIo;
@@ -65,7 +65,7 @@ final class PathThread implements ProbeIo, AutoCloseable {
         return paths.askHost(peer, System.nanoTime());
     }
 
-    synchronized CompletableFuture<Pings.Result> ping(Peer peer, Family family) {
+    synchronized CompletableFuture<Pings.Result> ping(NodeName peer, Family family) {
         poll.wake();
         return paths.of(family).ping(peer, System.nanoTime());
     }

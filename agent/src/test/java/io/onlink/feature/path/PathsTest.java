@@ -170,7 +170,7 @@ class PathsTest implements ProbeIo {
         Probes probes = paths.of(Family.IPV4);
         probes.peers(
                 List.of(Targets.of(B.name(), List.of(Ipv4.parse("10.42.2.0")), true, routed, B.nodeIp(), 0)), 1480, 0);
-        return probes.ping(B, 0);
+        return probes.ping(B.name(), 0);
     }
 
     @Test

@@ -527,6 +527,13 @@ public final class Prober {
                 .map(PathState::address);
     }
 
+    /** The tunnel address of a peer that has its routes. */
+    Optional<Ip> address(NodeName peer) {
+        return Optional.ofNullable(byName.get(peer))
+                .filter(path -> path.target().routed())
+                .map(PathState::address);
+    }
+
     /** Whether packets to this tunnel address take a direct route. */
     boolean isDirect(Ip address) {
         PathState path = byAddress.get(address);

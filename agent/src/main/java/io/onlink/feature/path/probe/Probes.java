@@ -7,7 +7,6 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.PathStatus;
@@ -157,8 +156,8 @@ public final class Probes {
     }
 
     /** Sends one small probe now, by the carrier in use. Without a route it sends none, because that probe would follow the default route. */
-    public CompletableFuture<Pings.Result> ping(Peer peer, long now) {
-        Ip to = prober.address(peer.nodeIp(), peer.subnets()).orElse(null);
+    public CompletableFuture<Pings.Result> ping(NodeName peer, long now) {
+        Ip to = prober.address(peer).orElse(null);
         if (to == null || !trouble.isEmpty()) {
             return CompletableFuture.completedFuture(new Pings.Result(Pings.Kind.NOT_SENT, 0));
         }
