@@ -221,6 +221,13 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                                                 + " that have its node IP as their source, such as its answers to a machine in this host's LAN")
                                 .about(sender.get())
                                 .advise("machines in the LAN must use the mesh address of " + sender.get()));
+            } else if (gateway && owner.isPresent() && !sender.equals(owner)) {
+                problems.putIfAbsent(
+                        source.outer(),
+                        Code.GUARD_DROPS
+                                .note(drops + " whose source " + source.inner() + " belongs to " + owner.get()
+                                        + "; a former gateway forwards such packets for a moment when a LAN moves")
+                                .about(sender.get()));
             } else if (!sender.equals(owner)) {
                 problems.put(
                         source.outer(),

@@ -37,11 +37,20 @@ public final class LanReport implements Subsystem {
         lans = result.view().lans();
         Stream<Problem> detached = config.lans().stream()
                 .filter(lan -> !result.dump().isAttachedTo(lan))
-                .map(lan -> Code.LAN
-                        .error("this host does not offer " + lan + " now, because no working link has an address there")
-                        .advise("see 'ip -br address'"));
+                .map(this::detached);
         problems.update(Stream.concat(detached, lans.stream().flatMap(lan -> problem(lan).stream()))
                 .toList());
+    }
+
+    /** A health check may have taken the address away, so that another host serves it. */
+    private Problem detached(Prefix lan) {
+        String text = "this host does not offer " + lan + " now, because no working link has an address there";
+        return lans.stream()
+                .filter(other -> other.prefix().equals(lan) && other.use() != Lan.Use.INVALID)
+                .findFirst()
+                .map(other -> Code.LAN.note(text + "; " + other.gateways().get(0) + " offers it"))
+                .orElse(Code.LAN.error(text))
+                .advise("see 'ip -br address'");
     }
 
     private Optional<Problem> problem(Lan lan) {

@@ -71,7 +71,7 @@ public final class Coexistence {
 
     private static Optional<String> missingLan(Config config, Dump dump) {
         return config.lans().stream()
-                .filter(lan -> dump.links().stream().flatMap(Link::networks).noneMatch(lan::overlaps))
+                .filter(lan -> dump.links().stream().noneMatch(link -> link.isIn(lan)))
                 .findFirst()
                 .map(lan ->
                         "lan: no link of this host has an address in " + lan + "; 'ip -br address' shows its networks");

@@ -59,12 +59,11 @@ public record Dump(
                 .collect(Collectors.toSet());
     }
 
-    /** Whether a working link has a network that overlaps this one. */
+    /** Whether a working link is in this LAN. */
     public boolean isAttachedTo(Prefix lan) {
         return links.stream()
                 .filter(link -> link.up() && !noCarrier.contains(link.name()))
-                .flatMap(Link::networks)
-                .anyMatch(lan::overlaps);
+                .anyMatch(link -> link.isIn(lan));
     }
 
     /** All IPv4 addresses of this host. */

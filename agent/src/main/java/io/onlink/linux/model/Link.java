@@ -76,6 +76,12 @@ public record Link(
                 .filter(prefix -> !prefix.isSingleAddress() && prefix.base().isUnicast());
     }
 
+    /** Whether it has a network that overlaps this LAN, or the LAN is one of its addresses. */
+    public boolean isIn(Prefix lan) {
+        return networks().anyMatch(lan::overlaps)
+                || allAddresses().map(Address::prefix).anyMatch(lan::equals);
+    }
+
     /** The same link with these addresses of both families. */
     public Link withAddresses(List<Address> all) {
         return new Link(

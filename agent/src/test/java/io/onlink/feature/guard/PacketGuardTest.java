@@ -136,6 +136,17 @@ class PacketGuardTest {
     }
 
     @Test
+    void packetsFromAFormerGatewayAreOnlyANote() {
+        Plan plan = Hops.plan(PeerView.of(
+                Claims.atA(),
+                List.of(Claims.one("b 172.16.165.244 10.42.2.0/24"), Claims.one("c 172.16.165.245 10.42.3.0/24"))));
+        Set<DroppedSource> dropped = Set.of(new DroppedSource(Ipv4.parse("172.16.165.244"), Ipv4.parse("10.42.3.7")));
+
+        assertThat(PacketGuard.drops(dropped, plan, true)).map(Problem::isNote).containsExactly(true);
+        assertThat(PacketGuard.drops(dropped, plan, false)).map(Problem::isNote).containsExactly(false);
+    }
+
+    @Test
     void joinFromInsideALanIsOnlyANote() {
         assertThat(drops("172.16.165.244", "172.16.165.244", true))
                 .map(Problem::isNote)

@@ -94,7 +94,7 @@ final class Lans {
 
     private Lan.Use use(Prefix lan) {
         List<Prefix> local = here.connected().stream()
-                .filter(network -> !network.isSingleAddress() && network.overlaps(lan))
+                .filter(network -> network.isSingleAddress() ? network.equals(lan) : network.overlaps(lan))
                 .toList();
         if (lan.contains(here.self().nodeIp()) || local.stream().anyMatch(network -> network.contains(lan))) {
             return Lan.Use.CONNECTED;
