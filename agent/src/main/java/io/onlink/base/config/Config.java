@@ -147,6 +147,16 @@ public record Config(
         return new AgentLocation(runDir, stateDir, tunnel);
     }
 
+    /** Whether this host runs a name server for the mesh. */
+    public boolean dns() {
+        return text(Setting.DNS).equals("true");
+    }
+
+    /** Whether that server also gives addresses to the guests on the bridge. */
+    public boolean dhcp() {
+        return text(Setting.DHCP).equals("true");
+    }
+
     /** Whether the agent finds its public address itself. */
     public boolean autoPublicIp() {
         return text(Setting.PUBLIC_IP).equals("auto");

@@ -17,6 +17,9 @@ final class CrossChecks {
     /** The MTU of the IPIP tunnel that leaves 1280 bytes for IPv6, which has a GRE header of 4 bytes in addition. */
     private static final int MIN_MTU_WITH_IPV6 = Family.IPV6.minMtu() + 4;
 
+    /** The longest prefix of a subnet that containers and guests share. */
+    private static final int DHCP_LENGTH = 28;
+
     private final Config config;
     private final Values values;
 
@@ -45,6 +48,8 @@ final class CrossChecks {
         checkBridge();
         checkOwnOverlay(Setting.OVERLAY_UNREACHABLE, config.overlayUnreachable(), "this host");
         checkWorkloads();
+        checkDns();
+        checkDhcp();
         checkPorts();
         checkKeys();
         if (config.sharedNat()) {
@@ -229,6 +234,38 @@ final class CrossChecks {
         checkOwnOverlay(Setting.MASQUERADE, config.masquerade(), "workloads");
         if (config.cni().isPresent() && config.bridge().isEmpty() && values.valid(Setting.BRIDGE)) {
             values.problem(Setting.CNI, "needs a bridge for the containers; set bridge, such as onlink0");
+        }
+    }
+
+    private void checkDns() {
+        if (!values.one(Setting.DNS, ValueParser::bool, false)) {
+            return;
+        }
+        if (config.kubernetes()) {
+            values.problem(Setting.DNS, "Kubernetes has its own DNS; remove this setting");
+        } else if (values.has(Setting.SUBNET)
+                && values.valid(Setting.SUBNET, Setting.OVERLAY_CIDR)
+                && !config.has(Family.IPV4)) {
+            values.problem(Setting.DNS, "needs an IPv4 subnet; add one, or set dns to false");
+        } else if (config.nodeName().matches("\\..*|.*\\.\\..*|.*\\.")) {
+            values.problem(
+                    Setting.DNS, "the node-name has an empty label, so it is no DNS name; choose another node-name");
+        }
+    }
+
+    private void checkDhcp() {
+        if (!values.one(Setting.DHCP, ValueParser::bool, false)) {
+            return;
+        }
+        int length = config.autoSubnet()
+                .map(lengths -> lengths.of(Family.IPV4))
+                .or(() ->
+                        Family.IPV4.among(config.subnets()).stream().findFirst().map(Prefix::length))
+                .orElse(0);
+        if (!config.dns() || config.bridge().isEmpty()) {
+            values.problem(Setting.DHCP, "needs 'dns: true' and a bridge, such as 'bridge: mybr0'");
+        } else if (length > DHCP_LENGTH) {
+            values.problem(Setting.DHCP, "needs a subnet of the size /" + DHCP_LENGTH + " or larger");
         }
     }
 

@@ -148,6 +148,14 @@ public enum Setting {
             Form.one("BOOLEAN", "", "false").scope(INVITED_AS_EXTRA, COMPARED),
             "Whether /etc/hosts has a line NAME.onlink for each host of the mesh. The systemd service keeps these lines in a marked block.",
             "true, unless another program writes /etc/hosts. A name server can read the file hosts in run-dir in any case."),
+    DNS(
+            Form.one("BOOLEAN", "", "false").scope(INVITED_AS_EXTRA, UNREPORTED),
+            "Whether dnsmasq answers at 169.254.114.53 for the hosts (HOST.onlink) and their workloads (NAME.HOST.onlink). Needs the systemd service, dnsmasq and an IPv4 subnet.",
+            "true on all hosts, if containers or virtual machines should find each other by name."),
+    DHCP(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether guests on the bridge get an IPv4 address from the upper half of the subnet, and their names. Containers then use the lower half. Needs dns and bridge.",
+            "true on hosts with virtual machines."),
     CNI(
             Form.one("DIR", "", "none"),
             "A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none."

@@ -54,7 +54,9 @@ public enum Feature {
     /** It is behind shared NAT, and its public address is a {@link Placeholder}. */
     BEHIND_SHARED_NAT(21),
     /** It answers such hosts where their packets come from, and sends nothing to a placeholder. */
-    KNOWS_SHARED_NAT(22);
+    KNOWS_SHARED_NAT(22),
+    /** A name server at its IPv4 tunnel address answers for its workloads. */
+    DNS(23);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

@@ -31,6 +31,7 @@ public enum Code {
     HIDES_ROUTE(Doctor.FAILS, "host", "a peer's subnet or LAN hides a part of another program's route"),
     FORWARDING(Doctor.FAILS, "host", "IP forwarding is off"),
     FIREWALL_FORWARD(Doctor.FAILS, "host", "this host's firewall drops packets between the tunnel and its subnet"),
+    FIREWALL_DNS(Doctor.FAILS, "host", "this host's firewall drops DNS or DHCP"),
     CONNTRACK(Doctor.FAILS, "host", "the connection tracking table is almost full"),
     NETWORKD(Doctor.FAILS, "", "systemd-networkd manages a link of the mesh"),
     NETWORKMANAGER(Doctor.FAILS, "", "NetworkManager manages a link of the mesh"),
@@ -51,6 +52,7 @@ public enum Code {
     STATE_DIR(Doctor.PASSES, "", "the state directory cannot be written"),
     SETTINGS_EDITED(Doctor.PASSES, "", "the settings file was edited after the agent's start"),
     NAMES(Doctor.PASSES, "", "`/etc/hosts` does not have the present names of the hosts"),
+    DNS(Doctor.FAILS, "", "dnsmasq is missing or does not run, or Docker may assign the addresses of guests"),
 
     KUBERNETES(Doctor.PASSES, "", "the API server cannot be used, or the Node has other prefixes than its agent"),
     PUBLIC_IP(
@@ -138,7 +140,9 @@ public enum Code {
     public String label() {
         return this == NODE_IP
                 ? "node-ip"
-                : (this == FIREWALL_GOSSIP ? FIREWALL_INPUT : this).name().toLowerCase(Locale.ROOT);
+                : (this == FIREWALL_GOSSIP || this == FIREWALL_DNS ? FIREWALL_INPUT : this)
+                        .name()
+                        .toLowerCase(Locale.ROOT);
     }
 
     /** The label of the line that repeats it among the facts of {@code onlink status}; empty if there is none. */

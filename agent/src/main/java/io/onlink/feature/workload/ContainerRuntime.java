@@ -77,7 +77,7 @@ public enum ContainerRuntime {
                   "network_interface": "%3$s",
                   "subnets": [%4$s],
                   "ipv6_enabled": %5$s,
-                  "dns_enabled": true,
+                  "dns_enabled": true,%7$s
                   "options": {"mtu": "%6$s"},
                   "ipam_options": {"driver": "host-local"}
                 }
@@ -85,9 +85,11 @@ public enum ContainerRuntime {
                         Network.NAME,
                         PODMAN_ID,
                         network.bridge(),
-                        each(network, ", ", ContainerRuntime::range),
+                        each(network, ", ", pool -> range(network, pool, ", \"lease_range\": {\"end_ip\": \"END\"}")),
                         network.has(Family.IPV6),
-                        network.mtu());
+                        network.mtu(),
+                        // Podman reads this from version 4.4 on.
+                        network.dns() ? " \"network_dns_servers\": [\"" + Network.RESOLVER + "\"]," : "");
     }
 
     /** Without {@code isGateway}: the agent owns the bridge's addresses and the forwarding switches. */
@@ -118,12 +120,16 @@ public enum ContainerRuntime {
                         network.bridge(),
                         network.mtu(),
                         CniFiles.IPAM,
-                        each(network, ", ", pool -> "[" + range(pool) + "]"),
+                        each(network, ", ", pool -> "[" + range(network, pool, ", \"rangeEnd\": \"END\"") + "]"),
                         each(network, ", ", ContainerRuntime::defaultRoute));
     }
 
-    private static String range(Prefix pool) {
-        return "{\"subnet\": \"" + pool + "\", \"gateway\": \"" + pool.firstHost() + "\"}";
+    /** {@code limit} is the runtime's field for the last address, with the word END in its place. */
+    private static String range(Network network, Prefix pool, String limit) {
+        return "{\"subnet\": \"" + pool + "\", \"gateway\": \"" + pool.firstHost() + "\""
+                + network.forContainers(pool)
+                        .map(part -> limit.replace("END", part.last().toString()))
+                        .orElse("") + "}";
     }
 
     private static String defaultRoute(Prefix pool) {

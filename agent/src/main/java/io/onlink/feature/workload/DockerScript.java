@@ -5,6 +5,7 @@ import io.onlink.base.inet.Prefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,21 +36,27 @@ final class DockerScript {
                 esac
                 echo "Docker has the network %1$s: docker run --network %1$s"
                 """.formatted(
-                        Network.NAME,
-                        modes,
-                        older,
-                        network.pools().stream().map(pool -> pool + " ").collect(Collectors.joining())
-                                + network.bridge() + " " + network.mtu(),
-                        create(network),
-                        forward(network),
-                        format(network));
+                Network.NAME,
+                modes,
+                older,
+                range(network).map(part -> part + " ").orElse("")
+                        + network.pools().stream().map(pool -> pool + " ").collect(Collectors.joining())
+                        + network.bridge() + " " + network.mtu(),
+                create(network),
+                forward(network),
+                format(network));
     }
 
     /** The template that prints subnets, bridge, MTU and mode of the existing network. */
     private static String format(Network network) {
-        return Stream.of("bridge.name", "driver.mtu", mode(network.pools().get(0)))
-                .map(option -> "{{index .Options \"com.docker.network." + option + "\"}}")
-                .collect(Collectors.joining(" ", "{{range .IPAM.Config}}{{.Subnet}} {{end}}", ""));
+        return (network.dhcp() ? "{{index .Labels \"" + Network.RANGE_LABEL + "\"}} " : "")
+                + Stream.of("bridge.name", "driver.mtu", mode(network.pools().get(0)))
+                        .map(option -> "{{index .Options \"com.docker.network." + option + "\"}}")
+                        .collect(Collectors.joining(" ", "{{range .IPAM.Config}}{{.Subnet}} {{end}}", ""));
+    }
+
+    private static Optional<Prefix> range(Network network) {
+        return network.forContainers(network.pools().get(0));
     }
 
     private static String mode(Prefix pool) {
@@ -61,6 +68,8 @@ final class DockerScript {
         lines.add("docker network create" + (network.has(Family.IPV4) ? "" : " --ipv4=false")
                 + (network.has(Family.IPV6) ? " --ipv6" : ""));
         network.pools().forEach(pool -> lines.add("--subnet " + pool + " --gateway " + pool.firstHost()));
+        range(network)
+                .ifPresent(part -> lines.add("--ip-range " + part + " --label " + Network.RANGE_LABEL + "=" + part));
         lines.add(OPTION + "bridge.name=" + network.bridge());
         lines.add(OPTION + "driver.mtu=" + network.mtu());
         lines.add(OPTION + "bridge.enable_ip_masquerade=false");

@@ -2,9 +2,11 @@ package io.onlink.feature.workload;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -17,9 +19,24 @@ import java.util.stream.Collectors;
  * @param mtu for workloads, in bytes
  * @param masquerade whether the agent masquerades packets that leave the overlay
  * @param forwardRules whether the agent keeps rules in the FORWARD chain
+ * @param dns whether a name server answers at {@link #RESOLVER}
+ * @param dhcp whether guests get the upper half of the IPv4 pool
  */
 public record Network(
-        String bridge, List<Prefix> subnets, List<Prefix> overlay, int mtu, boolean masquerade, boolean forwardRules) {
+        String bridge,
+        List<Prefix> subnets,
+        List<Prefix> overlay,
+        int mtu,
+        boolean masquerade,
+        boolean forwardRules,
+        boolean dns,
+        boolean dhcp) {
+    /** The address of the name server on every host. Podman's own server has the address of the gateway. */
+    public static final Ipv4 RESOLVER = Ipv4.parse("169.254.114.53");
+
+    /** The label of a Docker network that leaves room for guests. */
+    public static final String RANGE_LABEL = "onlink.range";
+
     /** Its name in all runtimes. */
     static final String NAME = "onlink";
 
@@ -29,7 +46,14 @@ public record Network(
         int least = (Family.IPV6.among(subnets).isEmpty() ? Family.IPV4 : Family.IPV6).minMtu();
         String bridge = config.bridge().orElse("");
         return new Network(
-                bridge, subnets, config.overlay(), Math.max(mtu, least), config.masquerade(), config.forwardRules());
+                bridge,
+                subnets,
+                config.overlay(),
+                Math.max(mtu, least),
+                config.masquerade(),
+                config.forwardRules(),
+                config.dns(),
+                config.dhcp());
     }
 
     /** The subnets of the bridge: the first of each family. Their gateway is {@link Prefix#firstHost}. */
@@ -37,6 +61,22 @@ public record Network(
         return Arrays.stream(Family.values())
                 .flatMap(family -> family.among(subnets).stream().limit(1))
                 .toList();
+    }
+
+    /** The part of a pool that container runtimes may assign; empty if they may assign all of it. */
+    Optional<Prefix> forContainers(Prefix pool) {
+        return half(pool, 0);
+    }
+
+    /** The part of a pool for DHCP. Its last address is the broadcast address. */
+    public Optional<Prefix> forGuests(Prefix pool) {
+        return half(pool, 1);
+    }
+
+    private Optional<Prefix> half(Prefix pool, int index) {
+        return dhcp && pool.family() == Family.IPV4
+                ? Optional.of(pool.subnet(pool.length() + 1, index))
+                : Optional.empty();
     }
 
     boolean has(Family family) {

@@ -122,7 +122,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
 
     private Stream<Problem> largeMtus() {
         List<String> large = ports.stream()
-                .filter(port -> port.mtu() > network.mtu())
+                .filter(port -> port.mtu() > network.mtu() && !mayUseDhcp(port))
                 .map(port -> port.name() + " has " + port.mtu())
                 .toList();
         return named(large)
@@ -132,6 +132,13 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                                         + ", so large packets depend on path MTU discovery")
                                 .advise(
                                         "restart the pods, or update the containers' network ('onlink network --apply') and restart them"));
+    }
+
+    /** Such a guest gets its MTU with its lease, but its port on this host keeps the old one. */
+    private boolean mayUseDhcp(BridgePort port) {
+        return network.pools().stream()
+                .flatMap(pool -> network.forContainers(pool).stream())
+                .anyMatch(containers -> port.addresses().stream().noneMatch(containers::contains));
     }
 
     private Stream<Prefix> otherNetworksOfBridge() {

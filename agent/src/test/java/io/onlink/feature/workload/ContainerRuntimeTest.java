@@ -17,7 +17,8 @@ class ContainerRuntimeTest {
 
     static Network network(String... subnets) {
         List<Prefix> overlay = List.of(Prefix.parse("10.42.0.0/16"), Prefix.parse("fd42::/16"));
-        return new Network("mybr0", Arrays.stream(subnets).map(Prefix::parse).toList(), overlay, 1446, true, false);
+        return new Network(
+                "mybr0", Arrays.stream(subnets).map(Prefix::parse).toList(), overlay, 1446, true, false, false, false);
     }
 
     @Test
@@ -68,7 +69,10 @@ class ContainerRuntimeTest {
 
     @Test
     void olderDockerGetsFirewallRulesInstead() throws Exception {
-        assertThat(calls(new Network("mybr0", IPV4.subnets(), IPV4.overlay(), 1446, true, true), "20.10.24+dfsg1", ""))
+        assertThat(calls(
+                        new Network("mybr0", IPV4.subnets(), IPV4.overlay(), 1446, true, true, false, false),
+                        "20.10.24+dfsg1",
+                        ""))
                 .doesNotContain("gateway_mode", "iptables -I");
         assertThat(calls(BOTH, "27.5.1", "")).doesNotContain("gateway_mode").startsWith("""
                 iptables -I DOCKER-USER -s 10.42.0.0/16 -o mybr0 -j ACCEPT
@@ -95,11 +99,22 @@ class ContainerRuntimeTest {
 
     @Test
     void unsuitableSettingsAreNamed() {
-        Network withoutBridge = new Network("", IPV4.subnets(), IPV4.overlay(), 1446, true, false);
-        Network withoutNat = new Network("mybr0", IPV4.subnets(), IPV4.overlay(), 1446, false, false);
+        Network withoutBridge = new Network("", IPV4.subnets(), IPV4.overlay(), 1446, true, false, false, false);
+        Network withoutNat = new Network("mybr0", IPV4.subnets(), IPV4.overlay(), 1446, false, false, false, false);
         assertThat(ContainerRuntime.CNI.objection(withoutBridge).orElseThrow()).contains("onlink set bridge=mybr0");
         assertThat(ContainerRuntime.PODMAN.objection(withoutNat).orElseThrow()).contains("onlink set masquerade=true");
         assertThat(ContainerRuntime.DOCKER_27.objection(IPV6).orElseThrow()).contains("Docker 28");
         assertThat(ContainerRuntime.DOCKER.objection(withoutNat)).isEmpty();
+    }
+
+    @Test
+    void containersLeaveTheUpperHalfToGuests() {
+        Network network = new Network(
+                "mybr0", List.of(Prefix.parse("10.42.1.0/24")), IPV4.overlay(), 1446, true, true, true, true);
+
+        assertThat(ContainerRuntime.DOCKER.text(network)).contains("--ip-range 10.42.1.0/25");
+        assertThat(ContainerRuntime.CNI.text(network)).contains("\"rangeEnd\": \"10.42.1.127\"");
+        assertThat(ContainerRuntime.PODMAN.text(network))
+                .contains("\"end_ip\": \"10.42.1.127\"", "\"network_dns_servers\": [\"169.254.114.53\"]");
     }
 }
