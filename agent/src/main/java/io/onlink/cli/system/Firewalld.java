@@ -4,6 +4,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.core.status.Problem;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +91,12 @@ record Firewalld(String zone) implements HostFirewall {
         List<String> lines = new ArrayList<>();
         needed.inside().forEach(number -> lines.add(port(number + "/udp")));
         needed.services().forEach(number -> lines.add(port(number + "/tcp")));
+        if (needed.dns()) {
+            Collections.addAll(lines, port("53/udp"), port("53/tcp"));
+        }
+        if (needed.dhcp()) {
+            lines.add(port("67/udp"));
+        }
         if (admitsSsh(needed)) {
             lines.add("<service name=\"ssh\"/>");
         }

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  * @param inside the UDP ports of packets that arrive on the tunnels: path probes, and those from a relay
  * @param services the TCP ports that other hosts reach only through the mesh, because this host is behind shared NAT
  * @param login whether that is true of SSH
+ * @param dns whether the mesh and the workloads reach port 53
+ * @param dhcp whether the workloads reach port 67
  */
 public record Openings(
         List<String> ports,
@@ -32,6 +34,8 @@ public record Openings(
         List<Integer> inside,
         List<Integer> services,
         boolean login,
+        boolean dns,
+        boolean dhcp,
         List<Family> families) {
     public static Openings of(Config config) {
         List<Outer> outers = Stream.concat(
@@ -61,6 +65,8 @@ public record Openings(
                 config.sharedHttp().filter(any -> config.sharedNat()).map(Listen::port).stream()
                         .toList(),
                 config.sharedNat(),
+                config.dns(),
+                config.dhcp(),
                 Stream.of(Family.values()).filter(config::has).toList());
     }
 
@@ -74,6 +80,8 @@ public record Openings(
                 both(inside, other.inside),
                 both(services, other.services),
                 login || other.login,
+                dns || other.dns,
+                dhcp || other.dhcp,
                 both(families, other.families));
     }
 
@@ -85,6 +93,7 @@ public record Openings(
     public String toString() {
         return String.join(", ", ports) + ", IP protocol "
                 + protocols.stream().map(String::valueOf).collect(Collectors.joining(", "))
+                + (dns ? ", DNS within the mesh" : "") + (dhcp ? ", DHCP on the bridge" : "")
                 + ", and forwarding for the mesh";
     }
 }

@@ -7,6 +7,7 @@ import io.onlink.linux.model.Device;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -22,6 +23,7 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
     private static final Path PROFILE = Path.of("/etc/ufw/applications.d/onlink");
     private static final String BEGIN = "# BEGIN onlink";
     private static final String END = "# END onlink";
+    private static final String DHCP = "port 67";
     private static final String REMOVE_BLOCK = "sed -i --follow-symlinks '/^" + BEGIN + "/,/^" + END + "/d' ";
 
     /** A reload empties ufw's chains while their policy still drops. Until the script ends, this rule accepts what ufw accepts first too. */
@@ -63,11 +65,12 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
 
     /** Empty if the family needs none. Packets between the hosts are always IPv4. */
     String block(Openings needed, Family family) {
-        String chain = family == Family.IPV4 ? "-A ufw-after-" : "-A ufw6-after-";
+        String chain = family == Family.IPV4 ? "ufw-after-" : "ufw6-after-";
         List<String> rules = new ArrayList<>();
         for (String way : limitsOutput ? List.of("input", "output") : List.of("input")) {
             if (family == Family.IPV4) {
                 needed.protocols().forEach(number -> rules.add(way + " -p " + number));
+                rules.addAll(nameService(needed, way));
             }
             for (int port : needed.families().contains(family) ? needed.inside() : List.<Integer>of()) {
                 // A relay chooses the port to which the ends of a pair send.
@@ -91,8 +94,22 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
         return rules.isEmpty()
                 ? ""
                 : rules.stream()
-                        .map(rule -> chain + rule + " -j ACCEPT\n")
+                        // ufw's own after.rules drop DHCP.
+                        .map(rule -> (rule.endsWith(DHCP) ? "-I " : "-A ") + chain + rule + " -j ACCEPT\n")
                         .collect(Collectors.joining("", BEGIN + "\n*filter\n", "COMMIT\n" + END + "\n"));
+    }
+
+    private static List<String> nameService(Openings needed, String way) {
+        List<String> rules = new ArrayList<>();
+        for (String link : needed.dns() ? needed.forwarded() : List.<String>of()) {
+            String packets = way + " -" + way.charAt(0) + " " + link + " -p ";
+            if (needed.tunnels().contains(link)) {
+                Collections.addAll(rules, packets + "udp --dport 53", packets + "tcp --dport 53");
+            } else if (needed.dhcp()) {
+                rules.add(packets + (way.equals("input") ? "udp --d" : "udp --s") + DHCP);
+            }
+        }
+        return rules;
     }
 
     @Override

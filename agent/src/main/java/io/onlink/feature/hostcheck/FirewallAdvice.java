@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 /** Says how to let the mesh pass a firewall, with the command of the program that owns the rules. */
 final class FirewallAdvice {
+    private static final String OPEN = "onlink doctor --open-firewall";
     private static final String DOCKER_NETWORK = "; 'onlink network docker --apply' does that";
 
     private final BlockingRule rule;
@@ -75,11 +76,15 @@ final class FirewallAdvice {
                     case GOSSIP_OUT -> "gossip (port " + port + ") to other hosts";
                     case FROM_PEER -> rule.outer() + " from peers";
                     case TO_PEER -> rule.outer() + " to peers";
+                    case TO_RESOLVER -> (port == 53 ? "DNS" : "DHCP") + " (port " + port + ") from " + link;
                     case TO_SUBNET ->
                         "packets from " + link + " to "
                                 + rule.destination().map(Object::toString).orElse("this node's subnet");
                     case FROM_SUBNET, SUBNET_SOURCE -> "packets from this node's subnet to " + link;
                 };
+        if (rule.way() == Way.TO_RESOLVER) {
+            return Code.FIREWALL_DNS.error(drops).run("to allow this", queries());
+        }
         boolean unused = !facts.firewall().contains(rule)
                 || ((rule.way() == Way.FROM_PEER || rule.way() == Way.TO_PEER)
                         && !facts.inUse().contains(rule.outer()));
@@ -114,6 +119,7 @@ final class FirewallAdvice {
                     case FROM_PEER, TO_PEER -> rule.outer().port() == 0 ? protocol() : port("udp");
                     case TO_SUBNET, FROM_SUBNET -> links("in", "out") + bridge();
                     case SUBNET_SOURCE -> links("out");
+                    case TO_RESOLVER -> queries();
                 });
     }
 
@@ -144,6 +150,22 @@ final class FirewallAdvice {
                 "ufw prepend allow" + (out ? " out " : " ") + port + (protocols.length == 1 ? "/" + protocols[0] : "");
             case DOCKER, IPTABLES -> each("; ", protocols, protocol -> iptables("-p " + protocol + " --dport " + port));
             case NFTABLES, DOCKER_NFTABLES -> each("; ", protocols, protocol -> nft(protocol + " dport " + port));
+        };
+    }
+
+    /** Only for that link, because the host may run another name server. With direct routes, it is a link of the underlay. */
+    private String queries() {
+        int port = rule.outer().port();
+        String[] protocols = {"udp", "tcp"};
+        String name = Problem.word(link);
+        boolean own = link.equals(facts.tunnel()) || link.equals(facts.bridge()) || link.startsWith(Device.PREFIX);
+        return switch (rule.owner()) {
+            case UFW -> own ? OPEN : "ufw prepend allow in on " + name + " to any port " + port;
+            case FIREWALLD -> own ? OPEN : port(protocols);
+            case DOCKER, IPTABLES ->
+                each("; ", protocols, protocol -> iptables("-i " + name + " -p " + protocol + " --dport " + port));
+            case NFTABLES, DOCKER_NFTABLES ->
+                each("; ", protocols, protocol -> nft("iifname " + name + " " + protocol + " dport " + port));
         };
     }
 

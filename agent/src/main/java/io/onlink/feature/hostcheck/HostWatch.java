@@ -20,6 +20,7 @@ import io.onlink.feature.hostcheck.firewall.LegacyIptables;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic.Device;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic.Remote;
+import io.onlink.feature.workload.Network;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
@@ -53,6 +54,8 @@ public final class HostWatch {
     private final TunnelSettings settings;
     private final Carriers carriers;
     private final int gossipPort;
+    private final Optional<Ipv4> resolver;
+    private final boolean dhcp;
     private final boolean forwardRules;
     private final List<Prefix> overlay;
     private final boolean detectsNodeIp;
@@ -70,6 +73,8 @@ public final class HostWatch {
         this.settings = settings;
         this.carriers = carriers;
         this.gossipPort = config.gossipPort();
+        this.resolver = Optional.of(Network.RESOLVER).filter(any -> config.dns());
+        this.dhcp = config.dhcp();
         this.forwardRules = config.forwardRules();
         this.overlay = config.overlay();
         this.detectsNodeIp = config.nodeIp().isEmpty();
@@ -211,7 +216,14 @@ public final class HostWatch {
         Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;
         String workloads = workloads();
         MeshTraffic traffic = new MeshTraffic(
-                outer, device(workloads), settings.nodeIp(), gossipPort, settings.firstSubnets(), remotes);
+                outer,
+                device(workloads),
+                settings.nodeIp(),
+                gossipPort,
+                settings.firstSubnets(),
+                remotes,
+                resolver,
+                dhcp);
         return new HostFacts(
                 settings.tunnel(),
                 underlay,

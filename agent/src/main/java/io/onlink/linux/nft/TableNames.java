@@ -6,6 +6,7 @@ public final class TableNames {
     public static final String SOURCES = "onlink-sources";
     public static final String NAT = "onlink-nat";
     public static final String RELAY = "onlink-relay";
+    public static final String DNS = "onlink-dns";
 
     private TableNames() {}
 }

@@ -24,6 +24,13 @@ import java.util.Set;
 final class FirewallCondition {
     private static final int REGISTER_BYTES = 4;
 
+    /** {@code struct xt_multiport_v1} has flags, a count, 15 ports, 15 marks for the start of a range, and invert (xt_multiport.h). */
+    private static final int MULTIPORT_PORTS = 15;
+
+    private static final int MULTIPORT_RANGES = 32;
+    private static final int MULTIPORT_INVERT = 47;
+    private static final int XT_MULTIPORT_DESTINATION = 1;
+
     /** Length of the registers {@code NFT_REG_1} to {@code NFT_REG_4}. */
     private static final int WIDE_REGISTER_BYTES = 16;
 
@@ -298,12 +305,15 @@ final class FirewallCondition {
         return (e.number(NftUapi.NFTA_LOOKUP_FLAGS) & NftUapi.NFT_LOOKUP_F_INV) == 0 ? any : any.not();
     }
 
-    /** A match that iptables has not translated. Only the connection state and the mark are understood. */
+    /** A match that iptables has not translated. Only the connection state, the mark and lists of ports are understood. */
     private Match matchOfIptables(FirewallExpression e) {
         String name = e.text(NftUapi.NFTA_MATCH_NAME);
         byte[] bytes = e.bytes(NftUapi.NFTA_MATCH_INFO);
         if (name.equals("comment")) {
             return Match.YES;
+        }
+        if (name.equals("multiport") && e.number(NftUapi.NFTA_MATCH_REV) == 1 && bytes.length > MULTIPORT_INVERT) {
+            return multiport(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()));
         }
         if (name.equals("mark") && bytes.length > MARK_INVERT) {
             Match equal = MARK.bitwise(Arrays.copyOfRange(bytes, Integer.BYTES, MARK_INVERT), new byte[Integer.BYTES])
@@ -322,5 +332,19 @@ final class FirewallCondition {
         boolean inverted = (info.getShort(CONNTRACK_INVERT_FLAGS) & XT_CONNTRACK_STATE) != 0;
         boolean is = (info.getShort(CONNTRACK_STATE_MASK) & state()) != 0;
         return is == inverted ? Match.NO : Match.YES;
+    }
+
+    /** ufw writes such a match for each application profile, also for ours. */
+    private Match multiport(ByteBuffer info) {
+        if (info.get(0) != XT_MULTIPORT_DESTINATION || packet.port() == 0) {
+            return Match.MAYBE;
+        }
+        boolean listed = false;
+        for (int i = 0; i < Math.min(info.get(1), MULTIPORT_PORTS); i++) {
+            int at = Short.BYTES * (1 + i);
+            int last = info.getChar(info.get(MULTIPORT_RANGES + i) == 0 ? at : at + Short.BYTES);
+            listed |= info.getChar(at) <= packet.port() && packet.port() <= last;
+        }
+        return listed == (info.get(MULTIPORT_INVERT) == 0) ? Match.YES : Match.NO;
     }
 }

@@ -166,7 +166,8 @@ final class FirewallRules {
         }
         Table table = new Table(message.u8(0), NftUapi.findName(attributes, NftUapi.NFTA_TABLE));
         // These drop no packet of the mesh. The guard has a chain for each peer, and the relay one for each pair.
-        if (List.of(TableNames.GUARD, TableNames.SOURCES, TableNames.RELAY).contains(table.name())) {
+        if (List.of(TableNames.GUARD, TableNames.SOURCES, TableNames.RELAY, TableNames.DNS)
+                .contains(table.name())) {
             return;
         }
         switch (message.type()) {

@@ -1,5 +1,7 @@
 package io.onlink.feature.hostcheck.firewall;
 
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.feature.hostcheck.firewall.BlockingRule.Way;
@@ -17,9 +19,21 @@ import java.util.Optional;
  * @param gossipPort this node's gossip port; the peers usually have the same
  * @param subnets this node's subnets; the first of each family is checked
  * @param peers some peers
+ * @param resolver the address at which workloads reach the name server, if there is one
+ * @param dhcp whether they get addresses from it
  */
 public record MeshTraffic(
-        Device underlay, Device workloads, Ipv4 nodeIp, int gossipPort, List<Prefix> subnets, List<Remote> peers) {
+        Device underlay,
+        Device workloads,
+        Ipv4 nodeIp,
+        int gossipPort,
+        List<Prefix> subnets,
+        List<Remote> peers,
+        Optional<Ipv4> resolver,
+        boolean dhcp) {
+    private static final int DNS = 53;
+    private static final int DHCP = 67;
+
     /** The name and index of a link. */
     public record Device(String name, int index) {
         /** A link that is not known. */
@@ -45,6 +59,12 @@ public record MeshTraffic(
         peers = List.copyOf(peers);
     }
 
+    /** Without a name server. */
+    public MeshTraffic(
+            Device underlay, Device workloads, Ipv4 nodeIp, int gossipPort, List<Prefix> subnets, List<Remote> peers) {
+        this(underlay, workloads, nodeIp, gossipPort, subnets, peers, Optional.empty(), false);
+    }
+
     /** One packet of each kind for each peer. */
     List<MeshPacket> packets() {
         Prefix own = Prefix.of(nodeIp, 32);
@@ -68,7 +88,26 @@ public record MeshTraffic(
             packets.add(forwarded(Way.FROM_SUBNET, workloads, peer.link, local.get(), peer.subnet));
             packets.add(forwarded(Way.SUBNET_SOURCE, Device.NONE, peer.link, local.get(), peer.subnet));
         }
+        resolver.ifPresent(address ->
+                Family.IPV4.among(subnets).stream().limit(1).forEach(local -> addQueries(address, local, packets)));
         return packets;
+    }
+
+    private void addQueries(Ipv4 address, Prefix local, List<MeshPacket> packets) {
+        peers.stream()
+                .filter(peer -> peer.subnet.family() == Family.IPV4)
+                .forEach(peer -> packets.add(query(DNS, peer.link, peer.subnet, local.tunnelAddress())));
+        packets.add(query(DNS, workloads, local, address));
+        if (dhcp) {
+            packets.add(query(DHCP, workloads, Prefix.of(Ipv4.ANY, 32), new Ipv4(-1)));
+        }
+        packets.removeIf(packet ->
+                packet.way() == Way.TO_RESOLVER && packet.input().name().isEmpty());
+    }
+
+    private static MeshPacket query(int port, Device input, Prefix from, Ip to) {
+        return new MeshPacket(
+                Way.TO_RESOLVER, MeshPacket.UDP, port, input, Device.NONE, from, Prefix.of(to, 32), false, false);
     }
 
     private MeshPacket in(Way way, int protocol, int port, Prefix from, Prefix to, boolean heard) {
