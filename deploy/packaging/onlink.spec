@@ -22,7 +22,7 @@ Requires: coreutils grep sed
 Requires(pre): coreutils
 # cmp, for onlink-key.service
 Requires: diffutils
-Recommends: iproute kmod
+Recommends: dnsmasq iproute kmod
 
 %description
 Every host can reach every other host's subnet over IPIP tunnels. Agents find

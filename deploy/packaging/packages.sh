@@ -17,7 +17,9 @@ install_files() {
     esac
   done
   ln -s ../lib/onlink/bin/onlink "$1/usr/bin/onlink"
-  for file in deploy/systemd/onlink*; do sed 's,/opt/onlink/bin/,/usr/bin/,' "$file" >"$1/usr/lib/systemd/system/${file##*/}"; done
+  for file in deploy/systemd/onlink*; do
+    sed 's,/opt/onlink/bin/onlink ,/usr/bin/onlink ,; s,/opt/onlink/,/usr/lib/onlink/,' "$file" >"$1/usr/lib/systemd/system/${file##*/}"
+  done
   install -Dm 644 deploy/iproute2-onlink.conf "$1/etc/iproute2/rt_protos.d/onlink.conf"
   install -Dm 644 deploy/systemd/10-onlink.network -t "$1/etc/systemd/network"
   install -Dm 644 deploy/networkmanager/onlink.conf -t "$1/etc/NetworkManager/conf.d"

@@ -56,6 +56,8 @@ final class CommandTable {
                     Setting.LAN,
                     Setting.ACCEPT_LANS,
                     Setting.NAMES,
+                    Setting.DNS,
+                    Setting.DHCP,
                     Setting.CONFIG),
             Options.OPEN_FIREWALL,
             Options.METRICS,
@@ -68,7 +70,7 @@ final class CommandTable {
             Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
             Option.of(Setting.BRIDGE, "Default: " + Setting.BRIDGE.recommended().orElseThrow() + "."));
     private static final List<Option> JOIN = with(
-            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.EPHEMERAL, Setting.LAN, Setting.CONFIG),
+            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.EPHEMERAL, Setting.LAN, Setting.DHCP, Setting.CONFIG),
             Options.OPEN_FIREWALL,
             Options.METRICS,
             Options.JSON,
@@ -302,7 +304,7 @@ final class CommandTable {
                         to the first line on every host; then remove the old key.
                         $ (umask 077; onlink keygen > /etc/onlink/key)    # the first key of a mesh"""),
                 new Command("names", BY_HAND, PLACE, HostCommands::names, """
-                        Update the lines NAME.onlink in /etc/hosts. The service runs it.
+                        Update the names in /etc/hosts and in dnsmasq. The service runs it.
                         Without systemd, run it regularly as root. To turn names on: onlink set names=true
                         $ onlink names"""),
                 new Command("bridge", BY_HAND, ALL, HostCommands::bridge, """

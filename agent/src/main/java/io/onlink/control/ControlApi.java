@@ -21,6 +21,7 @@ import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.HostChecks;
 import io.onlink.feature.names.HostNames;
+import io.onlink.feature.names.NameService;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SeedReport;
@@ -151,6 +152,7 @@ public final class ControlApi implements AutoCloseable {
                 Endpoint.below("/v1/network/", this::network),
                 new Endpoint("POST", "/v1/rekey", false, this::rekey),
                 new Endpoint("GET", "/v1/names", false, this::names),
+                new Endpoint("GET", "/v1/dns", false, this::dns),
                 new Endpoint("GET", "/v1/settings", false, this::settings),
                 new Endpoint("GET", "/v1/invite", false, this::invite),
                 new Endpoint("POST", "/v1/restart", false, () -> {
@@ -336,6 +338,14 @@ public final class ControlApi implements AutoCloseable {
                 .flatMap(HostNames::wanted)
                 .map(lines -> Response.lines(200, String.join("\n", lines)))
                 .orElse(Response.text(503, "this host does not know the whole mesh yet; see 'onlink status'"));
+    }
+
+    private Response dns() {
+        return subsystems
+                .find(NameService.class)
+                .flatMap(NameService::wanted)
+                .map(files -> Response.json(files.json()))
+                .orElse(Response.text(503, "the agent has no files for dnsmasq"));
     }
 
     private Response rekey() {

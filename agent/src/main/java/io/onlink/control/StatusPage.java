@@ -29,12 +29,12 @@ public final class StatusPage {
     /** The labels in the order of their lines. */
     private static final List<String> ORDER = List.of(
             ("loop http gossip seeds address subnet filter tunnel view cached routes isolated name trouble peer carrier refused"
-                            + " encrypt overlay lan bridge nat cni workload host path")
+                            + " encrypt overlay lan bridge nat dns cni workload host path")
                     .split(" "));
 
     /** The lines that the HTTP port does not show. */
     private static final Set<String> PRIVATE =
-            Set.of("gossip seeds address subnet filter carrier encrypt overlay lan host path".split(" "));
+            Set.of("gossip seeds address subnet filter carrier encrypt overlay lan dns host path".split(" "));
 
     /** More causes of one kind are shown as the first and a number. */
     private static final int MAX_ALIKE = 3;

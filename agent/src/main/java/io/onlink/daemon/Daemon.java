@@ -48,6 +48,7 @@ import io.onlink.feature.address.NatHosts;
 import io.onlink.feature.kubernetes.Cluster;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
+import io.onlink.feature.names.NameService;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.report.DiskReport;
 import io.onlink.feature.report.LoopStatus;
@@ -393,11 +394,12 @@ public final class Daemon implements ControlApi.Agent {
                         given, startup.keys().keyring(), startup.grants().authority()),
                 rotations::gone,
                 driver.delivery()::send));
-        subsystems.add(new HostNames(
-                given,
-                new Peer(self.name(), nodeIp, subnets, 0, self.features()),
-                HostsFile.SYSTEM,
-                () -> api.status().paths()));
+        Peer host = new Peer(self.name(), nodeIp, subnets, 0, self.features());
+        subsystems.add(
+                new HostNames(given, host, HostsFile.SYSTEM, () -> api.status().paths()));
+        if (NameService.isNeeded(given)) {
+            subsystems.add(new NameService(given, host, () -> api.status().paths(), history));
+        }
     }
 
     /** All that learn of each pass. */

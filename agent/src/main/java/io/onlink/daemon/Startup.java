@@ -291,6 +291,7 @@ public record Startup(
                                 PathSettings.features(config, subnets),
                                 config.ephemeral() ? Set.of(Feature.EPHEMERAL) : Set.<Feature>of(),
                                 config.bridge().isPresent() ? Set.of(Feature.BRIDGE) : Set.<Feature>of(),
+                                config.dns() ? Set.of(Feature.DNS) : Set.<Feature>of(),
                                 Set.of(Feature.REPORTS, Feature.FORGETS))
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet()),

@@ -92,6 +92,13 @@ class SetCommandTest {
             set state-dir=/srv      | 78 | environment ONLINK_STATE_DIR overrides the file
             set grant=/nonexistent  | 78 | /nonexistent
             set --dry-run --mtu=1400 | 0 | mtu would change from auto to 1400
+            set dns=true            | 1  | only with the systemd service
+            set dns=yes             | 78 | neither true nor false
+            set dhcp=true           | 78 | dhcp: needs
+            set dns=true node-name=a. | 78 | no DNS name
+            set dns=true subnet=fd42::/64 | 78 | needs an IPv4 subnet
+            set dns=true kubernetes=true | 78 | its own DNS
+            set dns=true dhcp=true bridge=br0 subnet=10.42.1.0/29 | 78 | /28 or larger
             set --mtu               | 78 | is not KEY=VALUE
             set mtu+=1400           | 78 | mtu is no list
             set seed-=b             | 0  | was not changed

@@ -34,6 +34,8 @@ final class PortsTable {
                 + row(
                         "TCP port " + Seed.DEFAULT_PORT + " inside the tunnel",
                         "a sign of life from a host whose agent is silent")
+                + row("TCP and UDP port 53 inside the tunnel and on the bridge", "`dns: true`")
+                + row("UDP port 67 on the bridge", "`dhcp: true`")
                 + row(inside(Probes.PORT), "probes")
                 + rows(kind -> inside(kind.needs().innerPort()));
     }

@@ -10,6 +10,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.error.Privileges;
 import io.onlink.base.http.Json;
+import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
@@ -20,6 +21,8 @@ import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
+import io.onlink.cli.system.ResolverService;
+import io.onlink.cli.system.Service;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.status.Code;
@@ -28,12 +31,15 @@ import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.kubernetes.Preparation;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
+import io.onlink.feature.names.ResolverFiles;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.EarlyBridge;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.nft.OwnedTable;
+import io.onlink.linux.nft.TableNames;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,7 +78,13 @@ public final class HostCommands {
     }
 
     public static int names(Invocation call) throws ConfigException, ExitException {
-        writeNames(AgentCommands.of(call).get("/v1/names").lines().toList());
+        AgentCommands agent = AgentCommands.of(call);
+        ControlClient.Reply dns = agent.ask("GET", "/v1/dns");
+        if (dns.status() == AgentCommands.OK && Service.isInstalled()) {
+            ResolverService.apply(
+                    ResolverFiles.parse(dns.body()), call.streams().err());
+        }
+        writeNames(agent.get("/v1/names").lines().toList());
         return 0;
     }
 
@@ -168,7 +180,10 @@ public final class HostCommands {
             }
             // An agent with another run directory may share the disk with the service.
             if (agent.runDir().toString().equals(Setting.RUN_DIR.defaultText())) {
+                ResolverService.remove();
                 writeNames(List.of());
+            } else {
+                OwnedTable.remove(TableNames.DNS);
             }
             return status == 0 ? workloads : status;
         } catch (KernelException e) {

@@ -10,6 +10,8 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.system.Programs;
+import io.onlink.cli.system.ResolverService;
+import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.cli.system.ServiceAccess;
 import io.onlink.cli.system.Undo;
@@ -386,6 +388,8 @@ public final class DoctorChecks {
     /** Checks the files of the service. The start of a new host writes them itself. */
     void checkService() throws ExitException {
         ServiceAccess.problem(config).ifPresent(problems::add);
+        ResolverService.obstacle(config, config.dns() && isService(config)).ifPresent(problems::add);
+        Runtimes.rangeProblem(config).ifPresent(problems::add);
         if (Service.lacksCniFiles(config) && isService(config)) {
             problems.add(CNI_FILES);
         }

@@ -16,6 +16,7 @@ import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
+import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.core.status.Code;
@@ -86,6 +87,7 @@ final class NewHost {
                 .filter(problem ->
                         !service || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
                 .forEach(problem -> out.println((problem.isNote() ? "note: " : "warning: ") + problem));
+        ResolverService.obstacle(config, service).ifPresent(problem -> out.println("warning: " + problem));
         if (service) {
             Service.hideLinks(config);
         }

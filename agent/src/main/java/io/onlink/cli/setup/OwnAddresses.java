@@ -24,8 +24,11 @@ record OwnAddresses(List<Ipv4> all, Optional<Ipv4> outward) {
             Optional<Ipv4> outward = HostSetup.sourceFor(HostSetup.ELSEWHERE, dump, kernel);
             return new OwnAddresses(
                     dump.links().stream()
-                            .filter(link -> link.up()
-                                    && !link.name().matches("docker0|br-[0-9a-f]{12}|podman[0-9]+|cni.*|virbr[0-9]+"))
+                            .filter(
+                                    link -> link.up()
+                                            && !link.name()
+                                                    .matches(
+                                                            "onlink-dns|docker0|br-[0-9a-f]{12}|podman[0-9]+|cni.*|virbr[0-9]+"))
                             .flatMap(link -> link.fixedAddresses().stream())
                             .filter(address -> address.maker() != Link.Maker.US)
                             .map(Link.Address::local)

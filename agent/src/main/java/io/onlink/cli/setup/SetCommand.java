@@ -18,6 +18,8 @@ import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Openings;
+import io.onlink.cli.system.ResolverService;
+import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.cli.system.ServiceAccess;
 import io.onlink.cli.system.SettingsEdit;
@@ -239,6 +241,7 @@ public final class SetCommand {
         // Missing peers are no reason to send plain text again.
         change.run(edit, force || after.encrypt().compareTo(before.encrypt()) > 0);
         SettingsAdvice.containers(network, after).ifPresent(out::println);
+        Runtimes.rangeProblem(after).ifPresent(problem -> out.println("note: " + problem));
         new AgentCommands(call, after.location())
                 .problems().stream()
                         .filter(problem -> !problem.isNote()
@@ -281,6 +284,13 @@ public final class SetCommand {
         }
         if (service) {
             refuse(ServiceAccess.problem(after).map(Problem::toString).stream().toList(), before);
+        }
+        if (after.dns() && !before.dns()) {
+            boolean installed = Service.reads(Path.of(after.text(Setting.CONFIG)));
+            refuse(
+                    ResolverService.obstacle(after, installed).map(Problem::toString).stream()
+                            .toList(),
+                    before);
         }
         Risks risks =
                 new Risks(before, after, GrantFiles.read(after, after.nodeIp()).authority());

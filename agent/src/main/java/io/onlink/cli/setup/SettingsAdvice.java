@@ -42,6 +42,9 @@ final class SettingsAdvice {
         if (!config.names()) {
             out.println("For names such as " + config.nodeName() + NodeName.DOMAIN + ", run: onlink set names=true");
         }
+        if (!config.dns() && config.has(Family.IPV4)) {
+            out.println("For DNS in containers, run: onlink set dns=true");
+        }
         if (config.encrypt() != Config.Encrypt.REQUIRE) {
             out.println("For encryption, run: onlink set encrypt="
                     + (config.encrypt() == Config.Encrypt.OFF ? "prefer" : "require"));

@@ -1,8 +1,12 @@
 package io.onlink.cli.system;
 
 import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.workload.ContainerRuntime;
+import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,5 +68,20 @@ public final class Runtimes {
             Programs.shell(script).orThrow("create Podman's network");
         }
         return "Podman has the network onlink: podman run --network onlink";
+    }
+
+    /** A network that was created without the setting dhcp has the whole subnet. */
+    public static Optional<Problem> rangeProblem(Config config) {
+        boolean whole = config.dhcp()
+                && find().equals(Optional.of(ContainerRuntime.DOCKER))
+                && Programs.shell(LOCAL_DOCKER + "docker network inspect -f '{{index .Labels \"" + Network.RANGE_LABEL
+                                + "\"}}' onlink")
+                        .output()
+                        .isEmpty();
+        return Optional.of(Code.DNS
+                        .note(
+                                "Docker can give a container the address of a guest, once the lower half of the subnet is full")
+                        .run("remove the containers, and run", "onlink network docker --apply"))
+                .filter(any -> whole);
     }
 }

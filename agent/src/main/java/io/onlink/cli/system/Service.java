@@ -24,6 +24,8 @@ public final class Service {
     private static final List<String> UNITS = List.of(
             "onlink.service",
             "onlink-bridge.service",
+            "onlink-containers.service",
+            "onlink-dns.service",
             "onlink-key.path",
             "onlink-key.service",
             "onlink-names.path",

@@ -81,7 +81,7 @@ public final class HostNames implements Subsystem {
 
     /** The files that an agent writes into this run directory. */
     public static List<Path> files(Path runDir) {
-        return List.of(runDir.resolve(FILE), runDir.resolve(PENDING));
+        return List.of(runDir.resolve(FILE), runDir.resolve(PENDING), runDir.resolve(NameService.PENDING));
     }
 
     private void update() {

@@ -1,0 +1,87 @@
+package io.onlink.cli.system;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.error.ExitException;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.names.ResolverFiles;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.nft.OwnedTable;
+import io.onlink.linux.nft.TableNames;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The unit that runs dnsmasq, and its files. */
+public final class ResolverService {
+    private static final String UNIT = "onlink-dns.service";
+
+    private ResolverService() {}
+
+    /** Why dnsmasq cannot run on this host although the settings ask for it. */
+    public static Optional<Problem> obstacle(Config config, boolean service) {
+        if (config.dns() && !service) {
+            return Optional.of(Code.DNS
+                    .error("the setting dns works only with the systemd service")
+                    .advise("install the package, or set dns to false"));
+        }
+        if (!config.dns() || Programs.shell("command -v dnsmasq").succeeded()) {
+            return Optional.empty();
+        }
+        Problem missing = Code.DNS.error("the setting dns needs the program dnsmasq");
+        return Stream.of("apt install dnsmasq-base", "dnf install dnsmasq")
+                .filter(command ->
+                        Programs.shell("command -v " + command.split(" ", 2)[0]).succeeded())
+                .findFirst()
+                .map(command -> missing.run("to install it", command))
+                .or(() -> Optional.of(missing.advise("install it")));
+    }
+
+    /** Writes the files, and lets dnsmasq read them. Only new settings restart it. An interrupted call can be repeated. */
+    public static void apply(ResolverFiles files, PrintStream err) throws ExitException {
+        if (files.equals(ResolverFiles.NONE)) {
+            remove();
+            return;
+        }
+        Path directory = ResolverFiles.DIRECTORY;
+        Programs.run("install", "-d", directory.toString(), directory + "/names")
+                .orThrow("create " + directory);
+        SettingsLock lock = SettingsLock.take(ResolverFiles.APPLIED, SettingsLock.PATIENCE, err);
+        try (lock) {
+            String applied = Files.exists(ResolverFiles.APPLIED) ? HostFiles.read(ResolverFiles.APPLIED) : "";
+            if (applied.equals(files.stamp())) {
+                return;
+            }
+            HostFiles.delete(ResolverFiles.APPLIED);
+            HostFiles.writePublic(directory.resolve("dnsmasq.conf"), files.settings());
+            HostFiles.writePublic(directory.resolve("names/hosts"), files.hosts());
+            HostFiles.writePublic(directory.resolve("servers"), files.servers());
+            // After a failure, systemd keeps trying, and the agent reports that dnsmasq does not run.
+            var unused = Programs.run(
+                    "systemctl", applied.startsWith(files.settingsStamp()) ? "reload-or-restart" : "restart", UNIT);
+            HostFiles.writePublic(ResolverFiles.APPLIED, files.stamp());
+        }
+    }
+
+    /** Stops dnsmasq, and deletes its table, its files and the leases. */
+    public static void remove() throws ExitException {
+        Path leases = Path.of("/var/lib/onlink-dns");
+        if (Files.exists(ResolverFiles.DIRECTORY) || Files.exists(leases)) {
+            var unused = Programs.run("systemctl", "stop", UNIT, "onlink-containers.service");
+            Programs.run(
+                            "rm",
+                            "-rf",
+                            ResolverFiles.DIRECTORY.toString(),
+                            leases.toString(),
+                            "/var/lib/private/onlink-dns")
+                    .orThrow("delete the files of dnsmasq");
+        }
+        try {
+            OwnedTable.remove(TableNames.DNS);
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.onlink.feature.names;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Family;
+import io.onlink.base.thread.Job;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.PathStatus;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.Subsystem;
+import io.onlink.feature.workload.Network;
+import io.onlink.feature.workload.NetworkFiles;
+import io.onlink.linux.model.KernelException;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps dnsmasq's files current, and says if it does not run.
+ *
+ * <p>The agent may not start units. While dnsmasq has other files than it should, the agent creates {@link #PENDING}. systemd then
+ * runs {@code onlink names} as root.
+ */
+public final class NameService implements Subsystem {
+    /** An empty file in the run directory. */
+    static final String PENDING = "dns.pending";
+
+    private static final Duration CHECK = Duration.ofSeconds(5);
+
+    /** How long systemd may take to give dnsmasq new files, and to start it. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    /** The name server's socket as {@code /proc/net/udp} prints it, with the address in the byte order of the host. */
+    private static final String SOCKET = String.format(
+            ": %08X:0035 ",
+            ByteBuffer.wrap(Network.RESOLVER.bytes())
+                    .order(ByteOrder.nativeOrder())
+                    .getInt());
+
+    private static final Problem NOT_RUNNING = Code.DNS
+            .error("dnsmasq does not run with the present names")
+            .advise("see 'onlink doctor' and 'journalctl -u onlink-dns -u onlink-names'");
+
+    private final Job job = new Job("onlink-dns", this::update);
+    private final Config config;
+    private final Peer self;
+    private final Supplier<List<PathStatus>> paths;
+    private final ProblemLog problems;
+    private final AtomicReference<@Nullable ReconcileResult> news = new AtomicReference<>();
+    private volatile @Nullable ResolverFiles wanted;
+
+    // Of the thread.
+    private ResolverFiles files = ResolverFiles.NONE;
+    private long workedAt = System.nanoTime();
+
+    /** The arguments are those of {@link HostNames}. */
+    public NameService(Config config, Peer self, Supplier<List<PathStatus>> paths, History history) {
+        this.config = config;
+        this.self = self;
+        this.paths = paths;
+        this.problems = new ProblemLog(history);
+    }
+
+    /** Whether an agent has to run dnsmasq, or to stop the dnsmasq of its earlier run. */
+    public static boolean isNeeded(Config config) {
+        return config.dns() || Files.exists(ResolverFiles.DIRECTORY);
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        ReconcileResult result = report.result();
+        if (result != null && result.workloadMtu() > 0) {
+            news.set(result);
+            job.runWithin(Duration.ofMillis(200));
+        }
+    }
+
+    private void update() {
+        try {
+            if (config.dns()) {
+                job.runWithin(CHECK);
+                prepare();
+            }
+            wanted = files;
+            boolean applied = config.dns()
+                    ? Files.exists(ResolverFiles.APPLIED)
+                            && Files.readString(ResolverFiles.APPLIED).equals(files.stamp())
+                    : Files.notExists(ResolverFiles.DIRECTORY);
+            if (!applied && Files.isDirectory(config.runDir())) {
+                NetworkFiles.write(config.runDir().resolve(PENDING), "");
+            }
+            workedAt = !config.dns() || (applied && isListening()) ? System.nanoTime() : workedAt;
+            problems.update(System.nanoTime() - workedAt < PATIENCE.toNanos() ? List.of() : List.of(NOT_RUNNING));
+        } catch (KernelException e) {
+            problems.update(List.of(Code.DNS.error("cannot keep the name server from the underlay: " + e.text())));
+        } catch (IOException e) {
+            problems.update(List.of(Code.DNS.error("cannot update the name server: " + IoErrors.text(e))));
+        }
+    }
+
+    /** The table comes first, so that dnsmasq never starts without it. */
+    private void prepare() throws KernelException {
+        ResolverTable.ensure(config, Family.IPV4.among(self.subnets()).get(0).tunnelAddress());
+        ReconcileResult result = news.getAndSet(null);
+        if (result != null) {
+            List<Peer> peers = result.view().peers();
+            ResolverFiles next = ResolverFiles.of(
+                    self,
+                    Network.of(config, self.subnets(), result.workloadMtu()),
+                    config.tunnel(),
+                    peers,
+                    HostNames.lines(self, peers, paths));
+            workedAt = next.equals(files) || !problems.current().isEmpty() ? workedAt : System.nanoTime();
+            files = next;
+        }
+    }
+
+    private static boolean isListening() throws IOException {
+        try (Stream<String> sockets = Files.lines(Path.of("/proc/self/net/udp"))) {
+            return sockets.anyMatch(line -> line.contains(SOCKET));
+        }
+    }
+
+    /** Empty before the first pass. Any thread. */
+    public Optional<ResolverFiles> wanted() {
+        return Optional.ofNullable(wanted);
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        if (config.dns()) {
+            Network network = Network.of(config, self.subnets(), 0);
+            to.fact(
+                    "dns",
+                    Network.RESOLVER + "; workloads are NAME." + ResolverFiles.domain(self)
+                            + network.forGuests(network.pools().get(0))
+                                    .map(range -> "; DHCP in " + range)
+                                    .orElse(""));
+        }
+        problems.current().forEach(to::problem);
+    }
+
+    @Override
+    public void close() {
+        job.close();
+    }
+}

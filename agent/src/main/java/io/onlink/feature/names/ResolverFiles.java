@@ -1,0 +1,159 @@
+package io.onlink.feature.names;
+
+import io.onlink.base.http.Json;
+import io.onlink.base.http.Tree;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.feature.workload.Network;
+import io.onlink.linux.model.Device;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * What dnsmasq reads; see dnsmasq(8). The agent computes the texts, and {@code onlink names} writes them as root.
+ *
+ * @param settings a change of these needs a restart of dnsmasq. Empty if it is not to run
+ * @param hosts the addresses of the hosts
+ * @param servers which peer answers for which domain
+ */
+public record ResolverFiles(String settings, String hosts, String servers) {
+    public static final ResolverFiles NONE = new ResolverFiles("", "", "");
+
+    /** It outlasts the agent, but not a boot. */
+    public static final Path DIRECTORY = Path.of("/run/onlink-dns");
+
+    /** Has the {@link #stamp} of the files that dnsmasq was last given. */
+    public static final Path APPLIED = DIRECTORY.resolve("applied");
+
+    /** The dummy link with {@link Network#RESOLVER}. {@code onlink-dns.service} creates it. */
+    public static final String LINK = "onlink-dns";
+
+    /** dnsmasq would ignore a leading dot, and so take ".b" for "b". */
+    private static final Pattern DNS_NAME = Pattern.compile("[a-z0-9_-]+(\\.[a-z0-9_-]+)*");
+
+    /**
+     * The files of this host.
+     *
+     * @param lines see {@link HostNames#lines}
+     */
+    static ResolverFiles of(Peer self, Network network, String tunnel, List<Peer> peers, List<String> lines) {
+        Map<String, Peer> withServers = new HashMap<>();
+        Stream.concat(peers.stream(), Stream.of(self))
+                .filter(host -> host.features().contains(Feature.DNS))
+                .forEach(host -> withServers.put(domain(host), host));
+        StringBuilder hosts = new StringBuilder();
+        Set<String> servers = new LinkedHashSet<>();
+        for (String line : lines) {
+            String[] words = line.split(" ", 2);
+            String name = words[1];
+            if (!DNS_NAME.matcher(name).matches()) {
+                continue;
+            }
+            if (isBelow(name, withServers.keySet())) {
+                // The host "db.b" and the workload "db" of the host "b" must not get each other's traffic.
+                servers.add("server=/" + name + "/\n");
+            } else {
+                hosts.append(line).append('\n');
+                Optional.ofNullable(withServers.get(name))
+                        .filter(host -> !host.equals(self))
+                        .flatMap(host -> Family.IPV4.among(host.subnets()).stream()
+                                .filter(subnet -> subnet.contains(Ip.parse(words[0])))
+                                .findFirst())
+                        .ifPresent(subnet -> servers.add("server=/" + name + "/" + subnet.tunnelAddress() + "\n"));
+            }
+        }
+        return new ResolverFiles(settings(domain(self), network, tunnel), hosts.toString(), String.join("", servers));
+    }
+
+    static String domain(Peer host) {
+        return host.name().text().toLowerCase(Locale.ROOT) + NodeName.DOMAIN;
+    }
+
+    private static boolean isBelow(String name, Set<String> domains) {
+        return IntStream.range(0, name.length())
+                .anyMatch(i -> name.charAt(i) == '.' && domains.contains(name.substring(i + 1)));
+    }
+
+    /** Without a cache, a peer's answer cannot plant addresses for other names, and a new address counts at once. */
+    private static String settings(String domain, Network network, String tunnel) {
+        Prefix pool = network.pools().get(0);
+        return """
+                bind-interfaces
+                listen-address=%1$s,%2$s
+                domain=%3$s
+                local=/onlink/
+                cache-size=0
+                no-hosts
+                addn-hosts=%4$s/names
+                servers-file=%4$s/servers
+                """.formatted(Network.RESOLVER, pool.tunnelAddress(), domain, DIRECTORY)
+                + network.forGuests(pool)
+                        .map(guests -> dhcp(network, pool, guests, tunnel))
+                        .orElse("");
+    }
+
+    /** dnsmasq would take port 53 of each link on which it serves DHCP, but Podman needs that port. So the bridge counts as {@link #LINK}. */
+    private static String dhcp(Network network, Prefix pool, Prefix guests, String tunnel) {
+        return """
+                bridge-interface=%1$s,%2$s
+                shared-network=%1$s,%3$s
+                no-dhcp-interface=%4$s,%5$s*
+                dhcp-range=%6$s,%7$s,%8$s,10m
+                dhcp-option=option:router,%3$s
+                dhcp-option=option:dns-server,%9$s
+                dhcp-option-force=option:mtu,%10$s
+                dhcp-authoritative
+                dhcp-fqdn
+                dhcp-leasefile=/var/lib/onlink-dns/leases
+                """.formatted(
+                        LINK,
+                        network.bridge(),
+                        pool.firstHost(),
+                        tunnel,
+                        Device.PREFIX,
+                        guests.base(),
+                        new Ipv4(guests.last().v4().bits() - 1),
+                        new Ipv4(-1 << (Integer.SIZE - pool.length())),
+                        Network.RESOLVER,
+                        network.mtu());
+    }
+
+    /** Differs if the files differ. It begins with {@link #settingsStamp}. */
+    public String stamp() {
+        return settingsStamp() + hash(hosts + servers);
+    }
+
+    public String settingsStamp() {
+        return hash(settings);
+    }
+
+    private static String hash(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)) + "\n";
+    }
+
+    public String json() {
+        return Json.text(Json.object("settings", settings, "hosts", hosts, "servers", servers));
+    }
+
+    /** Reads {@link #json}. */
+    public static ResolverFiles parse(String json) {
+        Tree files = Tree.parse(json.getBytes(StandardCharsets.UTF_8));
+        return new ResolverFiles(files.text("settings"), files.text("hosts"), files.text("servers"));
+    }
+}
