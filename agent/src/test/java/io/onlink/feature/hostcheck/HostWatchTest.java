@@ -347,7 +347,7 @@ class HostWatchTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --dports 53,67       | DNS (port 53) from tunl0; DNS (port 53) from mybr0; DHCP (port 67) from mybr0
+            --dports 53,67       | DNS (port 53) from tunl1; DNS (port 53) from mybr0; DHCP (port 67) from mybr0
             --dports 22,60:70    | DHCP (port 67) from mybr0
             ! --dports 53,5114   | DHCP (port 67) from mybr0
             --dports 52,54:66,68 | ''
@@ -356,6 +356,7 @@ class HostWatchTest {
         Config config = FreshHost.reader()
                 .read(List.of("--subnet=10.42.1.0/24", "--bridge=mybr0", "--dns", "--dhcp"), Map.of());
         onAHost(() -> {
+            run("iptables -A INPUT -p udp --sport 67 --dport 68 -j ACCEPT");
             run("iptables -A INPUT -p udp -m multiport " + ports + " -j DROP");
             pass(WITH_BRIDGE, B_AND_C);
             watch = new HostWatch(kernel, WITH_BRIDGE, Carriers.PLAIN, config);

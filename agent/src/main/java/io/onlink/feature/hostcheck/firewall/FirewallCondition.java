@@ -239,12 +239,12 @@ final class FirewallCondition {
         int offset = e.number(NftUapi.NFTA_PAYLOAD_OFFSET);
         int length = e.number(NftUapi.NFTA_PAYLOAD_LEN);
         int base = e.number(NftUapi.NFTA_PAYLOAD_BASE);
-        boolean isPort = base == NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER
-                && offset == DESTINATION_PORT
-                && length == Short.BYTES
-                && packet.port() != 0;
-        if (isPort) {
-            return PartialBytes.of((byte) (packet.port() >> Byte.SIZE), (byte) packet.port());
+        // iptables compares both ports at once, as in ufw's rule for DHCP clients.
+        int ports = DESTINATION_PORT + Short.BYTES;
+        if (base == NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER && offset + length <= ports && packet.port() != 0) {
+            return PartialBytes.unknown(ports)
+                    .with(DESTINATION_PORT, PartialBytes.of((byte) (packet.port() >> Byte.SIZE), (byte) packet.port()))
+                    .slice(offset, length);
         }
         if (base != NftUapi.NFT_PAYLOAD_NETWORK_HEADER
                 || offset + length > packet.family().headerBytes()) {
