@@ -28,3 +28,9 @@
     disable_gpg_check: true # the package has no signature
   register: onlink_dnf
   when: onlink_file.endswith('rpm') and not (ansible_check_mode and onlink_fetched)
+
+# dnf installs recommended packages by itself.
+- name: Install dnsmasq
+  ansible.builtin.apt:
+    name: dnsmasq-base
+  when: onlink_file.endswith('deb') and '--dns=true' in onlink_flags
