@@ -91,6 +91,14 @@ accept-keys: true
 # in a marked block.
 #names: false
 
+# Whether dnsmasq answers at 169.254.114.53 for the hosts (HOST.onlink) and their workloads
+# (NAME.HOST.onlink). Needs the systemd service, dnsmasq and an IPv4 subnet.
+#dns: false
+
+# Whether guests on the bridge get an IPv4 address from the upper half of the subnet, and their names.
+# Containers then use the lower half. Needs dns and bridge.
+#dhcp: false
+
 # A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none. Needs
 # bridge.
 #cni: none

@@ -370,6 +370,7 @@ class OnlinkCommandTest {
         for (Setting setting :
                 Stream.of(Setting.values()).filter(Setting::isBoolean).toList()) {
             String flag = setting.flag();
+            environment.putAll(Map.of("ONLINK_BRIDGE", "mybr0", "ONLINK_DNS", String.valueOf(setting == Setting.DHCP)));
             Map.of("F", true, "F --mtu 1400", true, "F true", true, "F=false", false, "F no --mtu 1400", false)
                     .forEach((words, value) -> {
                         assertThat(run(("agent " + words.replace("F", flag)).split(" ", -1)))

@@ -93,7 +93,7 @@ class SetCommandTest {
             set grant=/nonexistent  | 78 | /nonexistent
             set --dry-run --mtu=1400 | 0 | mtu would change from auto to 1400
             set dns=true            | 1  | only with the systemd service
-            set dns=yes             | 78 | neither true nor false
+            set dns=maybe           | 78 | neither true nor false
             set dhcp=true           | 78 | dhcp: needs
             set dns=true node-name=a. | 78 | no DNS name
             set dns=true subnet=fd42::/64 | 78 | needs an IPv4 subnet

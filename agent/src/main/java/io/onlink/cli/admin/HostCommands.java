@@ -80,7 +80,7 @@ public final class HostCommands {
     public static int names(Invocation call) throws ConfigException, ExitException {
         AgentCommands agent = AgentCommands.of(call);
         ControlClient.Reply dns = agent.ask("GET", "/v1/dns");
-        if (dns.status() == AgentCommands.OK && Service.isInstalled()) {
+        if (dns.status() == AgentCommands.OK && agent.hasDefaultPlace() && Service.isInstalled()) {
             ResolverService.apply(
                     ResolverFiles.parse(dns.body()), call.streams().err());
         }

@@ -102,6 +102,11 @@ public final class AgentCommands {
         return call.written(check && ask("GET", "/v1/check/" + host).status() != OK ? 1 : 0);
     }
 
+    /** Whether the agent has the run directory of the service. */
+    public boolean hasDefaultPlace() {
+        return agent.runDir().toString().equals(Setting.RUN_DIR.defaultText());
+    }
+
     /** The body of a page. */
     public String get(String page) throws ExitException {
         return accepted(ask("GET", page)).body();

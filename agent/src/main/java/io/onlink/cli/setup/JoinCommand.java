@@ -64,6 +64,9 @@ public final class JoinCommand {
                 settings.add(file, settings.fileOf(file).toString());
             }
         }
+        if (!settings.exist()) {
+            host.leaveOutImpossibleDns();
+        }
         Config config = settings.exist() ? storedOrGiven(settings) : settings.check();
         JoinKeys keys = new JoinKeys(invitation, config);
         checkStateVolume(keys);

@@ -2,6 +2,7 @@ package io.onlink.cli.setup;
 
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
@@ -60,6 +61,17 @@ final class NewHost {
         }
     }
 
+    /** An invitation must also work on a host that cannot run dnsmasq. Peers and containers would otherwise ask a closed port. */
+    void leaveOutImpossibleDns() throws ConfigException {
+        if (!settings.isGiven(Setting.DNS) && !settings.isGiven(Setting.DHCP)) {
+            ResolverService.obstacle(settings.check(), service).ifPresent(problem -> {
+                settings.replace(Setting.DNS, "false");
+                out.println("warning: " + problem
+                        + "\nThis host joins without DNS. To turn it on later, run: onlink set dns=true");
+            });
+        }
+    }
+
     /** The first host of a private network names it. */
     void nameNetwork() {
         settings.values(Setting.PUBLIC_IP).stream()
@@ -77,6 +89,10 @@ final class NewHost {
         if (unfit.isPresent()) {
             throw ExitException.config(unfit.get());
         }
+        Optional<Problem> noDns = ResolverService.obstacle(config, service);
+        if (noDns.isPresent()) {
+            throw ExitException.unavailable(noDns.get() + "\nNothing was changed.");
+        }
         List<Problem> problems = preflight.check(config, service);
         openedFirewall = offerFirewall(config, problems.stream().anyMatch(Doctor::isFirewall));
         if (openedFirewall) {
@@ -87,7 +103,7 @@ final class NewHost {
                 .filter(problem ->
                         !service || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
                 .forEach(problem -> out.println((problem.isNote() ? "note: " : "warning: ") + problem));
-        ResolverService.obstacle(config, service).ifPresent(problem -> out.println("warning: " + problem));
+
         if (service) {
             Service.hideLinks(config);
         }

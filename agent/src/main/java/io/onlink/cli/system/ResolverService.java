@@ -25,7 +25,7 @@ public final class ResolverService {
         if (config.dns() && !service) {
             return Optional.of(Code.DNS
                     .error("the setting dns works only with the systemd service")
-                    .advise("install the package, or set dns to false"));
+                    .advise("install the package"));
         }
         if (!config.dns() || Programs.shell("command -v dnsmasq").succeeded()) {
             return Optional.empty();
@@ -52,36 +52,45 @@ public final class ResolverService {
         try (lock) {
             String applied = Files.exists(ResolverFiles.APPLIED) ? HostFiles.read(ResolverFiles.APPLIED) : "";
             if (applied.equals(files.stamp())) {
+                control("start", err);
                 return;
             }
             HostFiles.delete(ResolverFiles.APPLIED);
             HostFiles.writePublic(directory.resolve("dnsmasq.conf"), files.settings());
             HostFiles.writePublic(directory.resolve("names/hosts"), files.hosts());
             HostFiles.writePublic(directory.resolve("servers"), files.servers());
-            // After a failure, systemd keeps trying, and the agent reports that dnsmasq does not run.
-            var unused = Programs.run(
-                    "systemctl", applied.startsWith(files.settingsStamp()) ? "reload-or-restart" : "restart", UNIT);
+            control(applied.startsWith(files.settingsStamp()) ? "reload-or-restart" : "restart", err);
             HostFiles.writePublic(ResolverFiles.APPLIED, files.stamp());
         }
     }
 
-    /** Stops dnsmasq, and deletes its table, its files and the leases. */
+    /** After a failure, the agent reports that dnsmasq does not run. */
+    private static void control(String action, PrintStream err) {
+        Programs.Result result = Programs.run("systemctl", action, UNIT);
+        if (!result.succeeded()) {
+            err.println("onlink: warning: " + result.output());
+        }
+    }
+
+    /** Stops dnsmasq, and deletes its table and its files. The files go last, because they tell the agent that work is left. */
     public static void remove() throws ExitException {
-        Path leases = Path.of("/var/lib/onlink-dns");
-        if (Files.exists(ResolverFiles.DIRECTORY) || Files.exists(leases)) {
+        boolean used = ResolverFiles.exist();
+        if (used) {
             var unused = Programs.run("systemctl", "stop", UNIT, "onlink-containers.service");
-            Programs.run(
-                            "rm",
-                            "-rf",
-                            ResolverFiles.DIRECTORY.toString(),
-                            leases.toString(),
-                            "/var/lib/private/onlink-dns")
-                    .orThrow("delete the files of dnsmasq");
         }
         try {
             OwnedTable.remove(TableNames.DNS);
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
+        }
+        if (used) {
+            Programs.run(
+                            "rm",
+                            "-rf",
+                            "/var/lib/private/onlink-dns",
+                            ResolverFiles.LEASES.toString(),
+                            ResolverFiles.DIRECTORY.toString())
+                    .orThrow("delete the files of dnsmasq");
         }
     }
 }

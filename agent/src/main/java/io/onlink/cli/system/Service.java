@@ -5,6 +5,7 @@ import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.CniFiles;
 import io.onlink.linux.model.Device;
 import java.io.PrintStream;
@@ -115,7 +116,7 @@ public final class Service {
 
     /** Tells systemd-networkd and NetworkManager to leave the mesh's links alone. A bridge that exists may be theirs. */
     public static void hideLinks(Config config) throws ExitException {
-        List<String> links = new ArrayList<>(List.of(config.tunnel(), Device.PREFIX + "*"));
+        List<String> links = new ArrayList<>(List.of(config.tunnel(), Device.PREFIX + "*", ResolverFiles.LINK));
         config.bridge()
                 .filter(bridge -> !Files.exists(Path.of("/sys/class/net", bridge)))
                 .ifPresent(links::add);
@@ -123,6 +124,7 @@ public final class Service {
                 && List.of(
                                 Setting.TUNNEL.defaultText(),
                                 Device.PREFIX + "*",
+                                ResolverFiles.LINK,
                                 Setting.BRIDGE.recommended().orElseThrow())
                         .containsAll(links)) {
             return;

@@ -54,7 +54,7 @@ public final class NameService implements Subsystem {
 
     private static final Problem NOT_RUNNING = Code.DNS
             .error("dnsmasq does not run with the present names")
-            .advise("see 'onlink doctor' and 'journalctl -u onlink-dns -u onlink-names'");
+            .run("see 'journalctl -u onlink-dns -u onlink-names'; to try again", "onlink names");
 
     private final Job job = new Job("onlink-dns", this::update);
     private final Config config;
@@ -78,7 +78,7 @@ public final class NameService implements Subsystem {
 
     /** Whether an agent has to run dnsmasq, or to stop the dnsmasq of its earlier run. */
     public static boolean isNeeded(Config config) {
-        return config.dns() || Files.exists(ResolverFiles.DIRECTORY);
+        return config.dns() || ResolverFiles.exist();
     }
 
     @Override
@@ -100,7 +100,7 @@ public final class NameService implements Subsystem {
             boolean applied = config.dns()
                     ? Files.exists(ResolverFiles.APPLIED)
                             && Files.readString(ResolverFiles.APPLIED).equals(files.stamp())
-                    : Files.notExists(ResolverFiles.DIRECTORY);
+                    : !ResolverFiles.exist();
             if (!applied && Files.isDirectory(config.runDir())) {
                 NetworkFiles.write(config.runDir().resolve(PENDING), "");
             }
@@ -153,6 +153,12 @@ public final class NameService implements Subsystem {
                                     .orElse(""));
         }
         problems.current().forEach(to::problem);
+        wanted().map(ResolverFiles::ambiguous)
+                .filter(names -> !names.isEmpty())
+                .ifPresent(names -> to.problem(Code.DNS
+                        .note("DNS leaves out " + Problem.some(names)
+                                + ", because the end of such a name is the name of another host")
+                        .advise("rename one of the two hosts")));
     }
 
     @Override

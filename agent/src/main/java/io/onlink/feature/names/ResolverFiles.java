@@ -12,6 +12,8 @@ import io.onlink.core.mesh.Peer;
 import io.onlink.feature.workload.Network;
 import io.onlink.linux.model.Device;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -40,6 +42,9 @@ public record ResolverFiles(String settings, String hosts, String servers) {
 
     /** Has the {@link #stamp} of the files that dnsmasq was last given. */
     public static final Path APPLIED = DIRECTORY.resolve("applied");
+
+    /** systemd makes it a link into {@code /var/lib/private}. */
+    public static final Path LEASES = Path.of("/var/lib/onlink-dns");
 
     /** The dummy link with {@link Network#RESOLVER}. {@code onlink-dns.service} creates it. */
     public static final String LINK = "onlink-dns";
@@ -132,6 +137,19 @@ public record ResolverFiles(String settings, String hosts, String servers) {
                         new Ipv4(-1 << (Integer.SIZE - pool.length())),
                         Network.RESOLVER,
                         network.mtu());
+    }
+
+    /** Whether this host has any files of dnsmasq. */
+    public static boolean exist() {
+        return Files.exists(DIRECTORY) || Files.exists(LEASES, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** The hosts that get no name, because theirs lies in the domain of another host. */
+    List<String> ambiguous() {
+        return servers.lines()
+                .filter(line -> line.endsWith("/"))
+                .map(line -> line.split("/", -1)[1])
+                .toList();
     }
 
     /** Differs if the files differ. It begins with {@link #settingsStamp}. */

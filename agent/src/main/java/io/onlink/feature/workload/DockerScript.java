@@ -49,7 +49,7 @@ final class DockerScript {
 
     /** The template that prints subnets, bridge, MTU and mode of the existing network. */
     private static String format(Network network) {
-        return (network.dhcp() ? "{{index .Labels \"" + Network.RANGE_LABEL + "\"}} " : "")
+        return "{{with index .Labels \"" + Network.RANGE_LABEL + "\"}}{{.}} {{end}}"
                 + Stream.of("bridge.name", "driver.mtu", mode(network.pools().get(0)))
                         .map(option -> "{{index .Options \"com.docker.network." + option + "\"}}")
                         .collect(Collectors.joining(" ", "{{range .IPAM.Config}}{{.Subnet}} {{end}}", ""));

@@ -108,6 +108,8 @@ class ConfigReaderTest {
                         "masquerade: false  # default",
                         "forward-rules: false  # default",
                         "names: false  # default",
+                        "dns: false  # default",
+                        "dhcp: false  # default",
                         "cni: none  # default",
                         "kubernetes: false  # default",
                         "encrypt: off  # default",

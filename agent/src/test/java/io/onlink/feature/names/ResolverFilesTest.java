@@ -55,9 +55,8 @@ class ResolverFilesTest {
     @Test
     void memberIsNotAskedForAHostBelowItsName() {
         assertThat(files(host("internal", 66, true), host("b.internal", 2, true))
-                        .servers()
-                        .lines())
-                .contains("server=/b.internal.onlink/");
+                        .ambiguous())
+                .containsExactly("b.internal.onlink");
     }
 
     @Test
