@@ -30,7 +30,7 @@ class UserPagesTest {
         Endpoint page = limited(path, members);
 
         for (; now < TimeUnit.MINUTES.toNanos(1); now += TimeUnit.MILLISECONDS.toNanos(10)) {
-            page.respond().apply("");
+            var unused = page.respond().apply("");
             asked.forEach(answer -> answer.complete(Response.text(200, "")));
         }
 
@@ -40,8 +40,8 @@ class UserPagesTest {
     @Test
     void usersLeaveRoomForTheQuestionsOfRoot() {
         Endpoint page = limited("/v1/members", 3);
-        page.respond().apply("");
-        page.respond().apply("");
+        assertThat(page.respond().apply("")).isNotDone();
+        assertThat(page.respond().apply("")).isNotDone();
 
         assertThat(page.respond().apply("")).isCompletedWithValueMatching(response -> response.status() == 429);
     }
