@@ -33,4 +33,5 @@
 - name: Install dnsmasq
   ansible.builtin.apt:
     name: dnsmasq-base
+    update_cache: "{{ not onlink_key.stat.exists }}" # a new host may have no package lists
   when: onlink_file.endswith('deb') and '--dns=true' in onlink_flags
