@@ -131,7 +131,7 @@ public final class AgentCommands {
                 : StatusTable.plain(text);
     }
 
-    /** Runs until a signal, or until nobody reads the output. It outlasts a restart of the agent. */
+    /** Redraws the table until a signal arrives or the output is closed. It keeps running while the agent restarts. */
     private int watch() throws ExitException {
         for (boolean first = true; !call.out().checkError(); first = false) {
             Terminal terminal = Terminal.read();
