@@ -58,5 +58,11 @@ show_failures() {
     grep -avE '^\s+at (java\.base/|org\.)' "$report"
   done
   say "Failed tests:"
-  sed -nE "s/^(.*) -- Time elapsed.* $mark/  \1/p" "${files[@]}"
+  # Each name is followed by the start of its message.
+  awk -v mark=" -- Time elapsed.* $mark" '
+    function show() { if (name) print "  " name ":" substr(message, 1, 600); name = message = "" }
+    sub(mark, "") { show(); name = $0; next }
+    /^\tat / { show() }
+    name { $1 = $1; message = message " " $0 }
+    END { show() }' "${files[@]}"
 }
