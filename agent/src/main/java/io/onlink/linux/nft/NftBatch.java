@@ -27,6 +27,15 @@ public final class NftBatch {
     /** Bytes for a chain, a set element, or a rule without its expressions. */
     private static final int OBJECT_BYTES = 80;
 
+    /** Bytes around the key of an element, with its share of the message. */
+    private static final int KEY_HEADER_BYTES = 16;
+
+    /** Bytes for an element that has only a key, of at most 16 bytes. */
+    private static final int PLAIN_BYTES = KEY_HEADER_BYTES + 16;
+
+    /** Bytes for a set without its elements. */
+    private static final int SET_BYTES = 400;
+
     /** Bytes for an expression, on average over any rule. */
     private static final int EXPRESSION_BYTES = 56;
 
@@ -72,11 +81,16 @@ public final class NftBatch {
 
     /** Upper limit for the length of a table's content, in bytes. */
     public static long estimateBytes(NftTable content) {
-        long elements = content.sets().values().stream().mapToLong(List::size).sum();
+        long sets = content.sets().entrySet().stream()
+                .mapToLong(set -> SET_BYTES
+                        + (long) set.getValue().size()
+                                * (set.getKey().kind() == NftSet.Kind.PLAIN ? PLAIN_BYTES : OBJECT_BYTES))
+                .sum();
         long expressions =
                 content.rules().stream().mapToLong(rule -> rule.steps().size()).sum();
         return FIXED_BYTES
-                + (elements + content.chains().size() + content.rules().size()) * OBJECT_BYTES
+                + sets
+                + ((long) content.chains().size() + content.rules().size()) * OBJECT_BYTES
                 + expressions * EXPRESSION_BYTES;
     }
 
@@ -87,7 +101,11 @@ public final class NftBatch {
             bytes += OBJECT_BYTES + chain.length();
         }
         for (Set<NftElement> set : installed.sets().values()) {
-            bytes += 2L * (OBJECT_BYTES + NftUapi.MAX_NAME_BYTES) + (long) set.size() * OBJECT_BYTES;
+            bytes += 2L * (OBJECT_BYTES + NftUapi.MAX_NAME_BYTES)
+                    + set.stream()
+                            .mapToLong(
+                                    element -> KEY_HEADER_BYTES + element.key().length() / 2)
+                            .sum();
         }
         return bytes;
     }
@@ -173,7 +191,9 @@ public final class NftBatch {
             if (!installed.sets().containsKey(set.name())) {
                 addSet(set);
             }
-            changeElements(set, installed.sets().getOrDefault(set.name(), Set.of()), wanted);
+            if (set.kind() != NftSet.Kind.LOG) {
+                changeElements(set, installed.sets().getOrDefault(set.name(), Set.of()), wanted);
+            }
         });
         List<String> chains = new ArrayList<>(content.chains());
         content.baseChains().forEach(chain -> chains.add(chain.name()));

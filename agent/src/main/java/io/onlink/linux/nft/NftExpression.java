@@ -70,10 +70,20 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
         return payload(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, offset, length);
     }
 
+    /** The register for the field that starts {@code at} bytes into a key, a multiple of 4. The kernel reports it with this number. */
+    public static int register(int at) {
+        return at % 16 == 0 ? NftUapi.NFT_REG_1 + at / 16 : NftUapi.NFT_REG32_00 + at / 4;
+    }
+
     private static NftExpression payload(int base, int offset, int length) {
+        return payload(base, offset, length, NftUapi.NFT_REG_1);
+    }
+
+    /** Loads bytes of a header ({@code NFT_PAYLOAD_*}) into any register. */
+    public static NftExpression payload(int base, int offset, int length, int register) {
         return new NftExpression(
                 "payload",
-                message -> message.be32(NftUapi.NFTA_PAYLOAD_DREG, NftUapi.NFT_REG_1)
+                message -> message.be32(NftUapi.NFTA_PAYLOAD_DREG, register)
                         .be32(NftUapi.NFTA_PAYLOAD_BASE, base)
                         .be32(NftUapi.NFTA_PAYLOAD_OFFSET, offset)
                         .be32(NftUapi.NFTA_PAYLOAD_LEN, length));

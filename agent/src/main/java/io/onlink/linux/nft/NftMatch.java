@@ -109,6 +109,13 @@ public record NftMatch(List<NftExpression> steps) {
                 NftExpression.compareU32(Comparison.NEQ, 0));
     }
 
+    /** Packets that go against the direction in which their connection was opened. */
+    public NftMatch reply() {
+        return then(
+                NftExpression.loadTracking(NftUapi.NFT_CT_DIRECTION),
+                compareU8(Comparison.EQ, NftUapi.IP_CT_DIR_REPLY));
+    }
+
     public NftMatch accept() {
         return then(NftExpression.ACCEPT);
     }

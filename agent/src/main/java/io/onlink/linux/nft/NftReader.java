@@ -96,7 +96,8 @@ public final class NftReader {
             }
         }
         for (Map.Entry<NftSet, List<NftElement>> set : content.sets().entrySet()) {
-            if (!withoutCounters(set.getKey().name()).equals(new HashSet<>(set.getValue()))) {
+            if (set.getKey().kind() != NftSet.Kind.LOG
+                    && !withoutCounters(set.getKey().name()).equals(new HashSet<>(set.getValue()))) {
                 return false;
             }
         }

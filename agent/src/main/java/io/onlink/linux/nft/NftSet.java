@@ -7,6 +7,7 @@ import io.onlink.linux.netlink.Uapi;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.stream.IntStream;
 
 /**
  * A set of a table.
@@ -19,8 +20,10 @@ public record NftSet(String name, Kind kind, Key key) {
     /** Lifetime of an element that a rule added. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    static final Duration LOG_TIMEOUT = Duration.ofMinutes(10);
+
     /** The maximum number of elements that rules can add. Later ones are not stored. */
-    static final int MAX_DYNAMIC = 1024;
+    public static final int MAX_DYNAMIC = 1024;
 
     /** Name of a set that belongs to one rule. The kernel replaces {@code %d} with a number. */
     static final String ANONYMOUS = "__set%d";
@@ -37,10 +40,23 @@ public record NftSet(String name, Kind kind, Key key) {
         IPV4_AND_MARK(NftUapi.TYPE_IPADDR_MARK, ADDRESS_BYTES + Integer.BYTES),
         IPV6(NftUapi.TYPE_IP6ADDR, 16),
         PORT(NftUapi.TYPE_INET_SERVICE, Short.BYTES),
-        LINK(NftUapi.TYPE_IFNAME, Uapi.IFNAMSIZ);
+        LINK(NftUapi.TYPE_IFNAME, Uapi.IFNAMSIZ),
+        /** Source, destination and protocol. */
+        FLOW4(IPV4, NftUapi.TYPE_INET_PROTOCOL),
+        FLOW6(IPV6, NftUapi.TYPE_INET_PROTOCOL),
+        /** The same with the destination port. */
+        FLOW4_AND_PORT(IPV4, NftUapi.TYPE_INET_PROTOCOL, NftUapi.TYPE_INET_SERVICE),
+        FLOW6_AND_PORT(IPV6, NftUapi.TYPE_INET_PROTOCOL, NftUapi.TYPE_INET_SERVICE);
 
         private final int type;
         private final int bytes;
+
+        /** Two addresses and further fields, each padded to four bytes. The type of each field takes six bits. */
+        Key(Key address, int... fields) {
+            this(
+                    IntStream.of(fields).reduce((address.type << 6) | address.type, (all, next) -> (all << 6) | next),
+                    2 * address.bytes + fields.length * Integer.BYTES);
+        }
 
         Key(int type, int bytes) {
             this.type = type;
@@ -59,7 +75,9 @@ public record NftSet(String name, Kind kind, Key key) {
         /**
          * Pairs of an address and a mark that rules add. They expire {@link #TIMEOUT} after the last packet.
          */
-        RECENT(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL);
+        RECENT(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL),
+        /** Keys that rules add. They expire {@link #LOG_TIMEOUT} after the last packet, and are no part of the table's content. */
+        LOG(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL);
 
         private final int flags;
 
@@ -81,10 +99,10 @@ public record NftSet(String name, Kind kind, Key key) {
         switch (kind) {
             case CHAINS -> message.be32(NftUapi.NFTA_SET_DATA_TYPE, NftUapi.NFT_DATA_VERDICT);
             case COUNTERS -> message.nest(NftUapi.NFTA_SET_EXPR, e -> e.text(NftUapi.NFTA_EXPR_NAME, "counter"));
-            case RECENT -> {
+            case RECENT, LOG -> {
                 message.nest(NftUapi.NFTA_SET_DESC, desc -> desc.be32(NftUapi.NFTA_SET_DESC_SIZE, MAX_DYNAMIC));
                 byte[] timeout = ByteBuffer.allocate(Long.BYTES)
-                        .putLong(TIMEOUT.toMillis())
+                        .putLong((kind == Kind.LOG ? LOG_TIMEOUT : TIMEOUT).toMillis())
                         .array();
                 message.bytes(NftUapi.NFTA_SET_TIMEOUT, timeout);
             }

@@ -1,5 +1,7 @@
 package io.onlink.linux.nft;
 
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,4 +28,13 @@ public record NftTable(
      * @param sets the elements by the name of their set
      */
     public record Installed(Set<String> chains, Map<String, Set<NftElement>> sets) {}
+
+    /** What a kernel with this table has. */
+    Installed installed() {
+        Set<String> names = new HashSet<>(chains);
+        baseChains.forEach(chain -> names.add(chain.name()));
+        Map<String, Set<NftElement>> elements = new HashMap<>();
+        sets.forEach((set, all) -> elements.put(set.name(), new HashSet<>(all)));
+        return new Installed(names, elements);
+    }
 }

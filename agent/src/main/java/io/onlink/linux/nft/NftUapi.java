@@ -159,6 +159,7 @@ public final class NftUapi {
     public static final int NFT_RETURN = -5;
     public static final int NFT_LOOKUP_F_INV = 1;
     public static final int NFT_CT_STATE = 0;
+    static final int NFT_CT_DIRECTION = 1;
     public static final int NFT_CT_STATUS = 2;
     public static final int NFT_NAT_SNAT = 0;
     public static final int NFT_FIB_RESULT_OIF = 1;
@@ -186,6 +187,9 @@ public final class NftUapi {
     public static final int NFT_META_IIFKIND = 26;
 
     // netfilter/nf_conntrack_common.h, netfilter/nf_nat.h
+    public static final int NF_CT_STATE_INVALID = 1;
+    public static final int NF_CT_STATE_RELATED = 1 << 2;
+    static final int IP_CT_DIR_REPLY = 1;
     public static final int IPS_SEEN_REPLY = 1 << 1;
     public static final int IPS_DST_NAT = 1 << 5;
     public static final int NF_NAT_RANGE_MAP_IPS = 1;
@@ -209,6 +213,7 @@ public final class NftUapi {
     public static final int TYPE_INTEGER = 4;
     public static final int TYPE_IPADDR = 7;
     public static final int TYPE_IP6ADDR = 8;
+    static final int TYPE_INET_PROTOCOL = 12;
     static final int TYPE_INET_SERVICE = 13;
     public static final int TYPE_MARK = 19;
     public static final int TYPE_IFNAME = 41;

@@ -2,6 +2,7 @@ package io.onlink.linux.nft;
 
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,6 +37,18 @@ public final class OwnedTable {
     /** Connects to nf_tables in the calling thread's network namespace. */
     public static NetlinkConnection connect() throws KernelException {
         return new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
+    }
+
+    /** The same for transactions of up to this many bytes. */
+    public static NetlinkConnection connect(int bytes) throws KernelException {
+        return new NetlinkConnection(() -> {
+            NetlinkSocket socket = NetlinkConnection.connect(Uapi.NETLINK_NETFILTER);
+            // A transaction must fit one datagram. A user namespace has only SO_SNDBUF, up to net.core.wmem_max.
+            if (socket.option(Uapi.SOL_SOCKET, Uapi.SO_SNDBUFFORCE, bytes) < 0) {
+                socket.option(Uapi.SOL_SOCKET, Uapi.SO_SNDBUF, bytes);
+            }
+            return socket;
+        });
     }
 
     public static void transact(
@@ -74,14 +87,18 @@ public final class OwnedTable {
      * @param intact whether the table is known to be as an agent wrote it. It is then not read again
      */
     public void write(NftTable content, boolean intact, Replacement replacement) throws KernelException {
-        if (!(exists() && changeInPlace(content) && (intact || reader.has(content)))) {
+        if (!(exists() && changeInPlace(reader.installed(), content) && (intact || reader.has(content)))) {
             NftTable whole = replacement.get();
             transactions.send(NftBatch.estimateBytes(content), batch -> batch.rewrite(whole));
         }
     }
 
-    private boolean changeInPlace(NftTable content) throws KernelException {
-        NftTable.Installed installed = reader.installed();
+    /** Changes a table whose content is known, without reading it. Returns false if the kernel refuses that. */
+    public boolean change(NftTable from, NftTable to) {
+        return changeInPlace(from.installed(), to);
+    }
+
+    private boolean changeInPlace(NftTable.Installed installed, NftTable content) {
         try {
             transactions.send(NftBatch.estimateBytes(installed, content), batch -> batch.refill(installed, content));
             return true;

@@ -7,6 +7,7 @@ public final class TableNames {
     public static final String NAT = "onlink-nat";
     public static final String RELAY = "onlink-relay";
     public static final String DNS = "onlink-dns";
+    public static final String ACCESS = "onlink-access";
 
     private TableNames() {}
 }

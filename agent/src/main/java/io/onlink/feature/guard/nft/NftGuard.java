@@ -12,7 +12,6 @@ import io.onlink.feature.guard.rules.InstalledGuard;
 import io.onlink.feature.guard.rules.OwnSources;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.AttributeReader;
-import io.onlink.linux.netlink.Datagrams;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
@@ -110,22 +109,13 @@ public final class NftGuard implements Guard {
      * @param tunnel name of the tunnel link
      */
     public static NftGuard open(String tunnel) throws KernelException {
-        NetlinkConnection connection = new NetlinkConnection(NftGuard::connect);
+        NetlinkConnection connection = OwnedTable.connect(MAX_TRANSACTION_BYTES);
         try {
-            return new NftGuard(tunnel, connection, new NetlinkConnection(NftGuard::connect));
+            return new NftGuard(tunnel, connection, OwnedTable.connect(MAX_TRANSACTION_BYTES));
         } catch (KernelException e) {
             connection.close();
             throw e;
         }
-    }
-
-    private static Datagrams connect() throws KernelException {
-        NetlinkSocket socket = NetlinkConnection.connect(Uapi.NETLINK_NETFILTER);
-        // A transaction must fit one datagram. In a user namespace, only SO_SNDBUF is allowed, up to net.core.wmem_max.
-        if (socket.option(Uapi.SOL_SOCKET, Uapi.SO_SNDBUFFORCE, MAX_TRANSACTION_BYTES) < 0) {
-            socket.option(Uapi.SOL_SOCKET, Uapi.SO_SNDBUF, MAX_TRANSACTION_BYTES);
-        }
-        return socket;
     }
 
     /** Creates the complete table under another name and deletes it, in one transaction. */
@@ -351,7 +341,7 @@ public final class NftGuard implements Guard {
         return sources;
     }
 
-    /** Calls {@code changed} on a separate thread when another program changes the guard's table. */
+    /** Calls {@code changed} on a separate thread when another program changes the guard's table, or when the access rules change. */
     @Override
     public Watch watch(Runnable changed) throws KernelException {
         KernelMonitor monitor = KernelMonitor.start(
@@ -370,7 +360,8 @@ public final class NftGuard implements Guard {
         AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
         return attributes.next()
                 && attributes.type() == NftUapi.NFTA_TABLE
-                && Set.of(TABLE, TableNames.SOURCES).contains(attributes.text(NftUapi.MAX_NAME_BYTES));
+                && Set.of(TABLE, TableNames.SOURCES, TableNames.ACCESS)
+                        .contains(attributes.text(NftUapi.MAX_NAME_BYTES));
     }
 
     private static NetlinkSocket openMonitorSocket() throws KernelException {

@@ -165,8 +165,8 @@ final class FirewallRules {
             return;
         }
         Table table = new Table(message.u8(0), NftUapi.findName(attributes, NftUapi.NFTA_TABLE));
-        // These drop no packet of the mesh. The guard has a chain for each peer, and the relay one for each pair.
-        if (List.of(TableNames.GUARD, TableNames.SOURCES, TableNames.RELAY, TableNames.DNS)
+        // These drop only what they should. The guard has a chain for each peer, and the relay one for each pair.
+        if (List.of(TableNames.GUARD, TableNames.SOURCES, TableNames.RELAY, TableNames.DNS, TableNames.ACCESS)
                 .contains(table.name())) {
             return;
         }
