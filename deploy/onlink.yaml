@@ -111,6 +111,14 @@ accept-keys: true
 # traffic with other peers).
 #encrypt: off
 
+# Whether other hosts need a rule in allow to reach this host's subnets and LANs: off, count (only show what
+# would be denied) or enforce. Needs the guard of nftables.
+#access: off
+
+# An access rule, FROM:PORT or FROM:PORT@TO; at most 64. FROM and TO are node names, in which * stands for any
+# characters, or prefixes. PORT is tcp/N, udp/N, a range such as tcp/8000-8099, icmp or all. Needs access.
+#allow: [none]
+
 # Whether IPv4 packets to peers on the same link go without a tunnel: auto (once a probe has passed that way),
 # or off.
 #direct: off

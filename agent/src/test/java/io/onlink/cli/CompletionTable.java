@@ -75,6 +75,7 @@ final class CompletionTable {
     static Stream<String> values(Setting setting) {
         Stream<String> listed = switch (setting) {
             case ENCRYPT -> words(Config.Encrypt.values());
+            case ACCESS -> words(Config.AccessMode.values());
             case NEXTHOPS -> words(Config.Nexthops.values());
             case GUARD -> words(Config.PacketGuard.values());
             case ON_STOP -> words(Config.OnStop.values());

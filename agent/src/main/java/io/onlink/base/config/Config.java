@@ -157,6 +157,19 @@ public record Config(
         return text(Setting.DHCP).equals("true");
     }
 
+    public AccessMode access() {
+        return ValueParser.choice(AccessMode.class, text(Setting.ACCESS));
+    }
+
+    /** The access rules, in the order given, without duplicates. */
+    public List<AccessRule> allow() {
+        return Stream.of(text(Setting.ALLOW).split(",", -1))
+                .filter(rule -> !rule.matches("none|"))
+                .map(AccessRule::parse)
+                .distinct()
+                .toList();
+    }
+
     /** Whether the agent finds its public address itself. */
     public boolean autoPublicIp() {
         return text(Setting.PUBLIC_IP).equals("auto");
@@ -195,6 +208,13 @@ public record Config(
         OFF,
         PREFER,
         REQUIRE
+    }
+
+    /** What happens to packets that no access rule allows. */
+    public enum AccessMode {
+        OFF,
+        COUNT,
+        ENFORCE
     }
 
     /** Whether routes use nexthop objects in large meshes. */

@@ -50,6 +50,7 @@ final class CrossChecks {
         checkWorkloads();
         checkDns();
         checkDhcp();
+        checkAccess();
         checkPorts();
         checkKeys();
         if (config.sharedNat()) {
@@ -266,6 +267,22 @@ final class CrossChecks {
             values.problem(Setting.DHCP, "needs 'dns: true' and a bridge, such as 'bridge: mybr0'");
         } else if (length > DHCP_LENGTH) {
             values.problem(Setting.DHCP, "needs a subnet of the size /" + DHCP_LENGTH + " or larger");
+        }
+    }
+
+    private void checkAccess() {
+        Config.AccessMode mode = values.one(
+                Setting.ACCESS, text -> ValueParser.choice(Config.AccessMode.class, text), Config.AccessMode.OFF);
+        if (!values.manyUnless("none", Setting.ALLOW, AccessRule.MAX_RULES, AccessRule::parse)
+                        .isEmpty()
+                && !config.isSet(Setting.ACCESS)) {
+            values.problem(Setting.ALLOW, "has no effect without access; set access to count, enforce or off");
+        }
+        if (mode != Config.AccessMode.OFF
+                && (config.guard() == Config.PacketGuard.TC || config.guard() == Config.PacketGuard.OFF)) {
+            values.problem(
+                    Setting.ACCESS,
+                    "needs the packet guard of nftables, which checks the sources of packets; set guard to auto");
         }
     }
 

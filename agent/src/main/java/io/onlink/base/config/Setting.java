@@ -170,6 +170,14 @@ public enum Setting {
             "Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require"
                     + " (no traffic with other peers).",
             "Set prefer on every node, then require on every node. Firewalls must allow IP protocol 50 (ESP)."),
+    ACCESS(
+            Form.one("MODE", "", "off"),
+            "Whether other hosts need a rule in allow to reach this host's subnets and LANs: off, count (only show what would be denied) or enforce. Needs the guard of nftables.",
+            "Set count, add the rules that 'onlink status' names, and then set enforce. The node IP is not filtered."),
+    ALLOW(
+            Form.many("RULE", "", "none"),
+            "An access rule, FROM:PORT or FROM:PORT@TO; at most 64. FROM and TO are node names, in which * stands for any characters, or prefixes. PORT is tcp/N, udp/N, a range such as tcp/8000-8099, icmp or all. Needs access.",
+            "The same list on all hosts, such as ops-*:all,web-*:tcp/5432@db-*."),
     DIRECT(
             Form.one("WHEN", "", "off").scope(INVITED, COMPARED),
             "Whether IPv4 packets to peers on the same link go without a tunnel: auto (once a probe has passed that"

@@ -25,7 +25,7 @@ final class ValueParser {
     private static final Set<String> YES = Set.of("true", "yes", "on", "y", "1");
     private static final Set<String> NO = Set.of("false", "no", "off", "n", "0");
     private static final Set<Setting> CAN_BE_OFF =
-            Set.of(Setting.HTTP, Setting.GUARD, Setting.ENCRYPT, Setting.DIRECT, Setting.RELAY);
+            Set.of(Setting.HTTP, Setting.GUARD, Setting.ENCRYPT, Setting.DIRECT, Setting.RELAY, Setting.ACCESS);
 
     /** The longest node name, in characters. A host name may have one more. */
     static final int MAX_NODE_NAME = 63;
@@ -55,7 +55,7 @@ final class ValueParser {
             case "PERCENT" -> text.replaceFirst("\\s*%$", "");
             case "TIME" -> lower.equals("0") ? "0s" : lower.replace(" ", "");
             // These are case-sensitive, except for the word none.
-            case "NAME", "FILE", "DIR", "PATH", "HOST[:PORT]" ->
+            case "NAME", "FILE", "DIR", "PATH", "HOST[:PORT]", "RULE" ->
                 lower.equals("none") && setting.defaultText().equals(lower) ? lower : text;
             // YAML 1.1 reads off as false, so that templates write false.
             default -> NO.contains(lower) && CAN_BE_OFF.contains(setting) ? "off" : lower;

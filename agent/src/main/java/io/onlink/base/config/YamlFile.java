@@ -35,6 +35,8 @@ final class YamlFile {
     /** A mapping that contains sequences. The parser of the library recurses, so deeper nesting is refused first. */
     private static final int MAX_DEPTH = 2;
 
+    private static final String QUOTE_STAR = ". A rule that begins with * needs quotes: \"*:udp/53\"";
+
     private final Path file;
     private final SettingErrors problems;
     private final RawSettings settings = new RawSettings();
@@ -89,11 +91,12 @@ final class YamlFile {
                     "config",
                     at(e.event.getStartMark()),
                     e.event instanceof AliasEvent
-                            ? "has a YAML alias, which Onlink does not read; write the value in its place"
+                            ? "has a YAML alias, which Onlink does not read; write the value in its place" + QUOTE_STAR
                             : "may contain only keys with values or lists of values");
             return Optional.empty();
         } catch (MarkedYamlEngineException e) {
-            problems.add("config", at(errorLine(e)), "is not YAML: " + e.getProblem());
+            boolean star = String.valueOf(e.getContext()).endsWith("alias");
+            problems.add("config", at(errorLine(e)), "is not YAML: " + e.getProblem() + (star ? QUOTE_STAR : ""));
             return Optional.empty();
         } catch (YamlEngineException e) {
             return refuse("is not YAML: " + e.getMessage());

@@ -1,5 +1,6 @@
 package io.onlink.cli.setup;
 
+import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.InputText;
 import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
@@ -72,11 +73,13 @@ record Assignment(Setting setting, String operator, List<String> values) {
         return list.size() == before ? present : list.isEmpty() ? List.of("none") : List.copyOf(list.values());
     }
 
-    /** A seed or a prefix has several spellings. */
+    /** A seed, a rule or a prefix has several spellings. */
     private Object meaning(String value) throws ExitException {
         try {
             if (setting == Setting.SEED) {
                 return Seed.parse(value);
+            } else if (setting == Setting.ALLOW) {
+                return AccessRule.parse(value);
             }
             return setting == Setting.MIN_PREFIX_LENGTH || value.startsWith("auto") ? value : Prefix.parse(value);
         } catch (IllegalArgumentException e) {

@@ -113,6 +113,8 @@ class ConfigReaderTest {
                         "cni: none  # default",
                         "kubernetes: false  # default",
                         "encrypt: off  # default",
+                        "access: off  # default",
+                        "allow: none  # default",
                         "direct: off  # default",
                         "udp: auto  # default",
                         "wireguard: never  # default",
