@@ -28,13 +28,13 @@ import java.util.stream.Stream;
 public final class StatusPage {
     /** The labels in the order of their lines. */
     private static final List<String> ORDER = List.of(
-            ("loop http gossip seeds address subnet filter tunnel view cached routes isolated name trouble peer carrier refused"
+            ("loop http gossip seeds address subnet filter access tunnel view cached routes isolated name trouble peer carrier refused"
                             + " encrypt overlay lan bridge nat dns cni workload host path")
                     .split(" "));
 
     /** The lines that the HTTP port does not show. */
     private static final Set<String> PRIVATE =
-            Set.of("gossip seeds address subnet filter carrier encrypt overlay lan dns host path".split(" "));
+            Set.of("gossip seeds address subnet filter access carrier encrypt overlay lan dns host path".split(" "));
 
     /** More causes of one kind are shown as the first and a number. */
     private static final int MAX_ALIKE = 3;
@@ -134,7 +134,8 @@ public final class StatusPage {
                         .add(one));
         List<Line> lines = new ArrayList<>();
         for (List<Problem> alike : kinds.values()) {
-            boolean many = alike.size() > MAX_ALIKE;
+            // Each denial needs another rule, and there are only a few.
+            boolean many = alike.size() > MAX_ALIKE && alike.get(0).code() != Code.DENIED;
             for (Problem problem : many ? alike.subList(0, 1) : alike) {
                 String more = many ? " (and " + (alike.size() - 1) + " more like it; see 'onlink status --json')" : "";
                 lines.add(new Line(problem.isNote() ? "note" : "problem", problem.text() + more));

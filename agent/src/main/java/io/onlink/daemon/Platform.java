@@ -10,6 +10,7 @@ import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.feature.Subsystems;
+import io.onlink.feature.access.AccessControl;
 import io.onlink.feature.carrier.CarrierReport;
 import io.onlink.feature.carrier.UdpModule;
 import io.onlink.feature.encryption.Encryption;
@@ -69,6 +70,11 @@ public interface Platform {
 
         PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
         guard.onChange(shared.events()::kernelChanged);
+        List<Protection> access = AccessControl.of(config, links.subnets(), guard.coversCarriers(), history)
+                .map(list::add)
+                .map(AccessControl::protection)
+                .stream()
+                .toList();
         WireGuardKeyPair wireGuard = startup.nodeKey().wireGuard();
         Carriers carriers = startup.host()
                 .carriers(
@@ -111,7 +117,7 @@ public interface Platform {
                 history));
         return new Routing(
                 carriers,
-                Stream.of(encryption.protections(), guard.protections(), List.<Protection>of(relaying.relay()))
+                Stream.of(access, encryption.protections(), guard.protections(), List.<Protection>of(relaying.relay()))
                         .flatMap(List::stream)
                         .toList(),
                 paths::table,

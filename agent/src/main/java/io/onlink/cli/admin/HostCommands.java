@@ -33,6 +33,7 @@ import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.preflight.EarlyAccess;
 import io.onlink.host.preflight.EarlyBridge;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
@@ -73,7 +74,9 @@ public final class HostCommands {
     }
 
     public static int bridge(Invocation call) throws ConfigException, ExitException {
-        call.out().println(EarlyBridge.create(call.config()));
+        Config config = call.config();
+        EarlyAccess.write(config);
+        call.out().println(EarlyBridge.create(config));
         return call.written(0);
     }
 

@@ -7,6 +7,7 @@ import io.onlink.core.route.RouteDiff;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.DevicePlan;
 import io.onlink.core.route.plan.LinkPlan;
+import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.encryption.xfrm.Xfrm;
 import io.onlink.feature.guard.GuardBackend;
 import io.onlink.feature.hostcheck.firewall.Firewall;
@@ -224,10 +225,13 @@ public class Cleanup {
         }
     }
 
-    /** Removes masquerading, relaying, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
+    /** Removes masquerading, access rules, relaying, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
     public static int workloads(AgentLocation agent) throws KernelException {
         if (NatTable.remove()) {
             System.out.println("removed: masquerading");
+        }
+        if (AccessTable.remove()) {
+            System.out.println("removed: the access rules");
         }
         if (RelayTable.remove()) {
             System.out.println("removed: the rules for relaying");

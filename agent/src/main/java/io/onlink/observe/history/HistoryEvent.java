@@ -53,7 +53,7 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
         REPAIRED,
         /** The underlay's MTU changed. The tunnel's follows. */
         MTU,
-        /** Another program changed the packet guard. It is restored. */
+        /** Another program changed the packet guard or the access rules. They are restored. */
         GUARD_REPAIRED,
         /** Traffic with a peer is now encrypted, or is not. */
         ENCRYPTION_CHANGED,

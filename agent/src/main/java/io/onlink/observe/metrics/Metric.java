@@ -281,6 +281,24 @@ public enum Metric {
             Type.COUNTER,
             "onlink_guard_repairs_total",
             "Times that another program had changed or removed the packet guard, and it was restored"),
+    ACCESS_ACTIVE(
+            Type.GAUGE,
+            "onlink_access_active",
+            "1 if the access rules are in place, else 0; no series if access is off",
+            Label.open("mode")),
+    ACCESS_DENIED(
+            Type.COUNTER,
+            "onlink_access_denied_packets_total",
+            "Packets that no access rule allows; they are dropped only in the mode enforce"),
+    ACCESS_RULE_HOSTS(
+            Type.GAUGE,
+            "onlink_access_rule_hosts",
+            "Peers that the FROM of an access rule matches, for each rule of this host",
+            Label.open("rule")),
+    ACCESS_REPAIRS(
+            Type.COUNTER,
+            "onlink_access_repairs_total",
+            "Times that another program had changed or removed the access rules, and they were restored"),
     PEER_RECEIVE_BYTES(
             Type.COUNTER,
             "onlink_peer_receive_bytes_total",

@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>{@link LivenessTiming} has the number of probes. Not thread-safe; times are in nanoseconds of a monotonic clock.
  */
-final class HostQuestions {
+public final class HostQuestions {
 
     /** The port "discard" (RFC 863), where normally nothing listens. */
-    static final int UNUSED_PORT = 9;
+    public static final int UNUSED_PORT = 9;
 
     /** A probe to send. */
     record Packet(Ip to, int port) {}

@@ -1,0 +1,124 @@
+package io.onlink.feature.access;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.route.Protection;
+import io.onlink.core.route.plan.Plan;
+import io.onlink.linux.model.KernelException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the sets of the access rules in step with the owners of the subnets. It must be the first protection of a pass.
+ *
+ * <p>The packet guard admits both the old and the new owner of a subnet for a part of a pass. So a subnet leaves its sets before
+ * that part, in {@link #widen}, and enters them after it, in {@link #narrow}. For the loop's thread.
+ */
+final class AccessReconciler implements Protection, AutoCloseable {
+    private final AccessPolicy policy;
+
+    private final Runnable onRepair;
+    private final AccessTable table = new AccessTable();
+
+    /** What the sets admit. Null while they are those of the previous run. */
+    private @Nullable Map<String, Set<Prefix>> admitted;
+
+    /** The peers of the last pass if all their subnets are in the sets. Most passes have the same ones. */
+    private @Nullable List<Plan.Candidates> settled;
+
+    private boolean started;
+    private boolean repaired;
+    private boolean repairPending;
+    private volatile boolean inPlace;
+
+    /** Connects in the calling thread's network namespace. {@code onRepair} is called after each repair. */
+    AccessReconciler(AccessPolicy policy, Runnable onRepair) throws KernelException {
+        this.policy = policy;
+
+        this.onRepair = onRepair;
+    }
+
+    /** From now on, plans have the peers. The earlier pass, which creates the tunnel, knows none. */
+    void start() {
+        started = true;
+    }
+
+    /** Whether the kernel had the right table at the last check. Any thread. */
+    boolean isInPlace() {
+        return inPlace;
+    }
+
+    @Override
+    public void ensure(Plan installed) throws KernelException {
+        repaired = false;
+        if (table.wasChanged()) {
+            inPlace = false;
+            repairPending = true;
+        }
+        if (!inPlace && admitted == null && !installed.kept().routes().isEmpty()) {
+            // The sets of the previous run belong to its routes, and their traffic goes on.
+            inPlace = table.writeSelection(AccessLayout.of(policy, Map.of()));
+        }
+        if (!inPlace) {
+            write(admitted == null ? Map.of() : admitted);
+        }
+        if (repairPending) {
+            repairPending = false;
+            repaired = true;
+            onRepair.run();
+        }
+    }
+
+    @Override
+    public void widen(Plan plan) throws KernelException {
+        Map<String, Set<Prefix>> before = admitted;
+        if (!started || plan.peers().equals(settled)) {
+            return;
+        }
+        settled = null;
+        Map<String, Set<Prefix>> next =
+                (before == null ? Senders.undisputed(plan) : Senders.of(plan)).byPattern(policy.rules());
+        if (before != null) {
+            next.forEach((pattern, subnets) -> subnets.retainAll(before.getOrDefault(pattern, Set.of())));
+        }
+        admit(next);
+    }
+
+    @Override
+    public void narrow(Plan plan) throws KernelException {
+        boolean noLeftovers = plan.kept().routes().isEmpty();
+        if (started && !(noLeftovers && plan.peers().equals(settled))) {
+            settled = null;
+            admit(Senders.undisputed(plan).byPattern(policy.rules()));
+            settled = noLeftovers ? plan.peers() : null;
+        }
+    }
+
+    @Override
+    public boolean repaired() {
+        return repaired;
+    }
+
+    private void admit(Map<String, Set<Prefix>> sources) throws KernelException {
+        if (!sources.equals(admitted)) {
+            write(sources);
+        }
+    }
+
+    private void write(Map<String, Set<Prefix>> sources) throws KernelException {
+        try {
+            table.write(AccessLayout.of(policy, sources));
+        } catch (KernelException e) {
+            inPlace = false;
+            throw e;
+        }
+        admitted = sources;
+        inPlace = true;
+    }
+
+    @Override
+    public void close() {
+        table.close();
+    }
+}

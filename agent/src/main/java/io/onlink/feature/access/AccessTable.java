@@ -1,0 +1,131 @@
+package io.onlink.feature.access;
+
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.nft.NftBatch;
+import io.onlink.linux.nft.NftReader;
+import io.onlink.linux.nft.NftTable;
+import io.onlink.linux.nft.NftUapi;
+import io.onlink.linux.nft.OwnedTable;
+import io.onlink.linux.nft.TableNames;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the table {@code inet onlink-access}. The table stays when the agent ends. Not thread-safe. */
+public final class AccessTable implements AutoCloseable {
+    /** Enough for 50,000 subnets in all sets together. The packet guard may need the rest of the memory outside the Java heap. */
+    private static final int MAX_TRANSACTION_BYTES = 3584 * 1024;
+
+    private final NetlinkConnection connection;
+    private final NftReader reader;
+    private final OwnedTable table;
+
+    /** Null if the kernel may have something else. */
+    private @Nullable NftTable written;
+
+    /** The generation of nf_tables at which the kernel was last seen with that content. */
+    private OptionalInt checkedAt = OptionalInt.empty();
+
+    /** Connects in the calling thread's network namespace. Changes nothing. */
+    AccessTable() throws KernelException {
+        connection = OwnedTable.connect(MAX_TRANSACTION_BYTES);
+        reader = reader(connection);
+        table = new OwnedTable(reader, this::send);
+    }
+
+    /** Changes of other tables do not make it fail. */
+    static NftReader reader(NetlinkConnection connection) {
+        return new NftReader(connection, NftUapi.NFPROTO_INET, TableNames.ACCESS, false);
+    }
+
+    /** Writes a table in which names admit nobody. It replaces the table of a saved firewall, whose subnets may have other owners now. */
+    public static void writeAtBoot(AccessPolicy policy) throws KernelException {
+        try (AccessTable table = new AccessTable()) {
+            table.write(AccessLayout.of(policy, Map.of()));
+        }
+    }
+
+    /** Removes the table; returns whether there was one. */
+    public static boolean remove() throws KernelException {
+        return OwnedTable.remove(TableNames.ACCESS);
+    }
+
+    /** The packets that no rule has allowed since the table was created. Any thread. */
+    static long denied() throws KernelException {
+        try (NetlinkConnection own = OwnedTable.connect()) {
+            return reader(own).counters().getOrDefault(AccessLayout.COUNTER, 0L);
+        }
+    }
+
+    /** Whether another program has changed or deleted what this object has written. */
+    boolean wasChanged() throws KernelException {
+        OptionalInt generation = OptionalInt.of(reader.generation());
+        boolean changed = written != null && !generation.equals(checkedAt) && !has(written);
+        written = changed ? null : written;
+        checkedAt = generation;
+        return changed;
+    }
+
+    /** A dump can skip elements while the kernel resizes their set, so a difference must show each time. */
+    private boolean has(NftTable content) throws KernelException {
+        for (int attempt = 0; attempt < 3; attempt++) {
+            if (reader.has(content)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void write(NftTable content) throws KernelException {
+        NftTable before = written;
+        written = null;
+        if (before == null || !table.change(before, content)) {
+            table.write(content, true, () -> content);
+            if (!has(content)) {
+                table.write(content, false, () -> content);
+            }
+        }
+        written = content;
+    }
+
+    /** Replaces only the rules that select packets. Returns false if the kernel has no table that allows this. */
+    boolean writeSelection(NftTable content) {
+        try {
+            send(NftBatch.estimateBytes(content), batch -> {
+                String chain = AccessLayout.ARRIVING.name();
+                batch.start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, chain);
+                content.rules().stream()
+                        .filter(rule -> rule.chain().equals(chain))
+                        .forEach(batch::rule);
+            });
+            return true;
+        } catch (KernelException refused) {
+            return false;
+        }
+    }
+
+    private void send(long bytes, Consumer<NftBatch> change) throws KernelException {
+        if (bytes > MAX_TRANSACTION_BYTES) {
+            throw new KernelException(
+                    "the names in the access rules cover too many subnets for one transaction; use fewer different patterns in allow",
+                    "EMSGSIZE");
+        }
+        try {
+            OwnedTable.transact(connection, TableNames.ACCESS, "write", bytes, change);
+        } catch (KernelException e) {
+            throw Set.of("ENOENT", "EOPNOTSUPP").contains(e.errno())
+                    ? new KernelException(
+                            e.text() + "; access rules need two kernel modules: modprobe -a nft_ct nft_fib_inet",
+                            e.errno())
+                    : e;
+        }
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+}

@@ -1,0 +1,54 @@
+package io.onlink.feature.access;
+
+import io.onlink.base.config.AccessRule;
+import io.onlink.base.config.AccessRule.Ports;
+import io.onlink.core.mesh.NodeName;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A flow that a policy denies.
+ *
+ * @param sender the peer that has the source address now
+ * @param rule would allow the flow
+ */
+public record Denial(Flow flow, Optional<NodeName> sender, AccessRule rule) {
+    /** How many a person is shown. */
+    public static final int MOST_SHOWN = 5;
+
+    /** One denial for each missing rule. The senders with the fewest come first, so that a port scan hides no other host. */
+    public static List<Denial> among(List<Flow> flows, AccessPolicy policy, Senders senders) {
+        Map<AccessRule, Denial> byRule = new HashMap<>();
+        for (Flow flow : flows.stream()
+                .sorted(Comparator.comparing(Flow::source).thenComparing(Flow::destination))
+                .toList()) {
+            Optional<NodeName> sender = senders.owner(flow.source());
+            if (!policy.decide(flow, sender).passes() && !policy.isSearch(flow)) {
+                byRule.computeIfAbsent(policy.ruleFor(flow, sender), rule -> new Denial(flow, sender, rule));
+            }
+        }
+        Map<AccessRule.Hosts, Long> counts =
+                byRule.keySet().stream().collect(Collectors.groupingBy(AccessRule::from, Collectors.counting()));
+        return byRule.values().stream()
+                .sorted(Comparator.<Denial>comparingLong(one -> counts.getOrDefault(one.rule.from(), 0L))
+                        .thenComparing(one -> one.rule.toString()))
+                .toList();
+    }
+
+    /** The command that adds the rule. Such a rule has no character that a shell would change. */
+    public String command() {
+        return "onlink set allow+=" + rule;
+    }
+
+    /** Such as "guest (10.50.5.2) to 10.50.1.2 tcp/5432". */
+    @Override
+    public String toString() {
+        return sender.map(name -> name + " (" + flow.source() + ")")
+                        .orElse(flow.source().toString()) + " to " + flow.destination() + " "
+                + (flow.port().equals(Ports.ALL) ? "with a protocol other than TCP, UDP and ICMP" : flow.port());
+    }
+}

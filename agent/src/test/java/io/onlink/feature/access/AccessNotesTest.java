@@ -1,0 +1,87 @@
+package io.onlink.feature.access;
+
+import static io.onlink.feature.access.Policies.PEERS;
+import static io.onlink.feature.access.Policies.config;
+import static io.onlink.feature.access.Policies.flow;
+import static io.onlink.feature.access.Policies.policy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.config.ConfigException;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.status.Problem;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class AccessNotesTest {
+    private static List<String> denials(String settings, boolean full, Stream<String> flows) throws ConfigException {
+        return AccessControl.denials(
+                        new DenialLog(flows.map(Policies::flow).toList(), full), policy(settings), Senders.of(PEERS))
+                .stream()
+                .map(Problem::toString)
+                .toList();
+    }
+
+    @Test
+    void eachMissingRuleIsNamedOnce() throws ConfigException {
+        assertThat(denials("allow=ops:all", false, """
+                10.42.5.2  10.42.1.2      tcp/5432
+                fd42:5::2  fd42:1::2      tcp/5432
+                10.42.4.2  10.42.1.2      tcp/22
+                10.42.2.0  10.42.11.0     udp/5116
+                10.42.3.0  10.42.11.0     udp/7
+                10.42.4.2  192.168.75.20  icmp
+                172.17.0.2 10.42.1.1      udp/5116
+                """.lines()))
+                .containsExactly(
+                        "denied 172.17.0.2 to 10.42.1.1 udp/5116; to allow it: onlink set allow+=172.17.0.2/32:udp/5116@db-1",
+                        "denied guest (10.42.5.2) to 10.42.1.2 tcp/5432; to allow it: onlink set allow+=guest:tcp/5432@db-1",
+                        "denied ops (10.42.4.2) to 192.168.75.20 icmp; to allow it: onlink set allow+=ops:icmp@192.168.75.20/32",
+                        "denied web-2 (10.42.3.0) to 10.42.11.0 udp/7; to allow it: onlink set allow+=web-2:udp/7@db-1");
+    }
+
+    @Test
+    void portScanHidesNoOtherHost() throws ConfigException {
+        Stream<String> scan = IntStream.rangeClosed(1, 100).mapToObj(port -> "10.42.5.2 10.42.1.2 tcp/" + port);
+        List<String> notes =
+                denials("access=count", false, Stream.concat(scan, Stream.of("10.42.2.2 10.42.1.2 tcp/80")));
+        assertThat(notes).hasSize(6).first().asString().startsWith("enforce would deny web-1 ");
+        assertThat(notes).last().asString().startsWith("enforce would deny 96 more");
+        assertThat(denials("access=count", true, Stream.of()))
+                .singleElement()
+                .asString()
+                .contains("is full");
+    }
+
+    @Test
+    void memberCannotPutAnAddressIntoTheAdvice() throws ConfigException {
+        assertThat(policy("allow=none")
+                        .ruleFor(flow("10.42.5.2 10.42.1.2 icmp"), Optional.of(new NodeName("10.9.9.9"))))
+                .hasToString("10.42.5.2/32:icmp@db-1");
+    }
+
+    @Test
+    void rulesWithoutAHostAreNamed() throws ConfigException {
+        String right = "allow=web-*:all,db-*:all,ops:all@web-*,172.17.0.0/16:all,x:all@guest";
+        assertThat(AccessControl.unmatched(policy(right), PEERS)).isEmpty();
+        assertThat(AccessControl.unmatched(policy(right + ",Web-*:all,ops:all@bd-*"), PEERS)
+                        .map(Problem::text))
+                .contains("no host matches Web-*:all, ops:all@bd-*");
+    }
+
+    @Test
+    void oneNoteSaysWhatAHostileMemberCanDo() throws ConfigException {
+        String grants = " authority=/a grant=/g";
+        assertThat(AccessControl.weakness(config("encrypt=require" + grants))).isEmpty();
+        assertThat(AccessControl.weakness(config("encrypt=prefer" + grants)))
+                .asString()
+                .contains("require")
+                .doesNotContain("grants");
+        assertThat(AccessControl.weakness(config("encrypt=require")))
+                .asString()
+                .contains("grants")
+                .doesNotContain("require");
+    }
+}
