@@ -6,7 +6,7 @@ onlink_unwanted: "{{ onlink_wanted | selectattr('value', 'none') | map(attribute
 # One flag on each line. YAML reads an unquoted "off" as false.
 onlink_flag_lines: |
   {% for one in onlink_wanted | rejectattr('value', 'none') %}
-  {% if one.value is false and one.key in ['direct', 'encrypt', 'guard', 'http', 'relay'] %}
+  {% if one.value is false and one.key in ['access', 'direct', 'encrypt', 'guard', 'http', 'relay'] %}
   --{{ one.key }}=off
   {% elif one.value == [] %}
   --{{ one.key }}=none

@@ -294,7 +294,8 @@ public final class SetCommand {
         }
         Risks risks =
                 new Risks(before, after, GrantFiles.read(after, after.nodeIp()).authority());
-        List<String> found = risks.certain(Risks.Mesh.read(before));
+        List<String> found = new ArrayList<>(risks.certain(Risks.Mesh.read(before)));
+        found.addAll(LockOut.risks(before, after));
         if (found.isEmpty()) {
             found = AgentWait.untilNone(
                     () -> risks.present(Risks.Mesh.read(before)),

@@ -1,0 +1,72 @@
+package io.onlink.cli.setup;
+
+import io.onlink.base.config.AccessRule;
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Peer;
+import io.onlink.feature.access.AccessPolicy;
+import io.onlink.feature.access.Denial;
+import io.onlink.feature.access.DenialLog;
+import io.onlink.feature.access.Flow;
+import io.onlink.feature.access.OpenConnections;
+import io.onlink.feature.access.Senders;
+import io.onlink.linux.model.KernelException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Why a change of the access rules would cut off hosts that use this one. */
+record LockOut(Config before, Config after, List<Prefix> subnets, Senders senders) {
+    /** The risks on this host, as {@link Risks} words them. */
+    static List<String> risks(Config before, Config after) {
+        if (after.access() != Config.AccessMode.ENFORCE) {
+            return List.of();
+        } else if (before.access() == Config.AccessMode.OFF) {
+            return List.of("access=enforce may cut off hosts, and only count shows which" + Risks.FIRST_HERE
+                    + "set access=count");
+        }
+        Risks.Mesh mesh = Risks.Mesh.read(before);
+        Senders senders = Senders.of(mesh.peers().stream()
+                .map(peer -> new Peer(peer.name(), peer.nodeIp(), peer.subnets()))
+                .toList());
+        LockOut check = new LockOut(
+                before, after, before.autoSubnet().isPresent() ? mesh.ownSubnets() : before.subnets(), senders);
+        try {
+            return check.risks(DenialLog.read(), OpenConnections.read());
+        } catch (KernelException | IOException e) {
+            return List.of("cannot tell which connections the access rules would cut: " + e.getMessage());
+        }
+    }
+
+    List<String> risks(DenialLog log, List<Flow> open) {
+        boolean counted = before.access() == Config.AccessMode.COUNT;
+        AccessPolicy old = new AccessPolicy(before, subnets);
+        AccessPolicy next = new AccessPolicy(after, subnets);
+        List<Flow> working = open.stream()
+                .filter(flow -> counted
+                        || old.decide(flow, senders.owner(flow.source())).passes())
+                .toList();
+        Map<AccessRule, String> risks = new LinkedHashMap<>();
+        for (Denial one : Denial.among(working, next, senders)) {
+            risks.put(
+                    one.rule(),
+                    "the access rules would cut the open connection from " + one + "; to keep it, add allow+="
+                            + one.rule());
+        }
+        for (Denial one : Denial.among(counted ? log.flows() : List.of(), next, senders)) {
+            risks.putIfAbsent(
+                    one.rule(), "access=enforce would deny " + one + "; to allow it, add allow+=" + one.rule());
+        }
+        List<String> shown =
+                new ArrayList<>(risks.values().stream().limit(Denial.MOST_SHOWN).toList());
+        if (risks.size() > shown.size()) {
+            shown.add("further missing rules: " + (risks.size() - shown.size()));
+        }
+        if (counted && log.full()) {
+            shown.add("the list of denials is full, so it may lack connections; its entries expire after ten minutes");
+        }
+        return shown;
+    }
+}

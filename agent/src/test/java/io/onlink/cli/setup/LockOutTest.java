@@ -1,0 +1,55 @@
+package io.onlink.cli.setup;
+
+import static io.onlink.feature.access.Policies.PEERS;
+import static io.onlink.feature.access.Policies.config;
+import static io.onlink.feature.access.Policies.flow;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.error.ExitException;
+import io.onlink.feature.access.DenialLog;
+import io.onlink.feature.access.Flow;
+import io.onlink.feature.access.Policies;
+import io.onlink.feature.access.Senders;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LockOutTest {
+    private static final List<Flow> SSH = List.of(flow("10.42.4.0 10.42.1.1 tcp/22"));
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            access=count   | allow=none       | denied | would deny ops (10.42.4.0) to 10.42.1.1 tcp/22; to allow it, add allow+=ops:tcp/22@db-1
+            access=count   | allow=ops:tcp/22 | denied |
+            access=count   | allow=ops:tcp/22 | full   | is full
+            access=count   | allow=none       | open   | would cut the open connection from ops
+            allow=ops:all  | allow=ops:tcp/80 | open   | would cut the open connection from ops
+            allow=ops:all  | allow=ops:tcp/22 | open   |
+            allow=ops:all@db-1 | allow=ops:all@db-1 node-name=x | open | would cut
+            allow=none     | allow=guest:all  | open   |
+            allow=none     | allow=guest:all  | denied |
+            allow=none     | allow=guest:all  | full   |
+            """)
+    void changeMustNotCutWhatWorks(String before, String after, String seen, String risk) throws ConfigException {
+        List<String> risks = new LockOut(config(before), config(after), Policies.SUBNETS, Senders.of(PEERS))
+                .risks(
+                        new DenialLog(seen.equals("denied") ? SSH : List.of(), seen.equals("full")),
+                        seen.equals("open") ? SSH : List.of());
+        assertThat(risks).hasSize(risk == null ? 0 : 1).allMatch(text -> text.contains(risk));
+    }
+
+    @Test
+    void countComesBeforeEnforce() throws ConfigException {
+        assertThat(Risks.firstSteps(LockOut.risks(config("access=off"), config("access=enforce"))))
+                .containsExactly(List.of("set", "access=count"));
+        assertThat(LockOut.risks(config("access=off"), config("access=count"))).isEmpty();
+    }
+
+    @Test
+    void ruleIsRemovedInAnySpelling() throws ExitException {
+        assertThat(Assignment.parse("allow-=10.42.4.2:TCP/22").applyTo(List.of("*:icmp", "10.42.4.2/32:tcp/22")))
+                .containsExactly("*:icmp");
+    }
+}
