@@ -193,10 +193,12 @@ final class CommandTable {
                         Print the address of this host or of a peer in the mesh.
                         $ onlink ip
                         $ ssh "$(onlink ip b)" uptime"""),
-                new Command("explain", SEE, with(PAGE, Options.ADDRESS), AgentCommands::explain, """
+                new Command("explain", SEE, with(PAGE, Options.ADDRESS, Options.FROM), AgentCommands::explain, """
                         Show how packets get to an address, or why there is no route.
+                        With --from, name the access rule of this host that decides about a connection.
                         $ onlink explain b
-                        $ onlink explain 10.42.2.7"""),
+                        $ onlink explain 10.42.2.7
+                        $ onlink explain 10.42.1.2:5432 --from web-1"""),
                 new Command("history", SEE, PAGE, call -> AgentCommands.show(call, ""), """
                         Show recent changes and their causes.
                         $ onlink history --json"""),
@@ -308,7 +310,7 @@ final class CommandTable {
                         Without systemd, run it regularly as root. To turn names on: onlink set names=true
                         $ onlink names"""),
                 new Command("bridge", BY_HAND, ALL, HostCommands::bridge, """
-                        Create the bridge before the agent starts. The service runs it at boot.
+                        Create the bridge and the access rules before the agent starts. The service runs it at boot.
                         Guests can then attach to the bridge. The agent adds the address when it has a subnet.
                         $ onlink bridge"""),
                 new Command("kubernetes", BY_HAND, List.of(), HostCommands::kubernetes, """

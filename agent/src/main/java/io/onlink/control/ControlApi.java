@@ -145,6 +145,10 @@ public final class ControlApi implements AutoCloseable {
                 Endpoint.below("/v1/explain/", address -> explain(address, false)),
                 Endpoint.below("/v1/explain.json/", address -> explain(address, true)),
                 Endpoint.below(
+                        "/v1/access/", question -> new AccessPage(config, status(false)).response(question, false)),
+                Endpoint.below(
+                        "/v1/access.json/", question -> new AccessPage(config, status(false)).response(question, true)),
+                Endpoint.below(
                         "/v1/ip/",
                         name -> PingPage.address(
                                 status(false), name, config.bridge().isPresent())),

@@ -58,7 +58,7 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
     }
 
     /** A line for each fact, and for each element of a list. */
-    private static String text(Map<String, Object> facts) {
+    static String text(Map<String, Object> facts) {
         return StatusPage.aligned(facts.entrySet().stream()
                 .flatMap(fact -> (fact.getValue() instanceof List<?> list ? list : List.of(fact.getValue()))
                         .stream().map(value -> new NodeStatus.Line(fact.getKey(), value.toString()))));

@@ -16,6 +16,7 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
+import io.onlink.control.AccessPage;
 import io.onlink.control.StatusTable;
 import io.onlink.control.UserPages;
 import io.onlink.core.mesh.NodeName;
@@ -154,6 +155,14 @@ public final class AgentCommands {
 
     public static int explain(Invocation call) throws ConfigException, ExitException {
         String word = call.value(Options.ADDRESS, "");
+        if (!call.values(Options.FROM).isEmpty()) {
+            AgentCommands agent = of(call);
+            agent.print(agent.ask("GET", AccessPage.path(word, call.value(Options.FROM, ""), call.wantsJson())));
+            return call.written(0);
+        } else if (word.matches("([^:]+|\\[.*]):[^:]+")) {
+            throw ExitException.config("explain: '" + Problem.printable(word)
+                    + "' is not an address; with a port, name the sender: --from NAME");
+        }
         boolean isAddress = word.matches("[0-9.]*|.*[:/].*");
         try {
             return show(call, "/" + (isAddress ? Ip.parse(word) : new NodeName(word)));
@@ -258,10 +267,9 @@ public final class AgentCommands {
 
     /** If the location is uncertain, this fails: the wrong agent might leave. */
     public static int leave(Invocation call) throws ConfigException, ExitException {
-        AgentLocation agent = call.location();
-        int status = new AgentCommands(call, agent).post(LEAVE);
-        if (agent.runDir().toString().equals(Setting.RUN_DIR.defaultText())
-                && Service.state("UnitFileState").equals("enabled")) {
+        AgentCommands agent = new AgentCommands(call, call.location());
+        int status = agent.post(LEAVE);
+        if (agent.hasDefaultPlace() && Service.state("UnitFileState").equals("enabled")) {
             call.out().println("the service joins again at the next boot; to leave for good: onlink reset");
         }
         return status;
@@ -392,8 +400,7 @@ public final class AgentCommands {
     private Optional<Problem> cause() {
         try {
             HostSettings settings = new HostSettings(call);
-            boolean service =
-                    Service.reads(settings.file()) && agent.runDir().toString().equals(Setting.RUN_DIR.defaultText());
+            boolean service = Service.reads(settings.file()) && hasDefaultPlace();
             if (service && Service.state("Result").equals("exit-code")) {
                 return Optional.of(Code.SETTINGS
                         .error("the service has failed" + Service.lastError())
