@@ -381,6 +381,15 @@ groups:
           summary: 'The packet guard of a host is not active.'
           description: '{{ $labels.instance }} accepts tunnel packets from anyone who can reach it. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkGuardMissing.md
+      - alert: OnlinkAccessMissing
+        expr: onlink_access_active == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The access rules of a host are not in place.'
+          description: '{{ $labels.instance }} cannot write its access rules, so all its ports may be open to the mesh. First: onlink status'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkAccessMissing.md
       - alert: OnlinkGuardDrops
         expr: sum by (job, instance, reason) (rate(onlink_guard_dropped_packets_total[5m])) > 1
         for: 10m

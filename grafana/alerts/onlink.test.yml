@@ -1360,6 +1360,31 @@ tests:
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkGuardMissing", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkGuardMissing", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkGuardMissing", alertstate="firing"}', exp_samples: [] }
+  - name: OnlinkAccessMissing fires, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
+      - { series: 'onlink_access_active{job="onlink", instance="a", mode="enforce"}', values: '1x2 0x60' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OnlinkAccessMissing
+        exp_alerts:
+          - exp_labels: { severity: 'critical', job: 'onlink', instance: 'a', mode: 'enforce' }
+            exp_annotations:
+              summary: 'The access rules of a host are not in place.'
+              description: 'a cannot write its access rules, so all its ports may be open to the mesh. First: onlink status'
+              runbook_url: https://onlink.example/grafana/runbooks/OnlinkAccessMissing.md
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count(ALERTS{alertname!="OnlinkAccessMissing"})'
+        exp_samples: []
+  - name: OnlinkAccessMissing is silent when the agent restores the rules at once
+    interval: 30s
+    input_series:
+      - { series: 'onlink_access_active{job="onlink", instance="a", mode="enforce"}', values: '1x2 0 1x200' }
+    promql_expr_test:
+      - { eval_time: 2m, expr: 'ALERTS{alertname="OnlinkAccessMissing", alertstate="firing"}', exp_samples: [] }
+      - { eval_time: 3m, expr: 'ALERTS{alertname="OnlinkAccessMissing", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkGuardDrops fires, and nothing else
     interval: 30s
     input_series:
