@@ -23,6 +23,8 @@ from collections.abc import Callable
 
 CASES = ["none", "none:again"] + [f"{b}:{n}" for b in ("nftables", "tc") for n in (3, 300, 3000)] + ["tc:300:alike"]
 FORWARDED = ["without", "without:again", "sources"]
+# Rules and peers. The receivers masquerade, as after `onlink init`; the last one tracks no connections.
+ACCESS = ["off", "off:again", "access:10:3", "access:10:3000", "access:64:3000", "off:untracked"]
 RECEIVER = ("10.42.1.1", 7777)
 BATCH = 1024
 CLONE_NEWNET = 0x40000000
@@ -130,7 +132,7 @@ def report(
 
 def main() -> None:
     rounds, seconds, install = int(sys.argv[1]), float(sys.argv[2]), sys.argv[3:]
-    hosts = {case: (f"onlink-speed-{i}a", f"onlink-speed-{i}b") for i, case in enumerate(CASES + FORWARDED)}
+    hosts = {case: (f"onlink-speed-{i}a", f"onlink-speed-{i}b") for i, case in enumerate(CASES + FORWARDED + ACCESS)}
     namespaces = [name for both in hosts.values() for name in both] + [f"{hosts[case][1]}c" for case in FORWARDED]
     ip(*(f"netns add {name}" for name in namespaces))
     try:
@@ -139,11 +141,16 @@ def main() -> None:
         for case, pair in forwarding.items():
             pair.send_from(f"{hosts[case][1]}c", hosts[case][1])
         guards = [f"{hosts[case][0]}:{case}" for case in CASES if not case.startswith("none")]
-        guards += [f"{hosts[case][0]}:nftables:3" for case in FORWARDED]
+        guards += [f"{hosts[case][0]}:nftables:3" for case in FORWARDED + ACCESS]
+        filtering = {case: Pair(*hosts[case]) for case in ACCESS}
+        guards += [f"{hosts[case][0]}:masquerade" for case in ACCESS[:-1]]
+        guards += [f"{hosts[case][0]}:{case}" for case in ACCESS if case.startswith("access")]
         subprocess.run([*install, *guards, f"{hosts['sources'][1]}:sources"], check=True)
         report("Small packets, thousand per second", Pair.small, pairs, rounds, seconds)
         report("Bulk TCP, Mbit/s", Pair.bulk, pairs, rounds, seconds)
         report("Small packets of a workload, thousand per second", Pair.small, forwarding, 5 * rounds, seconds)
+        report("Small packets with access rules, thousand per second", Pair.small, filtering, 2 * rounds, seconds)
+        report("Bulk TCP with access rules, Mbit/s", Pair.bulk, filtering, 2 * rounds, seconds)
     finally:
         ip(*(f"netns delete {name}" for name in namespaces))
 

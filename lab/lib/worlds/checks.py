@@ -7,22 +7,24 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, field
 from ipaddress import ip_address
+from random import Random
 
-from . import saved
+from . import knocks, saved
 from .events import VERDICT_SECONDS, Event
 from .host import Host
 from .mesh import Mesh
 from .network import FIRST_FRAGMENTS, UNENCRYPTED, Packet, Tap
+from .rules import INTRUDER_PORT, RULED_PORTS
 from .strangers import datagram
 from .system import read, within
-from .traffic import MARK, Flow, full_size_failures, tcp_failures
+from .traffic import MARK, PORTS, Flow, full_size_failures, tcp_failures
 
 SETTLE_SECONDS = 60
 LONGEST_TCP_PAUSE = 125
 INNER_FLOWS = 60
 MOVE_SECONDS = 2
 PROBE_ECN = 1
-INTRUDER_PORT = 9999
+KNOCKS = 40  # of each verdict
 
 
 @dataclass
@@ -294,6 +296,27 @@ def intruder(mesh: Mesh, step: Step) -> Iterator[str]:
             with suppress(BlockingIOError):
                 while True:
                     yield f"the container of {host.name} has got a packet as from {sink.recvfrom(16)[1][0]}"
+
+
+@check()
+def access(mesh: Mesh, step: Step) -> Iterator[str]:
+    """with rules, TCP and UDP pass exactly where the model allows them, and no packet of an agent is denied"""
+    if not mesh.world.rules:
+        return
+    if not mesh.step:
+        yield from (f"{host.name} has not stored its rules" for host in mesh.judged() if not host.has_rules())
+    every = list(knocks.possible(mesh))
+    Random(mesh.step).shuffle(every)
+    tried = [one for one in every if one.allowed][:KNOCKS] + [one for one in every if not one.allowed][:KNOCKS]
+    passed = knocks.passing(tried, SETTLE_SECONDS)
+    yield from (f"{one} {'fails' if one.allowed else 'passes'}" for one in tried if one.allowed != (one in passed))
+    hosts = [host for host in mesh.judged() if host.has_rules()]
+    if hosts:
+        host = hosts[mesh.step % len(hosts)]
+        table = host.net.run("nft", "-nn", "list", "table", "inet", "onlink-access")
+        for flow, port in re.findall(r"(\S+ \. \S+(?:\.0|::1) \. \S+ \. (\d+)) (?:timeout|expires)", table):
+            if int(port) not in RULED_PORTS and int(port) not in PORTS:
+                yield f"{host.name} has denied {flow}"
 
 
 @check()

@@ -14,7 +14,7 @@ from contextlib import contextmanager, suppress
 from ipaddress import IPv4Network, IPv6Network, ip_network
 from pathlib import Path
 
-from . import firewalls
+from . import firewalls, rules
 from .model import Node
 from .network import SO_RCVBUFFORCE, Network
 from .system import Namespace, Stop, read, within
@@ -88,6 +88,7 @@ class Host:
         subnet = f"10.50.{number}.0/24"
         if self.world.ipv6 and self.node.release != "0.1.0":
             subnet += f",fd50:0:0:{number:x}00::/64"
+        ruled = self.world.rules and not self.node.release
         return {
             "node-name": self.name,
             "key-file": self.disk / "key",
@@ -96,7 +97,12 @@ class Host:
             "subnet": subnet if self.world.subnets == "fixed" else "",
             "lan": self.network.lan_prefix if self.name in self.world.lan else "",
             "ephemeral": "true" if self.node.ephemeral else "",
+            "access": ruled and "enforce",
+            "allow": ruled and ",".join(rules.pick(self.world.rules, self.network.lan_prefix)),
         }
+
+    def has_rules(self) -> bool:
+        return "enforce" in read(self.config)
 
     def configure(self, settings: Mapping[str, object]) -> None:
         lines = [line for line in read(self.config).splitlines() if line.partition(":")[0] not in settings]

@@ -56,6 +56,7 @@ class World:
         "wireguard=always wireguard=always udp=always links=per-peer links=per-peer,mode=gre",
         form="[a-z-]+=[^,]+(,[a-z-]+=[^,]+)*",
     )
+    rules: str = dimension("enforced access rules; the seed of their list", 0.4, "1 2 3 4 5 6 7 8 9", form=r"\d+")
 
     def hosts(self) -> dict[str, str]:
         """The site of each host."""
