@@ -35,8 +35,6 @@ import java.util.stream.Stream;
 record Risks(Config before, Config after, Optional<Authority> authority) {
     private static final String FIRST = "; first run on all hosts: onlink ";
 
-    static final String FIRST_HERE = "; first run: onlink ";
-
     /** Peers, seed lists or the kernel depend on these. */
     private static final Set<Setting> INTERRUPTING = EnumSet.of(
             Setting.NODE_NAME,
@@ -97,9 +95,9 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
 
     /** The commands that all hosts have to run first, each as its arguments. None if any risk would remain. */
     static List<List<String>> firstSteps(List<String> risks) {
-        return risks.stream().allMatch(risk -> risk.contains(FIRST) || risk.contains(FIRST_HERE))
+        return risks.stream().allMatch(risk -> risk.contains(FIRST))
                 ? risks.stream()
-                        .map(risk -> List.of(risk.split(FIRST + "|" + FIRST_HERE, 2)[1].split(" ", -1)))
+                        .map(risk -> List.of(risk.split(FIRST, 2)[1].split(" ", -1)))
                         .toList()
                 : List.of();
     }

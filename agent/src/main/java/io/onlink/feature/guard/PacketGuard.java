@@ -221,12 +221,12 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                                                 + " that have its node IP as their source, such as its answers to a machine in this host's LAN")
                                 .about(sender.get())
                                 .advise("machines in the LAN must use the mesh address of " + sender.get()));
-            } else if (gateway && owner.isPresent() && !sender.equals(owner)) {
+            } else if (owner.isPresent() && !sender.equals(owner) && (gateway || isInLan(source.inner(), plan))) {
                 problems.putIfAbsent(
                         source.outer(),
                         Code.GUARD_DROPS
                                 .note(drops + " whose source " + source.inner() + " belongs to " + owner.get()
-                                        + "; a former gateway forwards such packets for a moment when a LAN moves")
+                                        + "; a former gateway sends such packets for a moment when a LAN moves")
                                 .about(sender.get()));
             } else if (!sender.equals(owner)) {
                 problems.put(
@@ -239,6 +239,11 @@ public final class PacketGuard implements Subsystem, GuardReadings {
             }
         }
         return problems.values();
+    }
+
+    private static boolean isInLan(Ipv4 address, Plan plan) {
+        return peer(plan, to -> to.peer().lanRoutes().stream().anyMatch(lan -> lan.contains(address)))
+                .isPresent();
     }
 
     private static Optional<NodeName> peer(Plan plan, Predicate<Plan.Candidates> which) {

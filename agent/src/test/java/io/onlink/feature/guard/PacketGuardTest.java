@@ -9,6 +9,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.FakeKernel;
 import io.onlink.core.route.Hops;
@@ -16,6 +17,7 @@ import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.access.Policies;
 import io.onlink.feature.guard.rules.DroppedSource;
 import io.onlink.feature.guard.rules.FakeGuard;
 import io.onlink.feature.guard.rules.GuardChange;
@@ -173,5 +175,17 @@ class PacketGuardTest {
         return new GuardBackend(name, tunnel -> {
             throw new KernelException("no", errno);
         });
+    }
+
+    @Test
+    void lateAnswerOfAFormerGatewayIsOnlyANote() {
+        Peer former = Policies.peer("c", 3, "10.42.3.0/24");
+        Peer present = Policies.peer("b", 2, "10.42.2.0/24").withLanRoutes(List.of(Prefix.parse("10.60.0.10/32")));
+        Plan plan = Hops.plan(new PeerView(List.of(present, former), List.of()));
+        for (String source : List.of("10.60.0.10", "10.42.2.9")) {
+            assertThat(PacketGuard.drops(Set.of(new DroppedSource(former.nodeIp(), Ipv4.parse(source))), plan, false))
+                    .extracting(Problem::isNote)
+                    .containsExactly(source.equals("10.60.0.10"));
+        }
     }
 }
