@@ -75,6 +75,7 @@ public final class HostCommands {
 
     public static int bridge(Invocation call) throws ConfigException, ExitException {
         Config config = call.config();
+        // Guests get no bridge unless the rules protect them.
         EarlyAccess.write(config);
         call.out().println(EarlyBridge.create(config));
         return call.written(0);

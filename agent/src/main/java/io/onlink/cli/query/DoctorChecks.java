@@ -32,6 +32,8 @@ import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.access.AccessPolicy;
+import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.address.AutoSubnet;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.encryption.Encryption;
@@ -301,6 +303,7 @@ public final class DoctorChecks {
                                 : problem);
             }
         }
+        checkAccess(links);
         checked.addAll(List.of("settings", "MTU", "forwarding", "firewall", "connection tracking"));
         checked.add("routes to " + peers.size() + (peers.size() == 1 ? " peer" : " peers"));
     }
@@ -309,6 +312,17 @@ public final class DoctorChecks {
     private SharedNat natTo(Advertisement peer) {
         return new SharedNat(
                 config.sharedNat(), Optional.of(peer.privateIp()).filter(any -> peer.hasPlaceholder()), false, false);
+    }
+
+    private void checkAccess(TunnelSettings links) {
+        if (config.access() != Config.AccessMode.OFF) {
+            checked.add("access rules");
+            try {
+                AccessTable.probe(new AccessPolicy(config, links.subnets()));
+            } catch (KernelException e) {
+                problems.add(Code.MODULE.error(e.text()));
+            }
+        }
     }
 
     private void checkWorkloads(TunnelSettings links, Network network) throws KernelException {

@@ -5,6 +5,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Peer;
 import io.onlink.feature.access.AccessPolicy;
+import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.access.Denial;
 import io.onlink.feature.access.DenialLog;
 import io.onlink.feature.access.Flow;
@@ -24,8 +25,8 @@ record LockOut(Config before, Config after, List<Prefix> subnets, Senders sender
         if (after.access() != Config.AccessMode.ENFORCE) {
             return List.of();
         } else if (before.access() == Config.AccessMode.OFF) {
-            return List.of("access=enforce may cut off hosts, and only count shows which" + Risks.FIRST_HERE
-                    + "set access=count");
+            return List.of(
+                    "access=enforce may cut off hosts, and only count shows which; let the usual traffic run with that mode first: onlink set access=count");
         }
         Risks.Mesh mesh = Risks.Mesh.read(before);
         Senders senders = Senders.of(mesh.peers().stream()
@@ -34,6 +35,10 @@ record LockOut(Config before, Config after, List<Prefix> subnets, Senders sender
         LockOut check = new LockOut(
                 before, after, before.autoSubnet().isPresent() ? mesh.ownSubnets() : before.subnets(), senders);
         try {
+            if (before.access() == Config.AccessMode.COUNT && !AccessTable.exists()) {
+                return List.of(
+                        "the access rules have counted nothing, because the kernel does not have them; start the agent first");
+            }
             return check.risks(DenialLog.read(), OpenConnections.read());
         } catch (KernelException | IOException e) {
             return List.of("cannot tell which connections the access rules would cut: " + e.getMessage());
@@ -63,6 +68,10 @@ record LockOut(Config before, Config after, List<Prefix> subnets, Senders sender
                 new ArrayList<>(risks.values().stream().limit(Denial.MOST_SHOWN).toList());
         if (risks.size() > shown.size()) {
             shown.add("further missing rules: " + (risks.size() - shown.size()));
+        }
+        if (counted && !after.allow().containsAll(before.allow())) {
+            shown.add(
+                    "count has not shown who needs the rules that this change removes; change allow first, and access later");
         }
         if (counted && log.full()) {
             shown.add("the list of denials is full, so it may lack connections; its entries expire after ten minutes");

@@ -115,6 +115,10 @@ public final class SetCommand {
             Config config = present.read();
             List<String> before = List.of(config.text(one.setting()).split(",", -1));
             List<String> after = one.applyTo(before);
+            if (one.setting() == Setting.ALLOW && one.operator().equals("-") && after.equals(before)) {
+                out.println("note: no rule was removed, because none is written like that; the rules are "
+                        + config.text(Setting.ALLOW));
+            }
             if (config.isSet(one.setting()) || !after.equals(before)) {
                 changes.put(key, after);
             }

@@ -149,7 +149,9 @@ public final class AccessControl implements Subsystem {
         List<Problem> notes = new ArrayList<>();
         all.stream()
                 .limit(Denial.MOST_SHOWN)
-                .forEach(one -> notes.add(Code.DENIED.note(verb + one).run("to allow it", one.command())));
+                .forEach(one -> notes.add(Code.DENIED
+                        .note(verb + one)
+                        .run("to allow it, run on " + policy.config().nodeName(), one.command())));
         if (log.full() || all.size() > notes.size()) {
             String text = log.full()
                     ? "the list of denials is full, so new ones may be missing"

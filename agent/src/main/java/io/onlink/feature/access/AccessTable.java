@@ -33,7 +33,7 @@ public final class AccessTable implements AutoCloseable {
     AccessTable() throws KernelException {
         connection = OwnedTable.connect(MAX_TRANSACTION_BYTES);
         reader = reader(connection);
-        table = new OwnedTable(reader, this::send);
+        table = new OwnedTable(reader, (bytes, change) -> send(TableNames.ACCESS, bytes, change));
     }
 
     /** Changes of other tables do not make it fail. */
@@ -45,6 +45,23 @@ public final class AccessTable implements AutoCloseable {
     public static void writeAtBoot(AccessPolicy policy) throws KernelException {
         try (AccessTable table = new AccessTable()) {
             table.write(AccessLayout.of(policy, Map.of()));
+        }
+    }
+
+    /** Fails if the kernel would refuse the table. Changes nothing. */
+    public static void probe(AccessPolicy policy) throws KernelException {
+        NftTable content = AccessLayout.of(policy, Map.of());
+        try (AccessTable table = new AccessTable()) {
+            table.send(TableNames.ACCESS + "-trial", NftBatch.estimateBytes(content), batch -> {
+                batch.rewrite(content);
+                batch.delete();
+            });
+        }
+    }
+
+    public static boolean exists() throws KernelException {
+        try (NetlinkConnection own = OwnedTable.connect()) {
+            return reader(own).exists();
         }
     }
 
@@ -94,7 +111,7 @@ public final class AccessTable implements AutoCloseable {
     /** Replaces only the rules that select packets. Returns false if the kernel has no table that allows this. */
     boolean writeSelection(NftTable content) {
         try {
-            send(NftBatch.estimateBytes(content), batch -> {
+            send(TableNames.ACCESS, NftBatch.estimateBytes(content), batch -> {
                 String chain = AccessLayout.ARRIVING.name();
                 batch.start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, chain);
                 content.rules().stream()
@@ -107,14 +124,14 @@ public final class AccessTable implements AutoCloseable {
         }
     }
 
-    private void send(long bytes, Consumer<NftBatch> change) throws KernelException {
+    private void send(String name, long bytes, Consumer<NftBatch> change) throws KernelException {
         if (bytes > MAX_TRANSACTION_BYTES) {
             throw new KernelException(
                     "the names in the access rules cover too many subnets for one transaction; use fewer different patterns in allow",
                     "EMSGSIZE");
         }
         try {
-            OwnedTable.transact(connection, TableNames.ACCESS, "write", bytes, change);
+            OwnedTable.transact(connection, name, "write", bytes, change);
         } catch (KernelException e) {
             throw Set.of("ENOENT", "EOPNOTSUPP").contains(e.errno())
                     ? new KernelException(

@@ -16,12 +16,12 @@ public final class EarlyAccess {
     private EarlyAccess() {}
 
     /**
-     * Does nothing if access is off, or if this host has routes to peers already.
+     * Does nothing without {@code access: enforce}, or if this host has routes to peers already.
      *
      * @throws ExitException if the kernel refuses the rules
      */
     public static void write(Config config) throws ExitException {
-        if (config.access() == Config.AccessMode.OFF) {
+        if (config.access() != Config.AccessMode.ENFORCE) {
             return;
         }
         List<Prefix> subnets = config.autoSubnet().isPresent()

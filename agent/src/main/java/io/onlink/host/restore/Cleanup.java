@@ -72,8 +72,11 @@ public class Cleanup {
         return GuardBackend.isInstalled(tunnel);
     }
 
-    /** Returns whether there was one. */
+    /** Removes the access rules too. Returns whether there was a guard. */
     boolean removeGuard() throws KernelException {
+        if (AccessTable.remove()) {
+            lines.add("removed: the access rules");
+        }
         return GuardBackend.removeAll(tunnel);
     }
 
@@ -225,14 +228,12 @@ public class Cleanup {
         }
     }
 
-    /** Removes masquerading, access rules, relaying, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
+    /** Removes masquerading, relaying, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
     public static int workloads(AgentLocation agent) throws KernelException {
         if (NatTable.remove()) {
             System.out.println("removed: masquerading");
         }
-        if (AccessTable.remove()) {
-            System.out.println("removed: the access rules");
-        }
+
         if (RelayTable.remove()) {
             System.out.println("removed: the rules for relaying");
         }

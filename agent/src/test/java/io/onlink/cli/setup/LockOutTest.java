@@ -5,14 +5,19 @@ import static io.onlink.feature.access.Policies.config;
 import static io.onlink.feature.access.Policies.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
 import io.onlink.feature.access.DenialLog;
 import io.onlink.feature.access.Flow;
 import io.onlink.feature.access.Policies;
 import io.onlink.feature.access.Senders;
+import io.onlink.linux.Namespace;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,6 +33,7 @@ class LockOutTest {
             allow=ops:all  | allow=ops:tcp/80 | open   | would cut the open connection from ops
             allow=ops:all  | allow=ops:tcp/22 | open   |
             allow=ops:all@db-1 | allow=ops:all@db-1 node-name=x | open | would cut
+            access=count allow=guest:all | allow=none | nothing | change allow first
             allow=none     | allow=guest:all  | open   |
             allow=none     | allow=guest:all  | denied |
             allow=none     | allow=guest:all  | full   |
@@ -42,8 +48,11 @@ class LockOutTest {
 
     @Test
     void countComesBeforeEnforce() throws ConfigException {
-        assertThat(Risks.firstSteps(LockOut.risks(config("access=off"), config("access=enforce"))))
-                .containsExactly(List.of("set", "access=count"));
+        List<String> risks = LockOut.risks(config("access=off"), config("access=enforce"));
+        assertThat(risks).singleElement().asString().endsWith("onlink set access=count");
+        assertThat(Risks.firstSteps(risks))
+                .as("steps that the Ansible role takes without a pause")
+                .isEmpty();
         assertThat(LockOut.risks(config("access=off"), config("access=count"))).isEmpty();
     }
 
@@ -51,5 +60,19 @@ class LockOutTest {
     void ruleIsRemovedInAnySpelling() throws ExitException {
         assertThat(Assignment.parse("allow-=10.42.4.2:TCP/22").applyTo(List.of("*:icmp", "10.42.4.2/32:tcp/22")))
                 .containsExactly("*:icmp");
+    }
+
+    @Test
+    @Tag("netns")
+    void missingTableIsNoEvidence(@TempDir Path directory) throws Exception {
+        Config counting = config("access=count state-dir=" + directory + " run-dir=" + directory);
+        Namespace.inside(() -> {
+            assertThat(LockOut.risks(counting, config("access=enforce")))
+                    .singleElement()
+                    .asString()
+                    .contains("counted nothing");
+            Policies.install(counting, PEERS);
+            assertThat(LockOut.risks(counting, config("access=enforce"))).isEmpty();
+        });
     }
 }

@@ -36,10 +36,10 @@ class AccessNotesTest {
                 172.17.0.2 10.42.1.1      udp/5116
                 """.lines()))
                 .containsExactly(
-                        "denied 172.17.0.2 to 10.42.1.1 udp/5116; to allow it: onlink set allow+=172.17.0.2/32:udp/5116@db-1",
-                        "denied guest (10.42.5.2) to 10.42.1.2 tcp/5432; to allow it: onlink set allow+=guest:tcp/5432@db-1",
-                        "denied ops (10.42.4.2) to 192.168.75.20 icmp; to allow it: onlink set allow+=ops:icmp@192.168.75.20/32",
-                        "denied web-2 (10.42.3.0) to 10.42.11.0 udp/7; to allow it: onlink set allow+=web-2:udp/7@db-1");
+                        "denied 172.17.0.2 to 10.42.1.1 udp/5116; to allow it, run on db-1: onlink set allow+=172.17.0.2/32:udp/5116@db-1",
+                        "denied guest (10.42.5.2) to 10.42.1.2 tcp/5432; to allow it, run on db-1: onlink set allow+=guest:tcp/5432@db-1",
+                        "denied ops (10.42.4.2) to 192.168.75.20 icmp; to allow it, run on db-1: onlink set allow+=ops:icmp@192.168.75.20/32",
+                        "denied web-2 (10.42.3.0) to 10.42.11.0 udp/7; to allow it, run on db-1: onlink set allow+=web-2:udp/7@db-1");
     }
 
     @Test

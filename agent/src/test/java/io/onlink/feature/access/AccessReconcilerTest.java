@@ -191,6 +191,7 @@ class AccessReconcilerTest {
 
     /** The packets and the transactions run on different processors, if the machine has two. */
     @Test
+    @Tag("slow")
     void joinsAndDeathsAmongManyPeersLoseNoPacket() throws Exception {
         Namespace.inside(() -> {
             try (AccessReconciler access = running(WEB);
@@ -226,6 +227,7 @@ class AccessReconcilerTest {
             assertThat(AccessControl.of(config("access=off"), Policies.SUBNETS, true, Statuses.history()))
                     .isEmpty();
             EarlyAccess.write(config("access=off"));
+            AccessTable.probe(policy(RULE));
             assertThat(run("nft list tables")).isEmpty();
         });
     }

@@ -1,8 +1,8 @@
 package io.onlink.feature.access;
 
-import static org.awaitility.Awaitility.await;
 import static io.onlink.linux.Namespace.feed;
 import static io.onlink.linux.Namespace.run;
+import static org.awaitility.Awaitility.await;
 
 import io.onlink.linux.Namespace;
 import io.onlink.linux.netlink.NetlinkConnection;
