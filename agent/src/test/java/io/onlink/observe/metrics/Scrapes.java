@@ -46,6 +46,8 @@ public final class Scrapes {
             to.set(Metric.NODE_INFO, 1, "a", "172.16.165.33", "10.42.1.0/24");
             to.set(Metric.MEMBERSHIP_VIEW_INFO, 1, "0000000000000000");
             to.set(Metric.GOSSIP_UNKNOWN_KEY, 0, "10.0.0.3");
+            to.set(Metric.ACCESS_ACTIVE, 1, "enforce");
+            to.set(Metric.ACCESS_RULE_HOSTS, 0, "web-*:all");
             to.set(Metric.GOSSIP_KEY_INFO, 1, "0", "3eb1bd43");
             to.set(Metric.PROBE_UP, 0);
             for (Metric metric : Metric.values()) {
