@@ -355,8 +355,12 @@ class Move(AtHome):
             network.strangers[site].borrow(away)
             plug("cafe", away)
             expect_health(mesh, "in the cafe")
-            if "private-network" in (text := "".join(one.ask("/v1/status")[1] for one in mesh.judged())):
-                mesh.fault("event", f"a status asks for a setting that the hosts have: {text}")
+            for one in mesh.judged():
+                for line in one.ask("/v1/status")[1].splitlines():
+                    # A peer in another network lacks the setting. That advice follows a cut path.
+                    apart = [other.name for other in mesh.live() if other.node.site != one.node.site]
+                    if "private-network" in line and not any(f"if {name} is in" in line for name in apart):
+                        mesh.fault("event", f"{one.name} asks for a setting that the hosts have: {line}")
             plug(f"site{site}", network.address(self.a))
             for packet in {str(Packet(data)) for data in guest.received() if MARK in data}:
                 mesh.fault("leak", f"the stranger in the cafe has read {packet}")
