@@ -310,7 +310,7 @@ final class CommandTable {
                         Without systemd, run it regularly as root. To turn names on: onlink set names=true
                         $ onlink names"""),
                 new Command("bridge", BY_HAND, ALL, HostCommands::bridge, """
-                        Create the bridge and the access rules before the agent starts. The service runs it at boot.
+                        Create the bridge and the access rules. The service runs it at boot.
                         Guests can then attach to the bridge. The agent adds the address when it has a subnet.
                         $ onlink bridge"""),
                 new Command("kubernetes", BY_HAND, List.of(), HostCommands::kubernetes, """

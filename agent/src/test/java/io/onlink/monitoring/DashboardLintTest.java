@@ -298,7 +298,7 @@ class DashboardLintTest {
                 .allSatisfy(state -> assertThat(colours.get(state)).as(state).containsExactly(colour)));
     }
 
-    /** The legends that are known in advance, so not the names of hosts. */
+    /** The legends that are known in advance, so neither the names of hosts nor access rules. */
     private static List<String> legends(Panel graph) {
         return graph.targets().stream()
                 .flatMap(target -> expanded(
@@ -313,7 +313,7 @@ class DashboardLintTest {
             return Stream.of(legend);
         }
         return Promql.labelValues(series, label.group(1)).stream()
-                .filter(value -> !label.group(1).matches("node|peer|address"))
+                .filter(value -> !label.group(1).matches("node|peer|address|rule"))
                 .flatMap(value -> expanded(legend.replace(label.group(), value), series));
     }
 

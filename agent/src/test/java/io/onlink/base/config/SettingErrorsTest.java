@@ -99,7 +99,7 @@ class SettingErrorsTest {
                     subnet: 10.42.1.0/24\\nsubnet: 10.42.2.0/24 | subnet: is already set at onlink.yaml line 1 (onlink.yaml line 2)
                     subnet: 10.42.1.0/24\\n[a, b]: 1    | config: contains a key that is not a name (onlink.yaml line 2)
                     subnet: [[10.42.1.0/24]]            | config: may contain only keys with values or lists of values (onlink.yaml line 1)
-                    subnet: &a 10.42.1.0/24\\nseed: *a  | config: has a YAML alias, which Onlink does not read; write the value in its place (onlink.yaml line 2)
+                    subnet: &a 10.42.1.0/24\\nseed: *a  | config: has a YAML alias, which Onlink does not read; write the value in its place. A rule that begins with * needs quotes: "*:udp/53" (onlink.yaml line 2)
                     subnet                              | config: is not a list of 'key: value' lines (onlink.yaml line 1)
                     - subnet                            | config: is not a list of 'key: value' lines (onlink.yaml line 1)
                     """)
