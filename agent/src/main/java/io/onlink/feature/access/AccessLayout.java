@@ -182,7 +182,7 @@ final class AccessLayout {
     }
 
     private void deny() {
-        // No rule is missing for a late reply, or for a pair that this host no longer relays.
+        // The log leaves out invalid packets and stray packets for the relay, because no rule should allow them.
         add(DENY, ANY.tracked(NftUapi.NFT_CT_STATE, NftUapi.NF_CT_STATE_INVALID).then(goTo(VERDICT)));
         policy.tunnelAddress(Family.IPV4)
                 .ifPresent(address -> add(

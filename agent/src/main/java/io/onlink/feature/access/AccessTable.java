@@ -41,7 +41,7 @@ public final class AccessTable implements AutoCloseable {
         return new NftReader(connection, NftUapi.NFPROTO_INET, TableNames.ACCESS, false);
     }
 
-    /** Writes a table in which names admit nobody. It replaces the table of a saved firewall, whose subnets may have other owners now. */
+    /** Writes the table without any peer. It replaces the table of a saved firewall, whose subnets may have other owners now. */
     public static void writeAtBoot(AccessPolicy policy) throws KernelException {
         try (AccessTable table = new AccessTable()) {
             table.write(AccessLayout.of(policy, Map.of()));
