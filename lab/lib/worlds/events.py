@@ -768,7 +768,7 @@ class Switch(Event):
 
 
 class Upgrade(Restart):
-    """it gets the version under test, with the settings of docs/upgrades.md"""
+    """it gets the version under test, with the settings of docs/reference/older-releases.md"""
 
     weight = 4
 

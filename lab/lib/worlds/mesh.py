@@ -133,7 +133,7 @@ class Mesh:
 
     def change_key(self, host: Host, *command: str) -> None:
         nodes = self.model.nodes.values()
-        # docs/upgrades.md: 0.3.0 forgets no host.
+        # docs/reference/older-releases.md: 0.3.0 forgets no host.
         force = any(node.missed or (self.world.release and not node.live) for node in nodes)
         host.onlink(*command, *self.signed, *(["--force"] if force else []))
         self.rotated_at = time.monotonic()
