@@ -24,8 +24,9 @@ public final class EarlyAccess {
         if (config.access() != Config.AccessMode.ENFORCE) {
             return;
         }
+        // The host may get its name later in the boot.
         List<Prefix> subnets = config.autoSubnet().isPresent()
-                ? new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets()
+                ? new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets(true)
                 : config.subnets();
         try (LinuxKernel linux = LinuxKernel.open(config.tunnel())) {
             if (linux.dump().table().all().isEmpty()) {

@@ -14,12 +14,14 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.state.NodeStateFile;
 import io.onlink.host.preflight.EarlyAccess;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.model.Route;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +125,31 @@ class AccessReconcilerTest {
         });
     }
 
+    /** DHCP or cloud-init may set the host's name later. Docker starts its containers in the stored subnet anyway. */
+    @ParameterizedTest
+    @ValueSource(strings = {"db-1", "localhost"})
+    void bootProtectsTheStoredSubnetUnderAnyName(String name, @TempDir Path state) throws Exception {
+        new NodeStateFile(state, new NodeName("db-1")).keep(1, 1, List.of(Prefix.parse("10.42.1.0/24")));
+        Namespace.inside(() -> {
+            try (Outside neighbour = new Outside("eth0")) {
+                EarlyAccess.write(config("subnet=auto node-name=" + name + " state-dir=" + state));
+                assertThat(neighbour.passes("192.0.2.9 10.42.1.2 tcp/5432")).isFalse();
+            }
+        });
+    }
+
+    @Test
+    void bootUnitLeavesARunningMeshAlone() throws Exception {
+        Namespace.inside(() -> {
+            try (Outside outside = new Outside("mesh0")) {
+                running(WEB).close();
+                run("ip route add 10.42.2.0/24 via 192.0.2.2 dev mesh0 onlink proto 114");
+                EarlyAccess.write(config(RULE));
+                assertThat(outside.passes(FLOW)).isTrue();
+            }
+        });
+    }
+
     @Test
     void startWithRoutesButNoTableClosesTheHost() throws Exception {
         Namespace.inside(() -> {
@@ -185,6 +213,28 @@ class AccessReconcilerTest {
                 assertThat(access.isInPlace()).isFalse();
                 pass(access, plan(List.of(WEB)));
                 assertThat(access.isInPlace()).isTrue();
+            }
+        });
+    }
+
+    /** The limit of docs/internals/access.md. A table that is replaced loses packets, and gets a new handle. */
+    @Test
+    @Tag("slow")
+    void fiftyThousandSubnetsChangeInPlace() throws Exception {
+        Namespace.inside(() -> {
+            try (AccessReconciler access =
+                            new AccessReconciler(policy("allow=*:all,w*:all,we*:all,web*:all,web-*:all"), () -> {});
+                    Outside outside = new Outside("mesh0")) {
+                access.start();
+                pass(access, plan(many(5000)));
+                String before = run("nft --handle --terse list table inet onlink-access")
+                        .lines()
+                        .findFirst()
+                        .orElseThrow();
+                pass(access, plan(many(4999)));
+                assertThat(run("nft --handle --terse list table inet onlink-access"))
+                        .startsWith(before + "\n");
+                assertThat(outside.passes(FLOW)).isTrue();
             }
         });
     }
