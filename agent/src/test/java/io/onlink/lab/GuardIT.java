@@ -53,6 +53,16 @@ class GuardIT extends OnHosts {
         assertThat(net.logged(1, "the packet guard; restored it")).isEqualTo(3);
     }
 
+    /** The kernel lists tables in the order of their creation. That is the order of the protections in each pass. */
+    @Test
+    void accessRulesComeBeforeTheGuard() throws Exception {
+        net.agent(1, "--access", "enforce");
+        net.awaitLog(1, "advertises [10.42.1.0/24]");
+        await().atMost(Netns.SOON)
+                .untilAsserted(() -> assertThat(nft("list", "tables").lines())
+                        .containsSubsequence("table inet onlink-access", "table ip onlink"));
+    }
+
     /** The guard's table without its counters. */
     private String table() throws Exception {
         return net.ended(1, "nft", "list", "table", "ip", "onlink")

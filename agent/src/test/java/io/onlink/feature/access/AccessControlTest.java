@@ -1,0 +1,84 @@
+package io.onlink.feature.access;
+
+import static io.onlink.feature.access.Policies.PEERS;
+import static io.onlink.feature.access.Policies.config;
+import static io.onlink.feature.access.Policies.pass;
+import static io.onlink.feature.access.Policies.plan;
+import static io.onlink.linux.Namespace.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.control.Statuses;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Reports;
+import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.linux.Namespace;
+import io.onlink.observe.history.History;
+import io.onlink.observe.metrics.Scrapes;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Status and metrics of the rules, with a real table. */
+@Tag("netns")
+class AccessControlTest {
+    private static final String RULES = "allow=web-*:tcp/80,nobody:all,10.42.4.0/23:icmp";
+    private static final String ACTIVE = "onlink_access_active{mode=\"enforce\"} ";
+
+    private static AccessControl started(History history) throws Exception {
+        AccessControl access =
+                AccessControl.of(config(RULES), Policies.SUBNETS, true, history).orElseThrow();
+        access.start(null, null);
+        return access;
+    }
+
+    private static void report(AccessControl access, boolean viewComplete) {
+        Status status = new Status(
+                true, viewComplete, 0, 0, 0, new PeerView(PEERS, List.of()), () -> 0, List.of(), 0, true, Map.of());
+        access.afterPass(Reports.of("event", 0, null, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+    }
+
+    private static String problems(AccessControl access) {
+        return Statuses.of(access).problems().toString();
+    }
+
+    @Test
+    void missingTableIsAProblemAfterTheFirstPass() throws Exception {
+        Namespace.inside(() -> {
+            try (AccessControl access = started(Statuses.history())) {
+                assertThat(problems(access)).contains("hostile member").doesNotContain("cannot be written");
+                report(access, false);
+                assertThat(problems(access)).contains("cannot be written").doesNotContain("no host matches");
+                assertThat(Scrapes.lines(access::measure)).contains(ACTIVE + "0.0");
+            }
+        });
+    }
+
+    @Test
+    void denialsAndRepairsAreShown() throws Exception {
+        Namespace.inside(() -> {
+            try (AccessControl access = started(Statuses.history());
+                    Outside outside = new Outside("mesh0")) {
+                pass(access.protection(), plan(PEERS));
+                report(access, true);
+                assertThat(Statuses.text(access)).contains("enforce; rules for this host: 3\n");
+                run("nft delete table inet onlink-access");
+                pass(access.protection(), plan(PEERS));
+                assertThat(outside.passes("10.42.2.2 10.42.1.2 tcp/80")).isTrue();
+                assertThat(outside.passes("10.42.5.2 10.42.1.2 tcp/80")).isFalse();
+                assertThat(Statuses.text(access)).contains("other programs: 1\n");
+                assertThat(problems(access))
+                        .contains("no host matches nobody:all", "denied guest")
+                        .doesNotContain("cannot be written");
+                assertThat(Scrapes.lines(access::measure))
+                        .contains(
+                                ACTIVE + "1.0",
+                                "onlink_access_repairs_total 1.0",
+                                "onlink_access_denied_packets_total 1.0",
+                                "onlink_access_rule_hosts{rule=\"web-*:tcp/80\"} 2.0",
+                                "onlink_access_rule_hosts{rule=\"10.42.4.0/23:icmp\"} 2.0");
+            }
+        });
+    }
+}
