@@ -87,6 +87,15 @@ final class AccessLayout {
         for (Prefix subnet : policy.subnets()) {
             add(ARRIVING.name(), to(subnet).then(goTo(subnetChain(subnet.family()))));
         }
+        // A runtime keeps its containers in a former subnet of this host.
+        for (Prefix overlay : config.overlay()) {
+            config.bridge()
+                    .ifPresent(bridge -> add(
+                            ARRIVING.name(),
+                            to(overlay)
+                                    .named(NftExpression.loadRouteLink(), bridge)
+                                    .then(goTo(subnetChain(overlay.family())))));
+        }
         for (Prefix lan : config.lans()) {
             for (String link : List.of(config.tunnel(), Device.PREFIX + "+")) {
                 add(

@@ -137,6 +137,26 @@ class AccessPacketsTest {
                 """);
     }
 
+    /** Docker keeps its network when the host gets another subnet, or has none. */
+    @Test
+    void containersInAFormerSubnetStayProtected() throws Exception {
+        Namespace.inside(() -> {
+            Policies.install(config(RULES + " bridge=far"), PEERS);
+            feed("ip -batch -", """
+                    route add 10.42.7.0/24 dev far
+                    route add fd42:7::/64 dev far
+                    route add 172.20.0.0/24 dev far
+                    route add 10.42.8.0/24 dev tunl1
+                    """);
+            try (Outside neighbour = new Outside("eth0")) {
+                assertThat(neighbour.passes("192.0.2.9 10.42.7.2 tcp/22")).isFalse();
+                assertThat(neighbour.passes("2001:db8::9 fd42:7::2 tcp/22")).isFalse();
+                assertThat(neighbour.passes("192.0.2.9 172.20.0.2 tcp/22")).isTrue();
+                assertThat(neighbour.passes("192.0.2.9 10.42.8.2 tcp/22")).isTrue();
+            }
+        });
+    }
+
     @Test
     void ownSourceCountsOnlyOnItsLink() throws Exception {
         check(RULES, "mybr0", "pass 10.42.1.3 10.42.1.2 tcp/22");
