@@ -58,7 +58,7 @@ final class AccessReconciler implements Protection, AutoCloseable {
         }
         if (!inPlace && admitted == null && !installed.kept().routes().isEmpty()) {
             // The sets of the previous run belong to its routes, and their traffic goes on.
-            inPlace = table.writeSelection(AccessLayout.of(policy, Map.of()));
+            inPlace = table.widenSelection(AccessLayout.of(policy, Map.of()));
         }
         if (!inPlace) {
             write(admitted == null ? Map.of() : admitted);

@@ -4,10 +4,12 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.nft.NftBatch;
 import io.onlink.linux.nft.NftReader;
+import io.onlink.linux.nft.NftRule;
 import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.nft.NftUapi;
 import io.onlink.linux.nft.OwnedTable;
 import io.onlink.linux.nft.TableNames;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -108,16 +110,13 @@ public final class AccessTable implements AutoCloseable {
         written = content;
     }
 
-    /** Replaces only the rules that select packets. Returns false if the kernel has no table that allows this. */
-    boolean writeSelection(NftTable content) {
+    /** Adds the missing rules that select packets, and keeps the former ones. Returns false if the kernel has no table that allows this. */
+    boolean widenSelection(NftTable content) {
         try {
-            send(TableNames.ACCESS, NftBatch.estimateBytes(content), batch -> {
-                String chain = AccessLayout.ARRIVING.name();
-                batch.start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, chain);
-                content.rules().stream()
-                        .filter(rule -> rule.chain().equals(chain))
-                        .forEach(batch::rule);
-            });
+            List<NftRule> missing = reader.missingRules(content, AccessLayout.ARRIVING.name());
+            if (!missing.isEmpty()) {
+                send(TableNames.ACCESS, NftBatch.estimateBytes(content), batch -> missing.forEach(batch::rule));
+            }
             return true;
         } catch (KernelException refused) {
             return false;

@@ -132,6 +132,17 @@ public final class NftReader {
         return found;
     }
 
+    /** The rules that this chain has in the content, but not in the kernel. */
+    public List<NftRule> missingRules(NftTable content, String chain) throws KernelException {
+        Set<String> present = new HashSet<>();
+        for (byte[] rule : rules(chain).getOrDefault(chain, List.of())) {
+            present.add(canonical(rule));
+        }
+        return content.rules().stream()
+                .filter(rule -> rule.chain().equals(chain) && !present.contains(rule.canonical()))
+                .toList();
+    }
+
     private boolean hasRules(List<NftRule> wanted) throws KernelException {
         Map<String, List<byte[]>> unmatched = rules("");
         for (NftRule rule : wanted) {
