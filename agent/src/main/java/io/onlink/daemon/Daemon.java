@@ -60,6 +60,7 @@ import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Host;
 import io.onlink.feature.rotation.protocol.Self;
 import io.onlink.feature.workload.Workloads;
+import io.onlink.host.preflight.EarlyAccess;
 import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Failure;
@@ -295,6 +296,9 @@ public final class Daemon implements ControlApi.Agent {
         watchdog.passed(LoopWatchdog.ROUTES);
         try {
             loaded.unreachable().install(loaded.kernel());
+            if (EarlyAccess.restore(given)) {
+                LOG.info("the access rules were missing; wrote them");
+            }
         } catch (KernelException e) {
             LOG.warn("{}; trying again", e.text());
         }

@@ -63,6 +63,32 @@ class GuardIT extends OnHosts {
                         .containsSubsequence("table inet onlink-access", "table ip onlink"));
     }
 
+    @Test
+    void bootNeedsNeitherAHostNameNorFlawlessSettings() throws Exception {
+        String unit = "echo localhost >/proc/sys/kernel/hostname; \"$0\" bridge --config /dev/null --state-dir \"$1\""
+                + " --subnet 10.42.1.0/24 --bridge mybr0 --access enforce --allow web:5432 --hold soon";
+        assertThat(net.ended(
+                        1,
+                        "unshare",
+                        "--uts",
+                        "sh",
+                        "-ec",
+                        unit,
+                        Netns.LAUNCHER,
+                        net.dir(1).toString()))
+                .isEqualTo("0: created mybr0\n");
+        assertThat(nft("list", "chain", "inet", "onlink-access", "arriving")).contains("10.42.1.0/24");
+    }
+
+    @Test
+    void agentThatWaitsForASubnetRestoresTheAccessRules() throws Exception {
+        net.agentAs(2, "172.31.7.2", "auto", "--overlay-cidr", "10.42.0.0/16", "--access", "enforce");
+        net.awaitLog(2, "the access rules were missing; wrote them");
+        assertThat(net.ended(2, "nft", "delete table inet onlink-access")).isEqualTo("0: ");
+        await().atMost(Netns.SOON).until(() -> net.logged(2, "the access rules were missing") == 2);
+        assertThat(net.ended(2, "nft", "list tables")).contains("onlink-access");
+    }
+
     /** The guard's table without its counters. */
     private String table() throws Exception {
         return net.ended(1, "nft", "list", "table", "ip", "onlink")

@@ -43,6 +43,7 @@ public final class ConfigReader {
     private final Path defaultFile;
     private final Path hostNameFile;
     private Optional<String> content = Optional.empty();
+    private boolean atBoot;
 
     public ConfigReader() {
         this(DEFAULT_FILE, HOST_NAME);
@@ -71,6 +72,18 @@ public final class ConfigReader {
         return reader.read(List.of(Setting.CONFIG.flag() + "=" + file), environment);
     }
 
+    /**
+     * Reads the settings for the bridge and the access rules. A mistake in another setting must not leave the host open, and DHCP may
+     * not have named the host yet. So invalid values are left out, and the node name can be empty.
+     *
+     * @throws ConfigException if a flag is unknown, the file is unreadable, or {@code access}, {@code tunnel} or {@code state-dir} is invalid
+     */
+    public static Config atBoot(List<String> flags, Map<String, String> environment) throws ConfigException {
+        ConfigReader reader = new ConfigReader();
+        reader.atBoot = true;
+        return reader.read(flags, environment);
+    }
+
     /** Like {@link #read}, to check a host before its subnet is chosen: an example takes the place of a missing one. */
     public Config readWithAnySubnet(List<String> flags, Map<String, String> environment) throws ConfigException {
         return read(flags, environment, true);
@@ -79,6 +92,7 @@ public final class ConfigReader {
     private Config read(List<String> flags, Map<String, String> environment, boolean anySubnet) throws ConfigException {
         SettingErrors problems = new SettingErrors();
         RawSettings settings = Flags.read(flags, EnumSet.allOf(Setting.class), problems);
+        boolean flagsKnown = problems.list().isEmpty();
         settings.addMissing(Environment.read(environment, problems));
         boolean fileRead = addFile(settings, problems);
         if (anySubnet
@@ -88,8 +102,16 @@ public final class ConfigReader {
         }
         addHostName(settings, problems);
         settings.addMissing(RawSettings.defaults());
-        Config config = config(new Values(settings, problems), fileRead);
-        problems.throwIfAny(fileRead ? missingLines(config) : "");
+        Values values = new Values(settings, problems);
+        Config config = config(values, fileRead);
+        if (!(atBoot && flagsKnown && fileRead && values.valid(Setting.ACCESS, Setting.TUNNEL, Setting.STATE_DIR))) {
+            problems.throwIfAny(fileRead ? missingLines(config) : "");
+        } else if (!values.valid(Setting.ALLOW)) {
+            RawSettings closed = new RawSettings();
+            closed.add(Setting.ALLOW, "none", RawSettings.DEFAULT);
+            closed.addMissing(settings);
+            return config(new Values(closed, problems), true);
+        }
         return config;
     }
 

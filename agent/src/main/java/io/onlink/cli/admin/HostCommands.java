@@ -74,7 +74,7 @@ public final class HostCommands {
     }
 
     public static int bridge(Invocation call) throws ConfigException, ExitException {
-        Config config = call.config();
+        Config config = ConfigReader.atBoot(call.flags(), call.environment());
         // Guests get no bridge unless the rules protect them.
         EarlyAccess.write(config);
         call.out().println(EarlyBridge.create(config));

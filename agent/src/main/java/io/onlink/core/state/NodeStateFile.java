@@ -80,6 +80,11 @@ public final class NodeStateFile {
                 .toList();
     }
 
+    /** The subnets of the last claim in this directory, under any name. */
+    public static List<Prefix> subnetsIn(Path directory) {
+        return new NodeStateFile(directory, new NodeName("any")).subnets(true);
+    }
+
     /** A file with another rank is left from an earlier claim. */
     private List<Prefix> subnets(StateFile file, String rank, boolean anyName) {
         String[] words = read(file).split(" ", -1);

@@ -2,14 +2,11 @@ package io.onlink.host.preflight;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
-import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.feature.access.AccessPolicy;
 import io.onlink.feature.access.AccessTable;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import java.util.List;
 
 /** Writes the access rules at boot, before workloads start. The agent adds the peers later. */
 public final class EarlyAccess {
@@ -24,16 +21,28 @@ public final class EarlyAccess {
         if (config.access() != Config.AccessMode.ENFORCE) {
             return;
         }
-        // The host may get its name later in the boot.
-        List<Prefix> subnets = config.autoSubnet().isPresent()
-                ? new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets(true)
-                : config.subnets();
         try (LinuxKernel linux = LinuxKernel.open(config.tunnel())) {
             if (linux.dump().table().all().isEmpty()) {
-                AccessTable.writeAtBoot(new AccessPolicy(config, subnets));
+                AccessTable.writeAtBoot(policy(config));
             }
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
         }
+    }
+
+    /** Writes missing rules for an agent that has no subnet yet. Returns whether it did. */
+    public static boolean restore(Config config) throws KernelException {
+        boolean missing = config.access() == Config.AccessMode.ENFORCE && !AccessTable.exists();
+        if (missing) {
+            AccessTable.writeAtBoot(policy(config));
+        }
+        return missing;
+    }
+
+    /** The host may get its name later in the boot. */
+    private static AccessPolicy policy(Config config) {
+        return new AccessPolicy(
+                config,
+                config.autoSubnet().isPresent() ? NodeStateFile.subnetsIn(config.stateDir()) : config.subnets());
     }
 }

@@ -1,16 +1,19 @@
 package io.onlink.base.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.feature.access.Policies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AccessRuleTest {
     @ParameterizedTest
@@ -66,6 +69,13 @@ class AccessRuleTest {
                         .access())
                 .isEqualTo(Config.AccessMode.OFF);
         assertThat(errors("access: count\nallow: " + "a:all,".repeat(65))).contains("more than 64");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--acess=enforce", "--access=on", "--config=/nowhere", "--state-dir=", "--tunnel=a/b"})
+    void bootDoesNotGuessWhatItNeeds(String flag) {
+        assertThatThrownBy(() -> ConfigReader.atBoot(List.of(flag), Map.of("ONLINK_CONFIG", "/dev/null")))
+                .isInstanceOf(ConfigException.class);
     }
 
     private static String errors(String file) {

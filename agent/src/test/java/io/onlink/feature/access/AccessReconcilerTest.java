@@ -9,6 +9,8 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
@@ -23,6 +25,8 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -110,6 +114,24 @@ class AccessReconcilerTest {
         });
     }
 
+    /** The packet guard admits packets for that LAN until the end of the first pass. An agent can fail there many times. */
+    @Test
+    void restartKeepsARemovedLanClosedAndRepeatsNoRule() throws Exception {
+        Namespace.inside(() -> {
+            running(WEB).close();
+            String before = run("nft list chain inet onlink-access arriving");
+            try (AccessReconciler access = new AccessReconciler(policy(RULE + " lan=none"), () -> {});
+                    Outside outside = new Outside("mesh0")) {
+                access.ensure(plan(List.of(), route("10.42.2.0/24", WEB)));
+                assertThat(outside.passes("10.42.2.9 192.168.75.20 tcp/22")).isFalse();
+                assertThat(run("nft list chain inet onlink-access arriving")).isEqualTo(before);
+                access.start();
+                pass(access, plan(List.of(WEB)));
+                assertThat(run("nft list chain inet onlink-access arriving")).doesNotContain("192.168.75");
+            }
+        });
+    }
+
     @Test
     void bootForgetsTheSetsOfASavedFirewall() throws Exception {
         Namespace.inside(() -> {
@@ -134,6 +156,42 @@ class AccessReconcilerTest {
             try (Outside neighbour = new Outside("eth0")) {
                 EarlyAccess.write(config("subnet=auto node-name=" + name + " state-dir=" + state));
                 assertThat(neighbour.passes("192.0.2.9 10.42.1.2 tcp/5432")).isFalse();
+            }
+        });
+    }
+
+    @Test
+    void searchForASubnetRestoresOnlyAMissingTable() throws Exception {
+        Namespace.inside(() -> {
+            assertThat(EarlyAccess.restore(config("access=off"))).isFalse();
+            assertThat(EarlyAccess.restore(config(RULE))).isTrue();
+            assertThat(EarlyAccess.restore(config(RULE))).isFalse();
+        });
+    }
+
+    @Test
+    void mistakeInAnyOtherSettingLeavesTheHostClosedAtBoot() throws Exception {
+        Set<Setting> needed = Set.of(Setting.CONFIG, Setting.ACCESS, Setting.TUNNEL, Setting.STATE_DIR);
+        Map<String, String> right = Map.of(
+                "ONLINK_CONFIG",
+                "/dev/null",
+                "ONLINK_ACCESS",
+                "enforce",
+                "ONLINK_SUBNET",
+                "10.42.1.0/24",
+                "ONLINK_OVERLAY_CIDR",
+                "10.42.0.0/16",
+                "ONLINK_BRIDGE",
+                "mybr0");
+        Namespace.inside(() -> {
+            for (Setting setting : Setting.values()) {
+                if (!needed.contains(setting)) {
+                    EarlyAccess.write(ConfigReader.atBoot(List.of(setting.flag() + "=a/:?"), right));
+                    assertThat(run("nft list chain inet onlink-access arriving"))
+                            .as(setting.key())
+                            .contains("goto to-subnet4");
+                    AccessTable.remove();
+                }
             }
         });
     }
