@@ -337,7 +337,12 @@ groups:
           description: '{{ $labels.instance }} rejects {{ $value | printf "%.2f" }} packets per second that no member can have sent. Traffic continues. First: tcpdump -nni any port 5114'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkGossipRejected.md
       - alert: OnlinkKeyLeftBehind
-        expr: sum by (job, address) (increase(onlink_gossip_unknown_key_total[5m])) > 0
+        # The host with the wrong key hears no peer, and would name all healthy hosts.
+        expr: |-
+          sum by (job, address) (
+            increase(onlink_gossip_unknown_key_total[5m])
+            unless on (job, instance) (min_over_time(onlink_members{state="alive"}[5m]) == 0 and on (job) onlink_members{state="alive"} > 0)
+          ) > 0
         for: 10m
         labels:
           severity: warning

@@ -1242,6 +1242,15 @@ tests:
       - eval_time: 20m
         expr: 'count(ALERTS{alertname!="OnlinkKeyLeftBehind"})'
         exp_samples: []
+  - name: OnlinkKeyLeftBehind believes a host without peers only if no host has peers
+    interval: 30s
+    input_series:
+      - { series: 'onlink_gossip_unknown_key_total{job="onlink", instance="a", address="192.0.2.2"}', values: '0+2x80' }
+      - { series: 'onlink_members{job="onlink", instance="a", state="alive"}', values: '0x80' }
+      - { series: 'onlink_members{job="onlink", instance="b", state="alive"}', values: '1x40 0x40' }
+    promql_expr_test:
+      - { eval_time: 19m, expr: 'ALERTS{alertname="OnlinkKeyLeftBehind"}', exp_samples: [] }
+      - { eval_time: 35m, expr: 'count(ALERTS{alertname="OnlinkKeyLeftBehind", alertstate="firing"})', exp_samples: [{ value: 1 }] }
   - name: OnlinkKeyLeftBehind is silent after the key file came some minutes late
     interval: 30s
     input_series:
