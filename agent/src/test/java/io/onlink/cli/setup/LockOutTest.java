@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.state.NodeStateFile;
 import io.onlink.feature.access.DenialLog;
 import io.onlink.feature.access.Flow;
 import io.onlink.feature.access.Policies;
@@ -15,6 +18,7 @@ import io.onlink.feature.access.Senders;
 import io.onlink.linux.Namespace;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +48,38 @@ class LockOutTest {
                         new DenialLog(seen.equals("denied") ? SSH : List.of(), seen.equals("full")),
                         seen.equals("open") ? SSH : List.of());
         assertThat(risks).hasSize(risk == null ? 0 : 1).allMatch(text -> text.contains(risk));
+    }
+
+    @Test
+    void longListSaysHowManyRulesItLeavesOut() throws ConfigException {
+        List<Flow> open = IntStream.rangeClosed(1, 7)
+                .mapToObj(port -> flow("10.42.4.0 10.42.1.1 tcp/" + port))
+                .toList();
+        LockOut check =
+                new LockOut(config("access=count"), config("access=enforce"), Policies.SUBNETS, Senders.of(PEERS));
+        assertThat(check.risks(new DenialLog(List.of(), false), open))
+                .hasSize(6)
+                .endsWith("further missing rules: 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto, 10.42.1.0/24", "10.42.1.0/24, 10.42.9.0/24"})
+    @Tag("netns")
+    void denialInTheKernelCountsForThePresentSubnet(String subnet, String stored, @TempDir Path directory)
+            throws Exception {
+        new NodeStateFile(directory, new NodeName("db-1")).keep(1, 1, List.of(Prefix.parse(stored)));
+        String host = "lan=none subnet=" + subnet + " state-dir=" + directory + " run-dir=" + directory;
+        Namespace.inside(() -> {
+            assertThat(LockOut.risks(config(host), config(host + " allow=ops:all")))
+                    .as("enforce needs no table")
+                    .isEmpty();
+            Policies.install(config("access=count"), PEERS);
+            Namespace.run("nft add element inet onlink-access denied-ports4 { 10.42.4.0 . 10.42.1.1 . tcp . 22 }");
+            assertThat(LockOut.risks(config(host + " access=count"), config(host)))
+                    .singleElement()
+                    .asString()
+                    .contains("would deny 10.42.4.0");
+        });
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Status and metrics of the rules, with a real table. */
 @Tag("netns")
 class AccessControlTest {
-    private static final String RULES = "allow=web-*:tcp/80,nobody:all,10.42.4.0/23:icmp";
+    private static final String RULES = "allow=web-*:tcp/80,nobody:all,10.42.4.0/23:icmp,ops:all@10.42.9.0/24";
     private static final String ACTIVE = "onlink_access_active{mode=\"enforce\"} ";
 
     private static AccessControl started(History history) throws Exception {

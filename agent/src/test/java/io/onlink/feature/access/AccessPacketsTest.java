@@ -7,12 +7,14 @@ import static io.onlink.feature.access.Policies.policy;
 import static io.onlink.linux.Namespace.feed;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.linux.Namespace;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -180,6 +182,7 @@ class AccessPacketsTest {
             Policies.install(config("access=enforce"), PEERS);
             assertThat(DenialLog.read()).isEqualTo(new DenialLog(List.of(flow("10.42.5.2 10.42.1.2 tcp/22")), false));
             assertThat(AccessTable.denied()).isOne();
+            assertThat(run("nft list set inet onlink-access denied-other4")).doesNotContain("elements");
         });
     }
 
@@ -221,6 +224,28 @@ class AccessPacketsTest {
     }
 
     @Test
+    void closedConnectionIsNotOpen() throws Exception {
+        Namespace.inside(() -> {
+            try (Outside web = web();
+                    ServerSocket here = new ServerSocket(22);
+                    Socket client = web.there(() -> new Socket("10.42.1.0", 22))) {
+                here.accept().close();
+                assertThat(client.getInputStream().read()).isNegative();
+                assertThat(OpenConnections.read()).isEmpty();
+            }
+        });
+    }
+
+    @Test
+    void portThatNoRuleCanNameIsNotListed() throws Exception {
+        Namespace.inside(() -> {
+            Policies.install(config("allow=none"), PEERS);
+            run("nft add element inet onlink-access denied-ports4 { 10.42.4.0 . 10.42.1.1 . tcp . 0 }");
+            assertThat(DenialLog.read().flows()).isEmpty();
+        });
+    }
+
+    @Test
     void pathMtuDiscoveryNeedsNoRule() throws Exception {
         Namespace.inside(() -> {
             Policies.install(config("allow=none"), PEERS);
@@ -229,6 +254,26 @@ class AccessPacketsTest {
                         feed("sh", "sysctl -w net.ipv4.ip_forward=1; ip route add 10.42.2.9 dev tunl1 mtu lock 1300"));
                 assertThat(feed("sh", "ping -c 1 -W 5 -M do -s 1400 10.42.2.9 || true"))
                         .contains("mtu = 1300");
+            }
+        });
+    }
+
+    /** Such an error comes from the side of the client, like "fragmentation needed" for a large answer. */
+    @Test
+    void errorAboutAnAnswerNeedsNoRule() throws Exception {
+        Namespace.inside(() -> {
+            Policies.install(config("allow=web-1:udp/7"), PEERS);
+            try (Outside web = web();
+                    DatagramSocket server = new DatagramSocket(7)) {
+                DatagramPacket packet = new DatagramPacket(new byte[1], 1, new InetSocketAddress("10.42.1.0", 7));
+                try (DatagramSocket client = web.there(DatagramSocket::new)) {
+                    client.send(packet);
+                }
+                server.setSoTimeout(10_000);
+                server.receive(packet);
+                server.connect(packet.getSocketAddress());
+                server.send(packet);
+                assertThatThrownBy(() -> server.receive(packet)).isInstanceOf(PortUnreachableException.class);
             }
         });
     }

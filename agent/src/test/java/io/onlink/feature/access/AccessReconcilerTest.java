@@ -16,6 +16,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.route.plan.Plan;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.host.preflight.EarlyAccess;
 import io.onlink.linux.Namespace;
@@ -87,9 +88,12 @@ class AccessReconcilerTest {
         Namespace.inside(() -> {
             try (AccessReconciler access = running(WEB);
                     Outside outside = new Outside("mesh0")) {
-                pass(access, plan(List.of(WEB), route(leftover, GUEST)));
+                // Only the plans of one run have equal peers, and so let a pass skip its work.
+                Plan clean = plan(List.of(WEB));
+                pass(access, clean);
+                pass(access, clean.keeping(List.of(route(leftover, GUEST))));
                 assertThat(outside.passes(FLOW)).isEqualTo(passes);
-                pass(access, plan(List.of(WEB)));
+                pass(access, clean);
                 assertThat(outside.passes(FLOW)).isTrue();
             }
         });
@@ -190,7 +194,7 @@ class AccessReconcilerTest {
                     assertThat(run("nft list chain inet onlink-access arriving"))
                             .as(setting.key())
                             .contains("goto to-subnet4");
-                    AccessTable.remove();
+                    assertThat(AccessTable.remove()).isTrue();
                 }
             }
         });
@@ -235,6 +239,7 @@ class AccessReconcilerTest {
                 assertThat(outside.passes("10.42.5.2 10.42.1.2 tcp/22")).isFalse();
                 pass(access, plan(List.of(WEB)));
                 assertThat(repairs).as("after a denial").hasValue(0);
+                assertThat(access.repaired()).isFalse();
                 run("nft " + change);
                 access.ensure(plan(List.of(), route("10.42.2.0/24", WEB)));
                 assertThat(repairs).hasValue(1);
@@ -336,6 +341,7 @@ class AccessReconcilerTest {
                     .isEmpty();
             EarlyAccess.write(config("access=off"));
             AccessTable.probe(policy(RULE));
+            assertThat(AccessTable.remove()).isFalse();
             assertThat(run("nft list tables")).isEmpty();
         });
     }
