@@ -158,7 +158,13 @@ public final class Reconciler {
             apply(unused.now(), applied, failures);
             List<Change> deletions = now.isEmpty()
                     ? List.of()
-                    : devicePlan.delete(dump, plan.devices().keySet(), remaining, unused.later(), now.getAsLong());
+                    : devicePlan.delete(
+                            dump,
+                            plan.devices().keySet(),
+                            remaining,
+                            unused.later(),
+                            DevicePlan.PeerUse.of(dump, view.peers(), facts, carriers),
+                            now.getAsLong());
             apply(deletions, applied, failures);
             plan = (deletions.isEmpty() ? plan : plan.over(dump(), carriers)).keeping(remaining);
             narrow(plan);

@@ -64,6 +64,11 @@ record PathTable(
     }
 
     @Override
+    public boolean missesAgent(NodeName peer) {
+        return peers.named(peer).filter(entry -> entry.agent().isEmpty()).isPresent();
+    }
+
+    @Override
     public boolean blocked(NodeName peer, Family family) {
         return row(peer, family).tryUdp();
     }

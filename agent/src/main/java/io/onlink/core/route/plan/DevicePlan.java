@@ -1,5 +1,7 @@
 package io.onlink.core.route.plan;
 
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Peer;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Dump;
@@ -24,6 +26,9 @@ public final class DevicePlan {
     /** How long an unused link stays. The peer may still send through it. */
     static final Duration LINGER = Duration.ofSeconds(10);
 
+    /** The same for a peer's link from the previous run. A starting agent needs longer to notice that the peer's agent has stopped. */
+    static final Duration START_LINGER = Duration.ofSeconds(30);
+
     /** The same for a UDP port. It stays longer, because it does not change where other packets arrive. */
     static final Duration PORT_LINGER = Duration.ofMinutes(6);
 
@@ -31,6 +36,31 @@ public final class DevicePlan {
     private Map<Change, Long> deadlines = Map.of();
 
     private OptionalLong dueAt = OptionalLong.empty();
+    private boolean started;
+
+    /**
+     * The links through which peers may still send, by name.
+     *
+     * @param withoutAgent those whose peer cannot change its carrier now
+     */
+    public record PeerUse(Set<String> all, Set<String> withoutAgent) {
+        /** A sit link ignores IPsec policies, so a host that requires encryption keeps none for a peer. */
+        public static PeerUse of(Dump dump, List<Peer> peers, PathFacts facts, Carriers carriers) {
+            Map<Ipv4, List<String>> links = dump.devices().stream()
+                    .filter(device -> !(carriers.required() && device.kind().equals("sit")))
+                    .collect(Collectors.groupingBy(
+                            Device::remote, Collectors.mapping(Device::name, Collectors.toList())));
+            PeerUse use = new PeerUse(new HashSet<>(), new HashSet<>());
+            for (Peer peer : peers) {
+                List<String> names = links.get(peer.nodeIp());
+                if (names != null) {
+                    use.all.addAll(names);
+                    use.withoutAgent.addAll(facts.missesAgent(peer.name()) ? names : List.of());
+                }
+            }
+            return use;
+        }
+    }
 
     /** The changes that make these links ready. */
     public static List<Change> create(Dump dump, Map<Device, Carrier> wanted, TunnelSettings settings, int tunnelMtu) {
@@ -80,8 +110,9 @@ public final class DevicePlan {
      * @param remaining our routes that stay although no peer wants them; they keep their links
      * @param peers deletions of WireGuard peers, which wait as long as those of links
      */
-    public List<Change> delete(Dump dump, Set<Device> wanted, List<Route> remaining, List<Change> peers, long now) {
-        Set<String> used = new HashSet<>();
+    public List<Change> delete(
+            Dump dump, Set<Device> wanted, List<Route> remaining, List<Change> peers, PeerUse use, long now) {
+        Set<String> used = new HashSet<>(use.withoutAgent);
         wanted.forEach(device -> used.add(device.name()));
         remaining.forEach(route -> used.add(route.via().link()));
         Map<String, String> wantedNames = namesByEndpoints(wanted);
@@ -92,7 +123,9 @@ public final class DevicePlan {
             if (!wantedNames.getOrDefault(device.endpoints(), device.name()).equals(device.name())) {
                 unused.put(new Change.DeleteLink(device.name()), Duration.ZERO);
             } else if (!used.contains(device.name())) {
-                unused.put(new Change.DeleteLink(device.name()), LINGER);
+                unused.put(
+                        new Change.DeleteLink(device.name()),
+                        !started && use.all.contains(device.name()) ? START_LINGER : LINGER);
             } else {
                 usedPorts.add(device.udpPort());
             }
@@ -111,6 +144,7 @@ public final class DevicePlan {
             }
         });
         deadlines = later;
+        started = true;
         // A wanted link that was blocked by a deleted one follows in the next pass.
         dueAt = unused.containsValue(Duration.ZERO)
                 ? OptionalLong.of(now + TimeUnit.SECONDS.toNanos(1))

@@ -21,6 +21,11 @@ public interface PathFacts extends ProbeResults {
         return false;
     }
 
+    /** Whether the peer has routes, and gossip is known not to hear its agent. */
+    default boolean missesAgent(NodeName peer) {
+        return false;
+    }
+
     /** Whether a fallback is to be tried now: gossip hears the peer, but the carrier in use drops packets. */
     default boolean blocked(NodeName peer, Family family) {
         return false;
