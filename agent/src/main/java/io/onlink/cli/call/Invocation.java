@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One run of a command.
@@ -38,7 +39,13 @@ public record Invocation(
         boolean several = options.stream().anyMatch(one -> one.label().endsWith("..."));
         List<Word> own = new ArrayList<>();
         List<String> flags = new ArrayList<>();
-        for (Word word : Flags.split(words, switches)) {
+        // ping(8) takes -c1 for -c 1.
+        List<String> separate = words.stream()
+                .flatMap(word -> word.matches("-[a-z][0-9]+") && names.contains(word.substring(0, 2))
+                        ? Stream.of(word.substring(0, 2), word.substring(2))
+                        : Stream.of(word))
+                .toList();
+        for (Word word : Flags.split(separate, switches)) {
             if (word.name().isEmpty() ? (several || names.remove("")) : names.contains(word.name())) {
                 own.add(word);
             } else {
