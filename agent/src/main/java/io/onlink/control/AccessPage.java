@@ -85,7 +85,8 @@ public record AccessPage(Config config, NodeStatus status) {
             if (!policy.protects(flow.destination())
                     && peer.destinations().stream().anyMatch(one -> one.contains(flow.destination()))) {
                 throw new IllegalArgumentException("only " + peer.name() + " has the rules for " + flow.destination()
-                        + "; run this command there");
+                        + "; run this command there, or see its recent denials with 'onlink status " + peer.name()
+                        + "'");
             }
         }
         Optional<NodeName> sender = Senders.of(peers).owner(flow.source());

@@ -25,7 +25,7 @@ class AccessPageTest {
             count   | 10.42.1.2:22       | guest     | 200 | verdict counted
             off     | 10.42.1.2:22       | guest     | 200 | verdict allowed reason this host uses no access rules
             enforce | 192.0.2.1:22       | guest     | 200 | cover only this host
-            enforce | 10.42.2.2:22       | guest     | 400 | only web-1 has the rules
+            enforce | 10.42.2.2:22       | guest     | 400 | only web-1 has the rules for 10.42.2.2; run this command there, or see its recent denials with 'onlink status web-1'
             enforce | 10.42.1.2          | guest     | 400 | an address with a port
             enforce | fd42:1::2:5432     | guest     | 400 | [fd42::2]:icmp
             enforce | 10.42.1.2:all      | guest     | 400 | give one port

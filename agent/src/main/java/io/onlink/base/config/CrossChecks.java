@@ -276,7 +276,9 @@ final class CrossChecks {
         if (!values.manyUnless("none", Setting.ALLOW, AccessRule.MAX_RULES, AccessRule::parse)
                         .isEmpty()
                 && !config.isSet(Setting.ACCESS)) {
-            values.problem(Setting.ALLOW, "has no effect without access; set access to count, enforce or off");
+            values.problem(
+                    Setting.ALLOW,
+                    "has no effect without access; rules belong on the host that receives the connection. If that is this host, set access to count, enforce or off");
         }
         if (mode != Config.AccessMode.OFF
                 && (config.guard() == Config.PacketGuard.TC || config.guard() == Config.PacketGuard.OFF)) {
