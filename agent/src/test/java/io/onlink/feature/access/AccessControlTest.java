@@ -50,7 +50,7 @@ class AccessControlTest {
                 assertThat(problems(access)).contains("hostile member").doesNotContain("cannot be written");
                 report(access, false);
                 assertThat(problems(access)).contains("cannot be written").doesNotContain("no host matches");
-                assertThat(Scrapes.lines(access::measure)).contains(ACTIVE + "0.0");
+                assertThat(Scrapes.lines(access)).contains(ACTIVE + "0.0");
             }
         });
     }
@@ -71,7 +71,7 @@ class AccessControlTest {
                 assertThat(problems(access))
                         .contains("no host matches nobody:all", "denied guest")
                         .doesNotContain("cannot be written");
-                assertThat(Scrapes.lines(access::measure))
+                assertThat(Scrapes.lines(access))
                         .contains(
                                 ACTIVE + "1.0",
                                 "onlink_access_repairs_total 1.0",
