@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Computes the changes that create and delete the links and UDP ports of carriers. */
 public final class DevicePlan {
@@ -36,7 +37,9 @@ public final class DevicePlan {
     private Map<Change, Long> deadlines = Map.of();
 
     private OptionalLong dueAt = OptionalLong.empty();
-    private boolean started;
+
+    /** The links of the previous run, and when their {@link #START_LINGER} ends. Null before the first pass. */
+    private @Nullable Map<String, Long> inherited;
 
     /**
      * The links through which peers may still send, by name.
@@ -112,6 +115,10 @@ public final class DevicePlan {
      */
     public List<Change> delete(
             Dump dump, Set<Device> wanted, List<Route> remaining, List<Change> peers, PeerUse use, long now) {
+        if (inherited == null) {
+            inherited = dump.devices().stream()
+                    .collect(Collectors.toMap(Device::name, any -> now + START_LINGER.toNanos()));
+        }
         Set<String> used = new HashSet<>(use.withoutAgent);
         wanted.forEach(device -> used.add(device.name()));
         remaining.forEach(route -> used.add(route.via().link()));
@@ -123,9 +130,8 @@ public final class DevicePlan {
             if (!wantedNames.getOrDefault(device.endpoints(), device.name()).equals(device.name())) {
                 unused.put(new Change.DeleteLink(device.name()), Duration.ZERO);
             } else if (!used.contains(device.name())) {
-                unused.put(
-                        new Change.DeleteLink(device.name()),
-                        !started && use.all.contains(device.name()) ? START_LINGER : LINGER);
+                long rest = use.all.contains(device.name()) ? inherited.getOrDefault(device.name(), now) - now : 0;
+                unused.put(new Change.DeleteLink(device.name()), Duration.ofNanos(Math.max(rest, LINGER.toNanos())));
             } else {
                 usedPorts.add(device.udpPort());
             }
@@ -144,7 +150,7 @@ public final class DevicePlan {
             }
         });
         deadlines = later;
-        started = true;
+
         // A wanted link that was blocked by a deleted one follows in the next pass.
         dueAt = unused.containsValue(Duration.ZERO)
                 ? OptionalLong.of(now + TimeUnit.SECONDS.toNanos(1))

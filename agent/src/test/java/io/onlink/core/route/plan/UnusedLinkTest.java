@@ -70,6 +70,16 @@ class UnusedLinkTest implements PathFacts {
         assertThat(existsAt(30)).isFalse();
     }
 
+    @Test
+    void shortSilenceAtTheStartDoesNotShortenThatTime() throws Exception {
+        silent = true;
+        startWithOldLink("gre", "off");
+        silent = false;
+        assertThat(existsAt(2)).isTrue();
+        assertThat(existsAt(29)).isTrue();
+        assertThat(existsAt(30)).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"returns", "dies"})
     void linkStaysWhileTheAgentOfThePeerIsStopped(String end) throws Exception {
