@@ -258,6 +258,7 @@ class Host:
 
     def describe(self) -> str:
         parts = [self.ask(f"/v1/{page}")[1] for page in ("status", "paths", "history")]
+        parts += [line for line in self.ask("/metrics")[1].splitlines() if line.startswith("onlink_gossip_")]
         parts += [read(self.config), self.net.ip("addr show up", "route show table all", "rule", "xfrm policy")]
         parts.append(self.net.attempt("nft", "list", "ruleset").stdout)
         parts.append(self.net.attempt("nstat", "--ignore", "--noupdate").stdout)
