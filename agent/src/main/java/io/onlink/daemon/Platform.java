@@ -22,6 +22,7 @@ import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.path.Relaying;
 import io.onlink.feature.report.LanReport;
 import io.onlink.feature.workload.Workloads;
+import io.onlink.host.preflight.BootSettings;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
 import io.onlink.linux.NamespaceLock;
@@ -75,6 +76,7 @@ public interface Platform {
                 .map(AccessControl::protection)
                 .stream()
                 .toList();
+        BootSettings.keep(config, links.subnets(), startup.memory().directory());
         WireGuardKeyPair wireGuard = startup.nodeKey().wireGuard();
         Carriers carriers = startup.host()
                 .carriers(

@@ -25,13 +25,16 @@ import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Service;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.state.PeerCacheFile;
+import io.onlink.core.state.StateFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.kubernetes.Preparation;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.ResolverFiles;
+import io.onlink.host.preflight.BootSettings;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.EarlyAccess;
 import io.onlink.host.preflight.EarlyBridge;
@@ -43,6 +46,7 @@ import io.onlink.linux.nft.OwnedTable;
 import io.onlink.linux.nft.TableNames;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -74,7 +78,8 @@ public final class HostCommands {
     }
 
     public static int bridge(Invocation call) throws ConfigException, ExitException {
-        Config config = ConfigReader.atBoot(call.flags(), call.environment());
+        Config config = BootSettings.read(
+                call.flags(), call.environment(), call.streams().err()::println);
         // Guests get no bridge unless the rules protect them.
         EarlyAccess.write(config);
         call.out().println(EarlyBridge.create(config));
@@ -178,6 +183,10 @@ public final class HostCommands {
                 NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
             LoggerFactory.getLogger(HostCommands.class).debug("took {}", lock);
             int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
+            Path enforced = StateFile.ACCESS.in(agent.stateDir());
+            if (Files.exists(enforced) && !AccessTable.exists()) {
+                HostFiles.delete(enforced);
+            }
             int workloads = Cleanup.workloads(agent);
             for (Path file : HostNames.files(agent.runDir())) {
                 HostFiles.delete(file);

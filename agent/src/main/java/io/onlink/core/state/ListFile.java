@@ -63,6 +63,11 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.FORGOTTEN, Forgetting::parse);
     }
 
+    /** Reads the file {@code access}: the flags with which a boot can write the access rules. */
+    public static ListFile<String> access(StateDirectory state) {
+        return new ListFile<>(state, StateFile.ACCESS, line -> line);
+    }
+
     /** Reads the file {@code history}. The parser throws {@link IllegalArgumentException} for a damaged line. */
     public static <T> ListFile<T> history(StateDirectory state, Function<String, T> parser) {
         return new ListFile<>(state, StateFile.HISTORY, parser);

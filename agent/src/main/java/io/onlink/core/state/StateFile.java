@@ -47,6 +47,9 @@ public enum StateFile {
     KEYS(
             "the lines `key KEY`, `replaced FINGERPRINT` and `rotation STEP BALLOT`",
             "this host cannot take part in a change of the mesh key"),
+    ACCESS(
+            "with `access: enforce`, a line `--setting=value` for that mode, the tunnel, the bridge, each subnet and each prefix of the overlay",
+            "a boot with a mistake in the settings may leave the workloads without access rules"),
     FACTS(
             "lines with a name and a URL-encoded value; `FactsFile` describes the names",
             "at its start, the agent has to find out this host's addresses again"),

@@ -1,0 +1,68 @@
+package io.onlink.host.preflight;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Chooses the settings for a boot. The agent does not start with wrong settings, but Docker starts its containers anyway. */
+public final class BootSettings {
+    private BootSettings() {}
+
+    /** Stores which addresses the agent's access rules protect. Without {@code access: enforce}, it forgets them. */
+    public static void keep(Config config, List<Prefix> subnets, StateDirectory state) {
+        List<String> flags = new ArrayList<>();
+        if (config.access() == Config.AccessMode.ENFORCE) {
+            flags.add(flag(Setting.ACCESS, "enforce"));
+            flags.add(flag(Setting.TUNNEL, config.tunnel()));
+            subnets.forEach(subnet -> flags.add(flag(Setting.SUBNET, subnet)));
+            config.overlay().forEach(prefix -> flags.add(flag(Setting.OVERLAY_CIDR, prefix)));
+            config.bridge().ifPresent(bridge -> flags.add(flag(Setting.BRIDGE, bridge)));
+        }
+        ListFile.access(state).keepNow(flags);
+    }
+
+    /**
+     * Reads the settings. If they have a mistake, and the last agent enforced access rules, the stored ones replace them. Those allow nothing.
+     *
+     * @param flags only they can name another state directory than that of the service
+     * @param warning gets a text for the user if the stored settings apply
+     * @throws ConfigException if a flag is unknown, or if nothing is stored and {@link ConfigReader#atBoot} fails
+     */
+    public static Config read(List<String> flags, Map<String, String> environment, Consumer<String> warning)
+            throws ConfigException {
+        try {
+            return new ConfigReader().read(flags, environment);
+        } catch (ConfigException mistake) {
+            Path state = new ConfigReader()
+                    .locationWithoutFile(EnumSet.allOf(Setting.class), flags, Map.of())
+                    .stateDir();
+            // DHCP may name the host later.
+            boolean onlyName =
+                    mistake.problems().stream().allMatch(one -> one.setting().equals(Setting.NODE_NAME.key()));
+            List<String> stored =
+                    new ArrayList<>(ListFile.access(StateDirectory.of(state)).last());
+            if (onlyName || stored.isEmpty()) {
+                return ConfigReader.atBoot(flags, environment);
+            }
+            warning.accept("using the subnets and the bridge of the last run, because the settings have a mistake: "
+                    + mistake.getMessage());
+            stored.add(flag(Setting.CONFIG, "/dev/null"));
+            stored.add(flag(Setting.STATE_DIR, state));
+            return ConfigReader.atBoot(stored, Map.of());
+        }
+    }
+
+    private static String flag(Setting setting, Object value) {
+        return setting.flag() + "=" + value;
+    }
+}
