@@ -38,7 +38,7 @@ public final class DevicePlan {
 
     private OptionalLong dueAt = OptionalLong.empty();
 
-    /** The links of the previous run, and when their {@link #START_LINGER} ends. Null before the first pass. */
+    /** The links that the first pass has found and not wanted, and when their {@link #START_LINGER} ends. Null before the first pass. */
     private @Nullable Map<String, Long> inherited;
 
     /**
@@ -117,6 +117,7 @@ public final class DevicePlan {
             Dump dump, Set<Device> wanted, List<Route> remaining, List<Change> peers, PeerUse use, long now) {
         if (inherited == null) {
             inherited = dump.devices().stream()
+                    .filter(device -> !wanted.contains(device))
                     .collect(Collectors.toMap(Device::name, any -> now + START_LINGER.toNanos()));
         }
         Set<String> used = new HashSet<>(use.withoutAgent);
