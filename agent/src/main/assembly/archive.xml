@@ -22,6 +22,7 @@
         <include>deploy/onlink.yaml</include>
         <include>deploy/ansible/**</include>
         <include>deploy/compose.yaml</include>
+        <include>deploy/onlink-access@.service</include>
         <include>deploy/iproute2-onlink.conf</include>
         <include>deploy/kubernetes/*.yaml</include>
         <include>deploy/networkmanager/*</include>

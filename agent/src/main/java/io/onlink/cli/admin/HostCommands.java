@@ -183,9 +183,11 @@ public final class HostCommands {
                 NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
             LoggerFactory.getLogger(HostCommands.class).debug("took {}", lock);
             int status = new Cleanup(kernel, kernel, OriginalState.in(agent.stateDir()), agent.tunnel()).run();
-            Path enforced = StateFile.ACCESS.in(agent.stateDir());
-            if (Files.exists(enforced) && !AccessTable.exists()) {
-                HostFiles.delete(enforced);
+            for (StateFile file : BootSettings.FILES) {
+                Path enforced = file.in(agent.stateDir());
+                if (Files.exists(enforced) && !AccessTable.exists()) {
+                    HostFiles.delete(enforced);
+                }
             }
             int workloads = Cleanup.workloads(agent);
             for (Path file : HostNames.files(agent.runDir())) {

@@ -16,6 +16,7 @@ import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.Service;
 import io.onlink.cli.system.Undo;
 import io.onlink.core.state.StateFile;
+import io.onlink.feature.access.BootScript;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ public final class ResetCommand {
                     Stream.of(StateFile.values())
                             .filter(file -> file != StateFile.BEFORE)
                             .map(StateFile::fileName),
-                    Stream.of("podman.json"))
+                    Stream.of("podman.json", BootScript.MARK))
             .toList();
 
     private ResetCommand() {}

@@ -6,6 +6,8 @@ import io.onlink.base.thread.Worker;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -84,6 +86,20 @@ public final class StateDirectory implements AutoCloseable {
     void hurry(StateFile file) {
         if (background) {
             thread.execute(() -> writePending(file));
+        }
+    }
+
+    /** Begins to write this text in UTF-8, and returns at once. A failed write is repeated every minute. */
+    public void keep(StateFile file, String text) {
+        soon(file, directory -> file.write(directory, text.getBytes(StandardCharsets.UTF_8)));
+        hurry(file);
+    }
+
+    /** Begins to delete the file if it exists, and returns at once. A failure is treated like that of a write. */
+    public void delete(StateFile file) {
+        if (Files.exists(file.in(path))) {
+            soon(file, directory -> Files.deleteIfExists(file.in(directory)));
+            hurry(file);
         }
     }
 

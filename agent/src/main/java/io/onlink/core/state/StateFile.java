@@ -53,6 +53,9 @@ public enum StateFile {
     FACTS(
             "lines with a name and a URL-encoded value; `FactsFile` describes the names",
             "at its start, the agent has to find out this host's addresses again"),
+    ACCESS_NFT(
+            "with `access: enforce`, the line `# onlink access-nft 1` and a script for `nft` that closes this host's subnets",
+            "if the agent runs in a container, a boot may leave the workloads without access rules"),
     GENERATION("the number of the last run", "peers may take longer to accept this host after its next restart"),
     SENIORITY(
             "the age rank of this host's claim, its IPv4 subnets and its name",

@@ -19,7 +19,10 @@ public enum Code {
     PORT(Doctor.FAILS, "", "another program uses the gossip port"),
     KERNEL(Doctor.FAILS, "trouble", "the kernel cannot be read, or refuses a change"),
     GUARD(Doctor.FAILS, "", "the kernel cannot filter tunnel packets", KERNEL),
-    ACCESS(Doctor.FAILS, "", "the access rules cannot be written, match no host, or do not stop a hostile member"),
+    ACCESS(
+            Doctor.FAILS,
+            "",
+            "the access rules cannot be written, are missing at boot, match no host, or do not stop a hostile member"),
     ENCRYPT(Doctor.FAILS, "encrypt", "this host cannot encrypt, or a setting weakens the encryption"),
     NAME_IN_USE(Doctor.FAILS, "name", "another host has this host's name"),
     WRONG_KEY(Doctor.FAILS, "trouble", "a mesh key was deleted, and no peer answers under a remaining one"),

@@ -105,6 +105,7 @@ public final class AccessControl implements Subsystem {
         }
         weakness(config).ifPresent(to::problem);
         if (to.isThorough()) {
+            BootScript.problem(config, System.getenv()).ifPresent(to::problem);
             List<Peer> peers = status.view().peers();
             unmatched(policy, peers).filter(any -> status.viewComplete()).ifPresent(to::problem);
             try {

@@ -7,6 +7,8 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
+import io.onlink.core.state.StateFile;
+import io.onlink.feature.access.BootScript;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -16,19 +18,25 @@ import java.util.function.Consumer;
 
 /** Chooses the settings for a boot. The agent does not start with wrong settings, but Docker starts its containers anyway. */
 public final class BootSettings {
+    /** A boot writes access rules while these files exist. */
+    public static final List<StateFile> FILES = List.of(StateFile.ACCESS, StateFile.ACCESS_NFT);
+
     private BootSettings() {}
 
     /** Stores which addresses the agent's access rules protect. Without {@code access: enforce}, it forgets them. */
     public static void keep(Config config, List<Prefix> subnets, StateDirectory state) {
-        List<String> flags = new ArrayList<>();
-        if (config.access() == Config.AccessMode.ENFORCE) {
-            flags.add(flag(Setting.ACCESS, "enforce"));
-            flags.add(flag(Setting.TUNNEL, config.tunnel()));
-            subnets.forEach(subnet -> flags.add(flag(Setting.SUBNET, subnet)));
-            config.overlay().forEach(prefix -> flags.add(flag(Setting.OVERLAY_CIDR, prefix)));
-            config.bridge().ifPresent(bridge -> flags.add(flag(Setting.BRIDGE, bridge)));
+        if (config.access() != Config.AccessMode.ENFORCE) {
+            FILES.forEach(state::delete);
+            return;
         }
+        List<String> flags = new ArrayList<>();
+        flags.add(flag(Setting.ACCESS, "enforce"));
+        flags.add(flag(Setting.TUNNEL, config.tunnel()));
+        subnets.forEach(subnet -> flags.add(flag(Setting.SUBNET, subnet)));
+        config.overlay().forEach(prefix -> flags.add(flag(Setting.OVERLAY_CIDR, prefix)));
+        config.bridge().ifPresent(bridge -> flags.add(flag(Setting.BRIDGE, bridge)));
         ListFile.access(state).keepNow(flags);
+        state.keep(StateFile.ACCESS_NFT, BootScript.of(config, subnets));
     }
 
     /**

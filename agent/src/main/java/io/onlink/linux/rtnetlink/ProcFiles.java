@@ -103,9 +103,14 @@ public final class ProcFiles {
                 : OptionalInt.empty();
     }
 
+    /** The random ID of this boot; see random(4). */
+    public static String bootId() throws IOException {
+        return Files.readString(BOOT).strip();
+    }
+
     /** Identifies this boot and network namespace. Interface indexes, for example, are valid only within them. */
     public static String here() throws IOException {
-        return Files.readString(BOOT).strip() + " " + Files.readSymbolicLink(NAMESPACE);
+        return bootId() + " " + Files.readSymbolicLink(NAMESPACE);
     }
 
     /** Whether iptables-legacy has a filter table. No file in /proc shows its rules. */

@@ -86,10 +86,9 @@ class BootWithMistakeTest {
     @ParameterizedTest
     @ValueSource(strings = {"access=off", "access=count"})
     void hostThatNoLongerEnforcesStaysOpen(String mode) throws Exception {
-        runAgent(mode);
-        assertThat(state).isEmptyDirectory();
         runAgent("access=enforce");
         runAgent(mode);
+        assertThat(state).isEmptyDirectory();
         assertThat(boot(RIGHT + "typo: 1").access()).isEqualTo(Config.AccessMode.OFF);
     }
 
