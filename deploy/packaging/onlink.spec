@@ -41,6 +41,7 @@ cp -a "%{_topdir}/files/." "%{buildroot}"
 %config(noreplace) /etc/systemd/network/10-onlink.network
 /usr/bin/onlink
 /usr/lib/onlink
+/usr/lib/systemd/system/multi-user.target.wants/onlink-access.service
 /usr/lib/systemd/system/onlink*
 /usr/share/bash-completion/completions/onlink
 /usr/share/zsh/site-functions/_onlink

@@ -404,6 +404,9 @@ public final class DoctorChecks {
         ServiceAccess.problem(config).ifPresent(problems::add);
         ResolverService.obstacle(config, config.dns() && isService(config)).ifPresent(problems::add);
         Runtimes.rangeProblem(config).ifPresent(problems::add);
+        if (config.access() == Config.AccessMode.ENFORCE && isService(config)) {
+            Service.accessProblem().ifPresent(problems::add);
+        }
         if (Service.lacksCniFiles(config) && isService(config)) {
             problems.add(CNI_FILES);
         }

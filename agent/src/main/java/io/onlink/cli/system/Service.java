@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
+import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.CniFiles;
@@ -22,8 +23,11 @@ import java.util.stream.Stream;
 public final class Service {
     public static final String NAME = "onlink";
 
+    private static final String ACCESS_UNIT = "onlink-access.service";
+    private static final String ACCESS_LINK = "multi-user.target.wants/" + ACCESS_UNIT;
     private static final List<String> UNITS = List.of(
             "onlink.service",
+            ACCESS_UNIT,
             "onlink-bridge.service",
             "onlink-containers.service",
             "onlink-dns.service",
@@ -97,12 +101,14 @@ public final class Service {
         }
         Undo.note(
                 "systemd",
-                "cd " + UNIT_DIRECTORY + " && rm -f " + String.join(" ", UNITS) + " && systemctl daemon-reload");
+                "cd " + UNIT_DIRECTORY + " && rm -f " + String.join(" ", UNITS) + " " + ACCESS_LINK
+                        + " && systemctl daemon-reload");
         for (String unit : UNITS) {
             HostFiles.update(
                     UNIT_DIRECTORY.resolve(unit),
                     HostFiles.read(home.resolve("deploy/systemd/" + unit)).replace("/opt/onlink/", home + "/"));
         }
+        HostFiles.link(UNIT_DIRECTORY.resolve(ACCESS_LINK), Path.of("..", ACCESS_UNIT));
         Path command = Path.of("/usr/local/bin/onlink");
         if (!Files.exists(command)) {
             HostFiles.link(command, home.resolve("bin/onlink"));
@@ -112,6 +118,19 @@ public final class Service {
         HostFiles.update(protocol, HostFiles.read(home.resolve("deploy/iproute2-onlink.conf")));
         Programs.run("systemctl", "daemon-reload").orThrow("install the service");
         out.println("installed the service " + NAME + " and " + command);
+    }
+
+    /** Empty if a boot starts the unit for the access rules. Units that were copied by hand lack the link for that. */
+    public static Optional<Problem> accessProblem() {
+        return Programs.run("systemctl", "show", "--property=WantedBy", ACCESS_UNIT)
+                        .output()
+                        .equals("WantedBy=")
+                ? Optional.of(Code.ACCESS
+                        .error("a boot writes no access rules while the service is disabled")
+                        .run(
+                                "install all units of deploy/systemd, and run",
+                                "systemctl add-wants multi-user.target " + ACCESS_UNIT))
+                : Optional.empty();
     }
 
     /** Tells systemd-networkd and NetworkManager to leave the mesh's links alone. A bridge that exists may be theirs. */
