@@ -74,8 +74,11 @@ shut_down() {
 }
 
 # save_log HOST: appends what the agent has logged since the last call to the host's log.
+# With a cursor file, journalctl fails if the service has not run since the boot.
+# shellcheck disable=SC2016 # for the host's shell
 save_log() {
-  at "$1" 'journalctl --sync; journalctl -q -o cat --cursor-file /run/cursor _SYSTEMD_UNIT=onlink.service' >>"$LAB_RUN/$1/log"
+  at "$1" 'journalctl --sync; units=$(journalctl -F _SYSTEMD_UNIT); echo "$units" | grep -qx onlink.service || exit 0
+    journalctl -q -o cat --cursor-file /run/cursor _SYSTEMD_UNIT=onlink.service' >>"$LAB_RUN/$1/log"
 }
 
 read_journals() {
