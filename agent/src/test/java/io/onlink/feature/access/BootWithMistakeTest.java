@@ -90,6 +90,7 @@ class BootWithMistakeTest {
         runAgent(mode);
         assertThat(state).isEmptyDirectory();
         assertThat(boot(RIGHT + "typo: 1").access()).isEqualTo(Config.AccessMode.OFF);
+        assertThat(warnings).isEmpty();
     }
 
     @Test
@@ -107,6 +108,7 @@ class BootWithMistakeTest {
         """.getBytes(StandardCharsets.US_ASCII);
         runAgent("access=enforce");
         assertThat(Files.readAllBytes(state.resolve("access"))).startsWith(text).hasSize(text.length + Integer.BYTES);
+        assertThat(state.resolve("access-nft")).content().startsWith("# onlink access-nft 1\n");
 
         Config config = boot("");
         assertThat(config.subnets()).isEqualTo(Policies.SUBNETS);
