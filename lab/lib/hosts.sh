@@ -134,6 +134,7 @@ remove_hosts() {
     ip netns del "$LAB_PREFIX$name"
   done
   CREATED=() AGENT_PID=()
+  [[ -z ${LAB_OUT:-} ]] || mkdir -p "$LAB_OUT"
   for log in "$LAB_RUN"/*/log; do
     name=${log%/log}
     [[ ! -e $log || -z ${LAB_OUT:-} ]] || cat "$log" >>"$LAB_OUT/agent-${name##*/}.log"
