@@ -65,7 +65,7 @@ public final class BootScript {
                 ? Optional.empty()
                 : Optional.of(Code.ACCESS
                         .note(
-                                "onlink-access@.service is missing or has failed; without it, this host has no access rules from its boot until the agent runs")
+                                "onlink-access@.service has recorded no run since the boot; without it, this host has no access rules from its boot until the agent runs")
                         .advise("install or check that unit on the host; see 'Container' in docs/install.md"));
     }
 
