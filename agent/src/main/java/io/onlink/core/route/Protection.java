@@ -14,7 +14,7 @@ public interface Protection {
     /** Before each {@link #ensure}: takes this host's links. */
     default void follow(Dump dump) {}
 
-    /** Before the tunnel is up: covers at least what is installed. That plan has leftovers only. */
+    /** Before the tunnel is up, and before the bridge has an address: covers at least what is installed. That plan has leftovers only. */
     default void ensure(Plan installed) throws KernelException {}
 
     /** Before links and routes change: covers the plan, besides what is covered already. */

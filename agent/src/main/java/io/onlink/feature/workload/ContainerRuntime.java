@@ -92,7 +92,10 @@ public enum ContainerRuntime {
                         network.dns() ? " \"network_dns_servers\": [\"" + Network.RESOLVER + "\"]," : "");
     }
 
-    /** Without {@code isGateway}: the agent owns the bridge's addresses and the forwarding switches. */
+    /**
+     * Without {@code isGateway}: the agent owns the bridge's addresses and the forwarding switches. So after a boot, the host has no route
+     * to its containers until the agent has written the access rules.
+     */
     private static String conflist(Network network) {
         return """
                 {

@@ -58,6 +58,21 @@ class ReconcilerTest {
     }
 
     @Test
+    void bridgeGetsNoAddressBeforeItIsProtected() {
+        FakeKernel kernel = kernel(false);
+        Protection rules = new Protection() {
+            @Override
+            public void ensure(Plan installed) throws KernelException {
+                throw new KernelException("the rules are refused", "ENOENT");
+            }
+        };
+        Reconciler reconciler = new Reconciler(kernel, AT_A, 1000, List.of(rules));
+        assertThatThrownBy(() -> reconciler.reconcile(dump -> PeerView.EMPTY, dst -> true))
+                .hasMessageContaining("the rules are refused");
+        assertThat(kernel.written()).isEmpty();
+    }
+
+    @Test
     void failedPassStillReadsTunnelState() throws KernelException {
         FakeKernel kernel = kernel(false);
         boolean[] refuses = {false};

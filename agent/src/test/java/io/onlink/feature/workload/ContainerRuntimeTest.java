@@ -90,6 +90,11 @@ class ContainerRuntimeTest {
     }
 
     @Test
+    void pluginGivesTheHostNoRouteToEarlyContainers() {
+        assertThat(ContainerRuntime.CNI.text(BOTH)).doesNotContain("isGateway", "isDefaultGateway");
+    }
+
+    @Test
     void podmanGetsAValidFile() throws Exception {
         JsonNode file =
                 new ObjectMapper().readTree(ContainerRuntime.PODMAN.text(BOTH).split("EOF'?\n", -1)[1]);
