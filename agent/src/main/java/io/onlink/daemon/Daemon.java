@@ -60,6 +60,7 @@ import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Host;
 import io.onlink.feature.rotation.protocol.Self;
 import io.onlink.feature.workload.Workloads;
+import io.onlink.host.preflight.AccessGap;
 import io.onlink.host.preflight.EarlyAccess;
 import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.linux.model.Dump;
@@ -199,6 +200,7 @@ public final class Daemon implements ControlApi.Agent {
             nodeIp = loaded.links().nodeIp();
             metrics.add(passMetrics);
             subsystems.add(new DiskReport(loaded.memory().directory()));
+            AccessGap.find(given).ifPresent(subsystems::add);
             ControlApi api = resources.add(new ControlApi(given, this, subsystems, watchdog, metrics, history));
             if (given.kubernetes()) {
                 subsystems.add(

@@ -33,7 +33,8 @@ public final class NetworkFiles {
         return podman;
     }
 
-    Path environment() {
+    /** The file {@code subnet.env}. */
+    public Path environment() {
         return environment;
     }
 

@@ -1,0 +1,49 @@
+package io.onlink.host.preflight;
+
+import io.onlink.base.config.Config;
+import io.onlink.core.state.StateFile;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.Subsystem;
+import io.onlink.feature.access.AccessTable;
+import io.onlink.feature.workload.NetworkFiles;
+import io.onlink.linux.model.KernelException;
+import java.nio.file.Files;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports that the access rules of the last run were gone when this run began. */
+public final class AccessGap implements Subsystem {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessGap.class);
+
+    private static final Problem NOTE = Code.ACCESS
+            .note("the access rules of the last run were missing when this agent started")
+            .advise(
+                    "if the host has booted, see 'Rules at boot' in docs/access.md; also look for a firewall that runs 'nft flush ruleset'");
+
+    private AccessGap() {}
+
+    /** Logs a warning if there was a gap. Call it before this run writes the rules or stores its {@link BootSettings}. */
+    public static Optional<AccessGap> find(Config config) throws KernelException {
+        boolean expected = config.access() == Config.AccessMode.ENFORCE
+                && Files.exists(StateFile.ACCESS.in(config.stateDir()))
+                && !isFirstRunOfNode(config);
+        if (!expected || AccessTable.exists()) {
+            return Optional.empty();
+        }
+        LOG.warn("{}", NOTE);
+        return Optional.of(new AccessGap());
+    }
+
+    /** A Kubernetes node boots without rules, but it has no route to its pods until an agent has run. A boot empties the run directory. */
+    private static boolean isFirstRunOfNode(Config config) {
+        return config.kubernetes() && !Files.exists(new NetworkFiles(config.runDir(), config.stateDir()).environment());
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        to.problem(NOTE);
+    }
+}
