@@ -139,6 +139,9 @@ public final class Daemon implements ControlApi.Agent {
     /** A public address that a run of this process has found. The disk may be unable to store it. */
     private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
 
+    /** What a run of this process has found. A new run can begin before a user has seen it. */
+    private Optional<AccessGap> accessGap = Optional.empty();
+
     /** What all phases use. */
     public record Shared(
             Resources resources,
@@ -171,12 +174,17 @@ public final class Daemon implements ControlApi.Agent {
         Daemon agent = new Daemon(config, version, Platform.HOST, false);
         int status = agent.run();
         while (agent.startAgain && !agent.reloading) {
-            Ipv4 found = agent.foundAddress.get();
-            agent = new Daemon(config, version, Platform.HOST, agent.renumbering);
-            agent.foundAddress.set(found);
+            agent = agent.nextRun();
             status = agent.run();
         }
         return agent.reloading ? OnlinkCommand.RELOAD : status;
+    }
+
+    private Daemon nextRun() {
+        Daemon next = new Daemon(given, version, platform, renumbering);
+        next.foundAddress.set(foundAddress.get());
+        next.accessGap = accessGap;
+        return next;
     }
 
     /** Runs until stopped; returns the exit status. */
@@ -200,7 +208,8 @@ public final class Daemon implements ControlApi.Agent {
             nodeIp = loaded.links().nodeIp();
             metrics.add(passMetrics);
             subsystems.add(new DiskReport(loaded.memory().directory()));
-            AccessGap.find(given).ifPresent(subsystems::add);
+            accessGap = accessGap.isPresent() ? accessGap : AccessGap.find(given);
+            accessGap.ifPresent(subsystems::add);
             ControlApi api = resources.add(new ControlApi(given, this, subsystems, watchdog, metrics, history));
             if (given.kubernetes()) {
                 subsystems.add(

@@ -61,7 +61,7 @@ class ClaimIT extends OnHosts {
                 host, Netns.LAUNCHER, "renumber", "--run-dir", net.dir(host).toString());
     }
 
-    /** Hosts 1 and 2 have the same subnet, as if they had chosen it while disconnected. */
+    /** Hosts 1 and 2 have the same subnet, as if they had chosen it while disconnected. Host 2 has a note that must outlast its first run. */
     @Test
     void automaticSubnetsDifferAfterRenumbering() throws Exception {
         for (int host = 1; host <= 2; host++) {
@@ -71,6 +71,7 @@ class ClaimIT extends OnHosts {
             alone.destroyForcibly().waitFor();
             Files.writeString(net.dir(host).resolve("seniority"), host + " 10.42.9.0/24 h" + host + "\n");
         }
+        Files.writeString(net.dir(2).resolve("access"), "");
         for (int host = 1; host <= 3; host++) {
             net.start(
                     host,
@@ -79,6 +80,7 @@ class ClaimIT extends OnHosts {
                             "--node-ip=172.31.7." + host,
                             "--subnet=auto",
                             "--overlay-cidr=10.42.8.0/22",
+                            host == 2 ? "--access=enforce" : "--access=off",
                             "--seed=172.31.7.1,172.31.7.2,172.31.7.3"));
         }
         awaitStatus(1, "subnet    10.42.9.0/24 (auto)");
@@ -91,6 +93,7 @@ class ClaimIT extends OnHosts {
         await().atMost(Netns.SOON).until(() -> net.routes(1).lines().count() == 2);
         assertThat(net.routes(1)).contains(" via 172.31.7.2 dev", " via 172.31.7.3 dev");
         assertThat(net.ip(2, "-o -4 addr show dev tunl0")).doesNotContain("10.42.9.0");
+        awaitStatus(2, "the access rules of the last run were missing");
     }
 
     @Test

@@ -49,6 +49,9 @@ final class AccessLayout {
 
     private static final NftExpression PROTOCOL = NftExpression.loadMeta(NftUapi.NFT_META_L4PROTO);
 
+    /** The rule that tells the mode enforce from the mode count. */
+    static final NftRule DROP = new NftRule(VERDICT, ANY.drop(COUNTER).steps());
+
     private final AccessPolicy policy;
     private final Config config;
     private final List<String> chains = new ArrayList<>(List.of(ALWAYS, DENY, VERDICT));

@@ -67,6 +67,15 @@ public final class AccessTable implements AutoCloseable {
         }
     }
 
+    /** Whether the table denies packets. An emptied table does not, and neither does one of the mode count. */
+    public static boolean denies() throws KernelException {
+        try (NetlinkConnection own = OwnedTable.connect()) {
+            NftReader reader = reader(own);
+            return reader.hasRules(AccessLayout.DROP.chain(), List.of(AccessLayout.DROP))
+                    || reader.rules(BootScript.CHAIN).containsKey(BootScript.CHAIN);
+        }
+    }
+
     /** Removes the table; returns whether there was one. */
     public static boolean remove() throws KernelException {
         return OwnedTable.remove(TableNames.ACCESS);

@@ -20,6 +20,8 @@ public final class BootScript {
     /** The file in the state directory into which that unit copies the boot ID. */
     public static final String MARK = "access-boot";
 
+    static final String CHAIN = "boot";
+
     private BootScript() {}
 
     /** Input for {@code nft -f}. Its table has the name of the agent's table, so the agent replaces it. */
@@ -40,7 +42,7 @@ public final class BootScript {
         delete table inet %1$s
         table inet %1$s {
           counter %2$s {}
-          chain boot {
+          chain %5$s {
             type filter hook prerouting priority %3$s
             %4$s
           }
@@ -49,14 +51,15 @@ public final class BootScript {
                         TableNames.ACCESS,
                         AccessLayout.COUNTER,
                         AccessLayout.ARRIVING.priority(),
-                        String.join("\n    ", rules));
+                        String.join("\n    ", rules),
+                        CHAIN);
     }
 
     private static String to(Prefix prefix) {
         return (prefix.family() == Family.IPV4 ? "ip" : "ip6") + " daddr " + prefix;
     }
 
-    /** A note if this agent needs the unit, and the unit has not run since the boot. Pods of Kubernetes wait for the agent. */
+    /** A note if this agent needs the unit, and the unit has not run since the boot. Kubernetes needs no unit. */
     static Optional<Problem> problem(Config config, Map<String, String> environment) {
         boolean needed = config.access() == Config.AccessMode.ENFORCE
                 && environment.containsKey("IN_ONLINK_IMAGE")

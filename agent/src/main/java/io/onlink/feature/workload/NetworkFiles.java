@@ -33,8 +33,7 @@ public final class NetworkFiles {
         return podman;
     }
 
-    /** The file {@code subnet.env}. */
-    public Path environment() {
+    Path environment() {
         return environment;
     }
 

@@ -7,8 +7,8 @@ import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.access.AccessTable;
-import io.onlink.feature.workload.NetworkFiles;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.file.Files;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -29,17 +29,22 @@ public final class AccessGap implements Subsystem {
     public static Optional<AccessGap> find(Config config) throws KernelException {
         boolean expected = config.access() == Config.AccessMode.ENFORCE
                 && Files.exists(StateFile.ACCESS.in(config.stateDir()))
-                && !isFirstRunOfNode(config);
-        if (!expected || AccessTable.exists()) {
+                && (!config.kubernetes() || routesToPods(config));
+        if (!expected || AccessTable.denies()) {
             return Optional.empty();
         }
         LOG.warn("{}", NOTE);
         return Optional.of(new AccessGap());
     }
 
-    /** A Kubernetes node boots without rules, but it has no route to its pods until an agent has run. A boot empties the run directory. */
-    private static boolean isFirstRunOfNode(Config config) {
-        return config.kubernetes() && !Files.exists(new NetworkFiles(config.runDir(), config.stateDir()).environment());
+    /** A Kubernetes node boots without rules. It needs none until an agent gives the bridge an address. */
+    private static boolean routesToPods(Config config) throws KernelException {
+        try (LinuxKernel linux = LinuxKernel.open(config.tunnel())) {
+            return config.bridge()
+                    .flatMap(linux.dump()::link)
+                    .flatMap(bridge -> bridge.allAddresses().findAny())
+                    .isPresent();
+        }
     }
 
     @Override

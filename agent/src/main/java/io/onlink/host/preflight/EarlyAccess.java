@@ -32,7 +32,7 @@ public final class EarlyAccess {
 
     /** Writes missing rules for an agent that has no subnet yet. Returns whether it did. */
     public static boolean restore(Config config) throws KernelException {
-        boolean missing = config.access() == Config.AccessMode.ENFORCE && !AccessTable.exists();
+        boolean missing = config.access() == Config.AccessMode.ENFORCE && !AccessTable.denies();
         if (missing) {
             AccessTable.writeAtBoot(policy(config));
         }

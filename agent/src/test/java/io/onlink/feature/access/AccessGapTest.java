@@ -1,5 +1,6 @@
 package io.onlink.feature.access;
 
+import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("netns")
 class AccessGapTest {
@@ -23,7 +25,7 @@ class AccessGapTest {
     Path directory;
 
     private Config config(String words) throws ConfigException {
-        return Policies.config(words + " state-dir=" + directory + " run-dir=" + directory);
+        return Policies.config(words + " state-dir=" + directory);
     }
 
     private void lastRunHad(String words) throws ConfigException {
@@ -45,20 +47,44 @@ class AccessGapTest {
     }
 
     @Test
-    void tableFromTheBootIsNoGap() throws Exception {
+    void tablesFromTheBootAreNoGapUntilTheyAreEmptied() throws Exception {
         lastRunHad("access=enforce");
+        Config config = config("access=enforce");
         Namespace.inside(() -> {
-            EarlyAccess.write(config("access=enforce"));
-            assertThat(AccessGap.find(config("access=enforce"))).isEmpty();
+            EarlyAccess.write(config);
+            assertThat(AccessGap.find(config)).isEmpty();
+            run("nft flush table inet onlink-access");
+            assertThat(AccessGap.find(config)).isPresent();
+            run("nft -f " + directory.resolve("access-nft"));
+            assertThat(AccessGap.find(config)).isEmpty();
+            run("nft flush table inet onlink-access");
+            assertThat(AccessGap.find(config)).isPresent();
         });
     }
 
-    @Test
-    void nodeOfAClusterNeedsRulesOnceAnAgentHasRunSinceItsBoot() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"enforce, false", "count, true"})
+    void savedFirewallIsAGapIfItOnlyCounts(String mode, boolean gap) throws Exception {
+        lastRunHad("access=enforce");
+        Namespace.inside(() -> {
+            Policies.install(config("access=" + mode), Policies.PEERS);
+            run("nft -f "
+                    + Files.writeString(
+                            directory.resolve("saved"), "flush ruleset\n" + run("nft list ruleset") + "\n"));
+            assertThat(AccessGap.find(config("access=enforce")).isPresent()).isEqualTo(gap);
+            assertThat(EarlyAccess.restore(config("access=enforce"))).isEqualTo(gap);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.42.1.1/24", "fd42:1::1/64"})
+    void nodeOfAClusterNeedsRulesOnceItsBridgeHasAnAddress(String address) throws Exception {
         lastRunHad("kubernetes=true");
         Namespace.inside(() -> {
             assertThat(AccessGap.find(config("kubernetes=true"))).isEmpty();
-            Files.createFile(directory.resolve("subnet.env"));
+            run("ip link add mybr0 up type bridge");
+            assertThat(AccessGap.find(config("kubernetes=true"))).isEmpty();
+            run("ip address add " + address + " dev mybr0");
             assertThat(AccessGap.find(config("kubernetes=true"))).isPresent();
         });
     }
