@@ -140,6 +140,19 @@ boot() {
 
 power_off() { stop "n$1"; }
 
+boot_id() { kubectl get node "n$1" -o 'jsonpath={.status.nodeInfo.bootID}'; }
+
+# restart_node N: a power failure. The node keeps the files that Onlink has written to its disk.
+restart_node() {
+  local before
+  before=$(boot_id "$1")
+  node "$1" 'tar -C / -c etc/cni etc/tmpfiles.d opt/cni var/lib/onlink | base64' >"$STATE/disk$1"
+  power_off "$1"
+  ip -n "$NAMESPACE" link delete "tap$1"
+  boot "$1"
+  cluster_has 400 lacks "$before" boot_id "$1" || die "the node $1 has not booted again; see $LOGS"
+}
+
 # Saves the agents' logs first.
 remove_cluster() {
   local name
