@@ -93,7 +93,7 @@ class ClaimIT extends OnHosts {
         await().atMost(Netns.SOON).until(() -> net.routes(1).lines().count() == 2);
         assertThat(net.routes(1)).contains(" via 172.31.7.2 dev", " via 172.31.7.3 dev");
         assertThat(net.ip(2, "-o -4 addr show dev tunl0")).doesNotContain("10.42.9.0");
-        awaitStatus(2, "the access rules of the last run were missing");
+        awaitStatus(2, "the access rules of the last run were missing when this agent started");
     }
 
     @Test
