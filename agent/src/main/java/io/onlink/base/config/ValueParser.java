@@ -26,6 +26,7 @@ final class ValueParser {
     private static final Set<String> NO = Set.of("false", "no", "off", "n", "0");
     private static final Set<Setting> CAN_BE_OFF =
             Set.of(Setting.HTTP, Setting.GUARD, Setting.ENCRYPT, Setting.DIRECT, Setting.RELAY, Setting.ACCESS);
+    private static final Set<Setting> CAN_BE_NEVER = Set.of(Setting.UDP, Setting.WIREGUARD, Setting.NEXTHOPS);
 
     /** The longest node name, in characters. A host name may have one more. */
     static final int MAX_NODE_NAME = 63;
@@ -50,15 +51,17 @@ final class ValueParser {
      */
     static String plain(Setting setting, String text) {
         String lower = text.toLowerCase(Locale.ROOT);
+        boolean no = NO.contains(lower) || lower.equals("never");
         return switch (setting.placeholder()) {
-            case "BOOLEAN" -> YES.contains(lower) ? "true" : NO.contains(lower) ? "false" : text;
+            case "BOOLEAN" -> YES.contains(lower) ? "true" : no ? "false" : text;
             case "PERCENT" -> text.replaceFirst("\\s*%$", "");
             case "TIME" -> lower.equals("0") ? "0s" : lower.replace(" ", "");
             // These are case-sensitive, except for the word none.
             case "NAME", "FILE", "DIR", "PATH", "HOST[:PORT]", "RULE" ->
                 lower.equals("none") && setting.defaultText().equals(lower) ? lower : text;
             // YAML 1.1 reads off as false, so that templates write false.
-            default -> NO.contains(lower) && CAN_BE_OFF.contains(setting) ? "off" : lower;
+            default ->
+                no && CAN_BE_OFF.contains(setting) ? "off" : no && CAN_BE_NEVER.contains(setting) ? "never" : lower;
         };
     }
 
