@@ -106,7 +106,8 @@ public record AccessRule(Hosts from, Ports ports, Hosts to) {
             if (lower.equals("icmp") || lower.equals("all")) {
                 return lower.equals("all") ? ALL : ICMP;
             }
-            Matcher range = RANGE.matcher(lower);
+            // Docker, ufw and firewalld write the protocol last.
+            Matcher range = RANGE.matcher(lower.replaceFirst("^([0-9-]+)/(tcp|udp)$", "$2/$1"));
             if (!range.matches()) {
                 throw new IllegalArgumentException(
                         "the port '" + text + "' is not tcp/N, udp/N, a range such as tcp/8000-8099, icmp or all");
@@ -141,6 +142,8 @@ public record AccessRule(Hosts from, Ports ports, Hosts to) {
             int colon = parts[0].lastIndexOf(':');
             if (colon < 0) {
                 throw new IllegalArgumentException("it needs a source and a port");
+            } else if (text.endsWith(":") && parts.length == 1) {
+                throw new IllegalArgumentException("the port must follow the colon, without a space");
             }
             Ports ports = Ports.parse(parts[0].substring(colon + 1));
             Hosts from = Hosts.parse(parts[0].substring(0, colon));

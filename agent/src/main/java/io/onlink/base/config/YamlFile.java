@@ -15,6 +15,7 @@ import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -36,6 +37,9 @@ final class YamlFile {
     private static final int MAX_DEPTH = 2;
 
     private static final String QUOTE_STAR = ". A rule that begins with * needs quotes: \"*:udp/53\"";
+
+    /** YAML reads a colon with a space after it as the end of a key. */
+    private static final String NO_SPACE = ". If a value has a space after a colon, remove that space: web-*:tcp/5432";
 
     private final Path file;
     private final SettingErrors problems;
@@ -92,11 +96,13 @@ final class YamlFile {
                     at(e.event.getStartMark()),
                     e.event instanceof AliasEvent
                             ? "has a YAML alias, which Onlink does not read; write the value in its place" + QUOTE_STAR
-                            : "may contain only keys with values or lists of values");
+                            : "may contain only keys with values or lists of values"
+                                    + (e.event instanceof MappingStartEvent ? NO_SPACE : ""));
             return Optional.empty();
         } catch (MarkedYamlEngineException e) {
             boolean star = String.valueOf(e.getContext()).endsWith("alias");
-            problems.add("config", at(errorLine(e)), "is not YAML: " + e.getProblem() + (star ? QUOTE_STAR : ""));
+            String hint = star ? QUOTE_STAR : e.getProblem().startsWith("mapping values") ? NO_SPACE : "";
+            problems.add("config", at(errorLine(e)), "is not YAML: " + e.getProblem() + hint);
             return Optional.empty();
         } catch (YamlEngineException e) {
             return refuse("is not YAML: " + e.getMessage());

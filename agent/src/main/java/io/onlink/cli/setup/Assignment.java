@@ -1,7 +1,7 @@
 package io.onlink.cli.setup;
 
-import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.InputText;
+import io.onlink.base.config.RuleListParser;
 import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
@@ -56,30 +56,31 @@ record Assignment(Setting setting, String operator, List<String> values) {
         if (!isRelative()) {
             return values;
         }
+        RuleListParser rules = new RuleListParser();
         Map<Object, String> list = new LinkedHashMap<>();
         for (String value : present) {
             if (!value.matches("none|")) {
-                list.put(meaning(value), value);
+                list.put(meaning(value, new RuleListParser()), value);
             }
         }
         int before = list.size();
         for (String value : values) {
             if (operator.equals("+")) {
-                list.putIfAbsent(meaning(value), value);
+                list.putIfAbsent(meaning(value, rules), value);
             } else {
-                list.remove(meaning(value));
+                list.remove(meaning(value, rules));
             }
         }
         return list.size() == before ? present : list.isEmpty() ? List.of("none") : List.copyOf(list.values());
     }
 
     /** A seed, a rule or a prefix has several spellings. */
-    private Object meaning(String value) throws ExitException {
+    private Object meaning(String value, RuleListParser rules) throws ExitException {
         try {
             if (setting == Setting.SEED) {
                 return Seed.parse(value);
             } else if (setting == Setting.ALLOW) {
-                return AccessRule.parse(value);
+                return rules.next(value);
             }
             return setting == Setting.MIN_PREFIX_LENGTH || value.startsWith("auto") ? value : Prefix.parse(value);
         } catch (IllegalArgumentException e) {

@@ -22,6 +22,8 @@ class AccessRuleTest {
         "*:udp/53-53@*, *:udp/53",
         "10.50.1.2:icmp, 10.50.1.2/32:icmp",
         "FD42::2:all@fd42:1::/64, fd42::2/128:all@fd42:1::/64",
+        "web-*:5432/tcp, web-*:tcp/5432",
+        "fd42::2:53-54/UDP@db, fd42::2/128:udp/53-54@db",
         "42:tcp/1-65535, 42:tcp/1-65535"
     })
     void ruleHasOneSpelling(String given, String plain) throws ConfigException {
@@ -53,6 +55,13 @@ class AccessRuleTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             allow: ops:all               | has no effect without access
+            allow:;  - web-*: tcp/5432   | remove that space
+            allow: web-*: tcp/5432       | remove that space
+            allow: "web-*: tcp/5432"     | without a space
+            allow: web-*:tcp/80,443      | its own rule: web-*:tcp/80,web-*:tcp/443
+            allow: [a:udp/53,tcp/53@db]  | its own rule: a:udp/53@db,a:tcp/53@db
+            allow: a:tcp/1@b,2@c         | its own rule: a:tcp/1@b,a:tcp/2@c
+            allow: "a:tcp/1,b: tcp/2"    | it needs a source and a port
             access: on                   | is not off or count or enforce
             access: count;guard: tc      | needs the packet guard of nftables
             access: enforce;guard: off   | needs the packet guard of nftables
