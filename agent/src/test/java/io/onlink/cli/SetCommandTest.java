@@ -99,6 +99,15 @@ class SetCommandTest {
             set dns=true subnet=fd42::/64 | 78 | needs an IPv4 subnet
             set dns=true kubernetes=true | 78 | its own DNS
             set dns=true dhcp=true bridge=br0 subnet=10.42.1.0/29 | 78 | /28 or larger
+            set --dry-run udp=off   | 0  | udp would change from auto to never
+            set --dry-run nexthops=False | 0 | nexthops would change from auto to never
+            set --dry-run guard=never | 0 | guard would change from auto to off
+            set --dry-run probe=never | 0 | probe would change from true to false
+            config wireguard --wireguard=off | 0 | never
+            config relay --relay=never | 0 | off
+            set allow+=a:tcp/80,443 | 78 | its own rule: a:tcp/80,a:tcp/443
+            set --dry-run seed=192.0.2.1-3 | 0 | ranges are not supported
+            config --seed=192.0.2.1-3 | 0 | ranges are not supported
             set --mtu               | 78 | is not KEY=VALUE
             set mtu+=1400           | 78 | mtu is no list
             set seed-=b             | 0  | was not changed
@@ -115,6 +124,17 @@ class SetCommandTest {
         assertThat(run(line)).as(printed()).isEqualTo(status);
         assertThat(printed()).contains(text);
         assertThat(file).hasContent(TEXT);
+    }
+
+    @Test
+    void newRuleForAnUnknownHostGetsAWarning() {
+        assertThat(run("set access=count allow=any:icmp,*:tcp/22@a,10.0.0.0/8:all"))
+                .isZero();
+        assertThat(run("set allow+=a:udp/53")).isZero();
+
+        assertThat(printed().lines().filter(line -> line.startsWith("warning")))
+                .containsExactly(
+                        "warning: allow: no known host matches 'any'; 'onlink members' lists the names, and * stands for all hosts");
     }
 
     @Test

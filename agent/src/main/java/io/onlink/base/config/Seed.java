@@ -52,6 +52,17 @@ public record Seed(String host, int port) {
         return ValueParser.looksNumeric(host) ? Optional.of(Ipv4.parse(host)) : Optional.empty();
     }
 
+    /**
+     * A warning for people if the host looks like a range of addresses, such as {@code 192.0.2.1-3}. That is a valid DNS name, and an
+     * error would stop a host that joins through its other seeds.
+     */
+    public Optional<String> warning() {
+        return host.matches("([0-9]+\\.){3}[0-9]+-[0-9]+")
+                ? Optional.of(
+                        "seed: ranges are not supported, so '" + host + "' counts as a DNS name; list each address")
+                : Optional.empty();
+    }
+
     @Override
     public String toString() {
         return host + ":" + port;

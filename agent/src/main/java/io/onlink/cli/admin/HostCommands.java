@@ -133,6 +133,9 @@ public final class HostCommands {
             outcome.put("error", String.join("\n", problems));
         }
         problems.forEach(problem -> call.streams().err().println("onlink: " + problem));
+        config.seeds().stream()
+                .flatMap(seed -> seed.warning().stream())
+                .forEach(text -> call.streams().err().println("onlink: warning: " + text));
         List<String> cutOff = config.encrypt() == Config.Encrypt.REQUIRE ? unencryptedPeers(call, config) : List.of();
         if (!cutOff.isEmpty()) {
             call.streams()

@@ -219,6 +219,7 @@ public final class SetCommand {
     }
 
     private void apply(SettingsEdit edit, Config before, Config after, boolean service) throws ExitException {
+        SettingsAdvice.likelyMistakes(before, after).forEach(text -> out.println("warning: " + text));
         List<Problem> warnings = check(before, after, service);
         outcome.changed();
         outcome.put(

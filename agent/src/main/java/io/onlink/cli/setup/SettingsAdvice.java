@@ -1,5 +1,6 @@
 package io.onlink.cli.setup;
 
+import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
@@ -10,13 +11,16 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.state.PeerCacheFile;
 import io.onlink.feature.workload.ContainerRuntime;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What {@code onlink set} tells people about this host. */
 final class SettingsAdvice {
@@ -27,7 +31,7 @@ final class SettingsAdvice {
     /** Prints the command for each common feature that this host lacks. */
     static void commonChanges(Config config, PrintStream out) {
         out.println(
-                "Give KEY=VALUE. 'onlink config' shows the present settings, and 'onlink agent --help' explains them.");
+                "Give KEY=VALUE. 'onlink config' shows the present settings, and 'onlink agent --help --all' explains them.");
         if (config.sharedHttp().isEmpty()) {
             out.println("For metrics, run: onlink set http=" + Listen.METRICS);
         }
@@ -49,6 +53,27 @@ final class SettingsAdvice {
             out.println("For encryption, run: onlink set encrypt="
                     + (config.encrypt() == Config.Encrypt.OFF ? "prefer" : "require"));
         }
+    }
+
+    /** A text for each value that is valid, but may not mean what the user wants. */
+    static List<String> likelyMistakes(Config before, Config after) {
+        List<String> texts = new ArrayList<>();
+        after.seeds().forEach(seed -> seed.warning().ifPresent(texts::add));
+        List<AccessRule> added = new ArrayList<>(after.allow());
+        added.removeAll(before.allow());
+        if (!added.isEmpty()) {
+            List<String> names = new ArrayList<>(List.of(after.nodeName()));
+            LivePeers.ask(before).status().list("peers").forEach(peer -> names.add(peer.text("name")));
+            PeerCacheFile.read(before.stateDir())
+                    .forEach(peer -> names.add(peer.name().text()));
+            added.stream()
+                    .flatMap(rule -> Stream.of(rule.from(), rule.to()))
+                    .filter(hosts -> hosts.prefix().isEmpty() && names.stream().noneMatch(hosts::covers))
+                    .distinct()
+                    .forEach(hosts -> texts.add("allow: no known host matches '" + hosts
+                            + "'; 'onlink members' lists the names, and * stands for all hosts"));
+        }
+        return texts;
     }
 
     /** The lines of {@code subnet.env} that containers get when they are created; none without an agent. */

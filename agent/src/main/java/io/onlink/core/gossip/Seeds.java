@@ -210,6 +210,7 @@ final class Seeds {
                     "seed {} does not resolve to an IPv4 address; {}",
                     seed,
                     answers.containsKey(seed) ? "using its previous address" : "trying again until it does");
+            seed.warning().ifPresent(LOG::warn);
         } else if (!addresses.isEmpty() && unresolved.remove(seed)) {
             LOG.info("seed {} resolves to {}", seed, addresses);
         }
