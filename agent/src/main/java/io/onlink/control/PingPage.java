@@ -39,7 +39,8 @@ final class PingPage {
             return CompletableFuture.completedStage(StatusPage.noPeer(status, word));
         }
         return peer.paths().stream()
-                .map(path -> probe.apply(path.peer(), path.address().family()).thenApply(result -> line(path, result)))
+                .map(path ->
+                        probe.apply(path.peer(), path.address().family()).thenApply(result -> line(peer, path, result)))
                 .reduce((ipv4, ipv6) -> ipv4.thenCombine(
                         ipv6,
                         (one, other) ->
@@ -50,8 +51,10 @@ final class PingPage {
                                 + "; both hosts need the setting probe. Run: ping " + peer.address())));
     }
 
-    private static Response line(PathStatus path, Pings.Result result) {
-        String way = path.peer() + " (" + path.address() + ") by " + path.carrier() + ": ";
+    /** The line has the address that {@code onlink ip} prints. The probe itself goes to the tunnel address of the same host. */
+    private static Response line(PeerStatus peer, PathStatus path, Pings.Result result) {
+        String way = path.peer() + " (" + peer.address(path.address().family()).orElse(path.address()) + ") by "
+                + path.carrier() + ": ";
         String mtu = path.mtu() == 0 ? "MTU not measured yet" : "MTU " + path.mtu();
         return switch (result.kind()) {
             case REPLY ->

@@ -7,6 +7,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
@@ -293,6 +294,20 @@ class StatusPagesTest {
                         "b",
                         (peer, family) -> CompletableFuture.completedStage(new Pings.Result(kind, 2_500_000))))
                 .isCompletedWithValue(Response.text(code, line));
+    }
+
+    @Test
+    void pingIpAndStatusShowTheSameAddress() {
+        NodeName name = peer("b", "ipip", PathVerdict.OK);
+        peers.replaceAll(one -> new Peer(name, one.nodeIp(), one.subnets(), 0, Set.of(Feature.BRIDGE)));
+
+        assertThat(terminal()).contains(" 10.42.2.1 ");
+        assertThat(PingPage.address(build(), "b", false).body()).isEqualTo("10.42.2.1\n");
+        assertThat(PingPage.ping(
+                        build(),
+                        "b",
+                        (peer, family) -> CompletableFuture.completedStage(new Pings.Result(Pings.Kind.REPLY, 1))))
+                .isCompletedWithValueMatching(reply -> reply.body().startsWith("b (10.42.2.1) "));
     }
 
     private static String rowsOf(String screen) {

@@ -73,13 +73,17 @@ public record PeerStatus(
 
     /** An address to ping, of the first family that has a route. */
     public Ip address() {
-        Family family = routes.isEmpty()
-                ? peer.subnets().get(0).family()
-                : routes.get(0).family();
-        return peer.address(
-                        family,
-                        address ->
-                                paths.stream().anyMatch(path -> path.address().equals(address)))
+        return address(
+                        routes.isEmpty()
+                                ? peer.subnets().get(0).family()
+                                : routes.get(0).family())
                 .orElseThrow();
+    }
+
+    /** An address to ping, of that family. Empty if the peer has no such subnet. */
+    public Optional<Ip> address(Family family) {
+        return peer.address(
+                family,
+                address -> paths.stream().anyMatch(path -> path.address().equals(address)));
     }
 }
