@@ -24,7 +24,7 @@ relay: auto
 accept-keys: true
 
 
-# All other settings, with their defaults. 'onlink agent --help' says how to choose a value.
+# All other settings, with their defaults. 'onlink agent --help --all' says how to choose a value.
 # A flag (--mtu) overrides the environment (ONLINK_MTU), which overrides this file.
 
 # This node's name, unique in the mesh: 1 to 63 characters of A-Z a-z 0-9 . _ -.

@@ -33,8 +33,10 @@ final class CommandTable {
     private static final String SEE = "See what is going on";
     private static final String CHANGE = "Change and remove";
     private static final String BY_HAND = "Set up by hand";
+    private static final String RARE = "Rarely needed";
 
-    private static final List<Option> ALL = settings(Setting.values());
+    private static final List<Option> ALL =
+            Setting.commonFirst().map(Option::of).toList();
     private static final List<Option> PLACE = settings(Setting.RUN_DIR, Setting.CONFIG);
     private static final List<Option> PAGE = with(PLACE, Options.JSON, Options.FORMAT);
     private static final List<Option> INVITE = with(
@@ -240,10 +242,6 @@ final class CommandTable {
                         Return settings of this host to their defaults.
                         Works like 'onlink set'.
                         $ onlink unset mtu"""),
-                new Command("renumber", CHANGE, PLACE, AgentCommands::renumber, """
-                        Choose another subnet, if another host has this one's.
-                        Needs subnet: auto. This host's workloads then need new addresses.
-                        $ onlink renumber"""),
                 new Command("key", CHANGE, KEY, """
                         Show or change the keys of the whole mesh.
                         $ onlink key rotate"""),
@@ -263,29 +261,13 @@ final class CommandTable {
                         Lists the hosts that have lost their routes without leaving. When you confirm, they raise no alert \
                         and do not stop 'onlink key rotate'. They keep the mesh key and can return; for a stolen host, use 'onlink remove'.
                         $ onlink forget"""),
-                new Command("rekey", CHANGE, PLACE, AgentCommands::request, """
-                        Replace this host's IPsec keys now. Does not change the mesh key.
-                        No packet is lost, and no host is expelled. To change the mesh key, run 'onlink key rotate'.
-                        $ onlink rekey"""),
-                new Command("leave", CHANGE, PLACE, AgentCommands::leave, """
-                        Leave the mesh: notify all peers, remove this host's Onlink routes and stop the agent.
-                        $ onlink leave"""),
-                new Command("cleanup", CHANGE, CLEANUP, HostCommands::cleanup, """
-                        Remove what a stopped agent left on this host.
-                        $ onlink leave; onlink cleanup"""),
                 new Command("reset", CHANGE, with(CLEANUP, Options.YES), ResetCommand::run, """
                         Leave the mesh for good, and delete this host's settings, key and state.
                         Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes.
                         $ onlink reset"""),
                 new Command("agent", BY_HAND, ALL, call -> runAgent(agent, call), """
                         Run the agent until SIGTERM or 'onlink leave'.
-                        Most hosts need only these settings, and 'onlink init' or 'onlink join' writes them:
-                          --seed HOST            a host that is in the mesh already
-                          --subnet PREFIX        the addresses of this host, or auto
-                          --overlay-cidr PREFIX  the range that contains the subnets of all hosts
-                          --key-file FILE        the secret that all hosts share
-                          --bridge NAME          a bridge for containers
-                          --encrypt WHEN         off, prefer or require
+                        'onlink init' and 'onlink join' write the settings that most hosts need.
                         Each setting is read from its flag, such as --node-ip, or else from the environment \
                         (ONLINK_NODE_IP), or else from the YAML file (node-ip). Otherwise it has its default. \
                         A boolean flag without a value means true.
@@ -305,29 +287,44 @@ final class CommandTable {
                         'onlink key rotate' changes the key of a mesh. To do that by hand, append the new key to the key file on every host; then move it \
                         to the first line on every host; then remove the old key.
                         $ (umask 077; onlink keygen > /etc/onlink/key)    # the first key of a mesh"""),
-                new Command("names", BY_HAND, PLACE, HostCommands::names, """
+                new Command("authority", BY_HAND, AUTHORITY, """
+                        Create and check grants, which say what a node may claim.
+                        $ onlink authority init /srv/mesh"""),
+                new Command("renumber", RARE, PLACE, AgentCommands::renumber, """
+                        Choose another subnet, if another host has this one's.
+                        Needs subnet: auto. This host's workloads then need new addresses.
+                        $ onlink renumber"""),
+                new Command("rekey", RARE, PLACE, AgentCommands::request, """
+                        Replace this host's IPsec keys now. Does not change the mesh key.
+                        No packet is lost, and no host is expelled. To change the mesh key, run 'onlink key rotate'.
+                        $ onlink rekey"""),
+                new Command("leave", RARE, PLACE, AgentCommands::leave, """
+                        Leave the mesh: notify all peers, remove this host's Onlink routes and stop the agent.
+                        $ onlink leave"""),
+                new Command("cleanup", RARE, CLEANUP, HostCommands::cleanup, """
+                        Remove what a stopped agent left on this host.
+                        $ onlink leave; onlink cleanup"""),
+                new Command("names", Help.FOR_UNITS, PLACE, HostCommands::names, """
                         Update the names in /etc/hosts and in dnsmasq. The service runs it.
                         Without systemd, run it regularly as root. To turn names on: onlink set names=true
                         $ onlink names"""),
-                new Command("bridge", BY_HAND, ALL, HostCommands::bridge, """
+                new Command("bridge", Help.FOR_UNITS, ALL, HostCommands::bridge, """
                         Create the bridge and the access rules. The service runs it at boot.
                         Guests can then attach to the bridge. The agent adds the address when it has a subnet.
                         $ onlink bridge"""),
-                new Command("kubernetes", BY_HAND, List.of(), HostCommands::kubernetes, """
+                new Command("kubernetes", Help.FOR_UNITS, List.of(), HostCommands::kubernetes, """
                         Prepare the agent's start in a Kubernetes pod. The manifests run it.
                         Creates the mesh key of a new cluster, and writes subnet and pod network to kubernetes.yaml in the state directory. \
                         Reads the agent's settings from the environment.
-                        $ onlink kubernetes"""),
-                new Command("authority", BY_HAND, AUTHORITY, """
-                        Create and check grants, which say what a node may claim.
-                        $ onlink authority init /srv/mesh"""));
+                        $ onlink kubernetes"""));
         return new Command("onlink", "", commands, """
                 Connects this host to an IPIP mesh: keeps routes to the subnets of all other nodes.
                 $ onlink init                                      # on the first host
                 $ onlink invite | ssh root@NEW-HOST onlink join    # add a host
                 $ onlink status                                    # does it work?
                 $ onlink network docker --apply                    # connect Docker
-                $ onlink COMMAND --help                            # flags and examples of a command""");
+                $ onlink COMMAND --help                            # flags and examples of a command
+                $ onlink --help --all                              # also the commands that units run""");
     }
 
     private static int runAgent(ToIntFunction<Config> agent, Invocation call) throws ConfigException {

@@ -6,7 +6,9 @@ import io.onlink.base.error.ExitException;
 import io.onlink.cli.call.Command;
 import io.onlink.cli.call.Option;
 import io.onlink.cli.call.Streams;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -19,11 +21,21 @@ final class Help {
     /** A usage line with more options than these says only {@code [OPTIONS]}. */
     private static final int MAX_IN_USAGE = 6;
 
+    /** The group of the commands that only the full help lists. */
+    static final String FOR_UNITS = "Run by units and pods";
+
+    private static final int WIDTH = 100;
+
     private Help() {}
 
-    /** Answers a flag such as {@code --help}, or the lack of a command. Returns the exit status. */
-    static int answer(Command command, String path, List<String> flags, Streams streams) throws ExitException {
-        CommandLine line = new CommandLine(spec(command).name(path));
+    /**
+     * Answers a flag such as {@code --help}, or the lack of a command. Returns the exit status.
+     *
+     * @param all whether to explain the rare settings, and to list the commands that only units run
+     */
+    static int answer(Command command, String path, List<String> flags, boolean all, Streams streams)
+            throws ExitException {
+        CommandLine line = new CommandLine((all ? spec(command) : shortSpec(command, path)).name(path));
         try {
             if (line.parseArgs(flags.toArray(String[]::new)).isVersionHelpRequested()) {
                 streams.out().println(Version.read());
@@ -35,6 +47,35 @@ final class Help {
                     ExitException.USAGE, e.getMessage() + "\n'" + path + " --help' lists what is possible");
         }
         return flags.isEmpty() ? ExitException.USAGE : 0;
+    }
+
+    /** Leaves out the commands of units. A command that lists all settings explains the common ones, and only names the others. */
+    private static CommandSpec shortSpec(Command command, String path) {
+        List<Option> others = Setting.commonFirst()
+                .skip(Setting.common().size())
+                .map(Option::of)
+                .toList();
+        List<Option> options = new ArrayList<>(command.options());
+        boolean shortened = options.containsAll(others) && options.removeAll(others);
+        List<Command> commands = command.subcommands().stream()
+                .filter(one -> !one.group().equals(FOR_UNITS))
+                .toList();
+        CommandSpec spec =
+                spec(new Command(command.name(), command.group(), options, command.action(), commands, command.help()));
+        if (shortened) {
+            String names = others.stream()
+                    .filter(one ->
+                            one.setting() != Setting.MASS_DEPARTURE_SHARE) // only one of its values has an effect
+                    .map(Option::name)
+                    .collect(Collectors.joining(" "))
+                    .replaceAll("(.{1," + (WIDTH - 2) + "})( |$)", "  $1\n");
+            spec.usageMessage()
+                    .sectionMap()
+                    .put(
+                            UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+                            help -> "\nOther settings, which '" + path + " --help --all' explains:\n" + names);
+        }
+        return spec;
     }
 
     /** The command in picocli's terms, from which man pages and completion are made too. */
@@ -54,7 +95,7 @@ final class Help {
         command.subcommands().forEach(one -> spec.addSubcommand(one.name(), spec(one)));
         List<String> lines = escaped(command.help()).lines().toList();
         spec.usageMessage()
-                .width(100)
+                .width(WIDTH)
                 .sortOptions(false)
                 .abbreviateSynopsis(command.options().size() > MAX_IN_USAGE)
                 .description(

@@ -58,14 +58,19 @@ public final class OnlinkCommand {
     /** {@code path} is the command's full name, such as {@code onlink authority sign}. */
     private int run(Command command, String path, List<String> words, Map<String, String> environment)
             throws ConfigException, ExitException {
+        boolean all = words.contains("--all");
         if (command.subcommands().isEmpty()) {
             // Help is printed even if another flag is wrong.
             return words.contains("-h") || words.contains("--help")
-                    ? Help.answer(command, path, List.of("--help"), streams)
+                    ? Help.answer(command, path, List.of("--help"), all, streams)
                     : command.action().run(Invocation.parse(command, words, environment, streams));
         }
         if (words.isEmpty() || words.get(0).startsWith("-")) {
-            return Help.answer(command, path, words.stream().limit(1).toList(), streams);
+            List<String> first = words.stream()
+                    .filter(word -> !word.equals("--all"))
+                    .limit(1)
+                    .toList();
+            return Help.answer(command, path, first, all, streams);
         }
         String name = words.get(0);
         Command subcommand = command.subcommand(name).orElseThrow(() -> unknown(command, path, name));

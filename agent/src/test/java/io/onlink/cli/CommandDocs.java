@@ -29,7 +29,7 @@ public final class CommandDocs {
     }
 
     private static String settingsPage() {
-        return Stream.of(Setting.values())
+        return Setting.commonFirst()
                 .filter(setting -> setting != Setting.CONFIG)
                 .map(setting -> "*" + setting.key() + "*: __" + setting.placeholder()
                         + (setting.repeatable() ? "__ (a list)::\n" : "__::\n")

@@ -456,8 +456,17 @@ class OnlinkCommandTest {
     }
 
     @Test
+    void onlyTheFullHelpListsTheCommandsOfUnits() {
+        String[] commands = {"\n  names ", "\n  bridge ", "\n  kubernetes "};
+        assertThat(run("help")).isZero();
+        assertThat(printed(out)).contains("\nRarely needed:\n  renumber ").doesNotContain(commands);
+        assertThat(run("help", "--all")).isZero();
+        assertThat(printed(out)).contains(commands);
+    }
+
+    @Test
     void agentHelpListsEverySetting() {
-        assertThat(run("agent", "--mut", "1400", "--help")).isZero();
+        assertThat(run("agent", "--mut", "1400", "--help", "--all")).isZero();
         for (Setting setting : Setting.values()) {
             assertThat(printed(out)).contains(setting.flag() + (setting.isBoolean() ? "[=" : "="));
         }
@@ -467,12 +476,10 @@ class OnlinkCommandTest {
     @Test
     void agentHelpBeginsWithTheCommonSettings() {
         assertThat(run("agent", "--help")).isZero();
-        assertThat(String.join("\n", printed(out).lines().limit(10).toList()))
-                .contains(
-                        Setting.SEED.flag(),
-                        Setting.SUBNET.flag(),
-                        Setting.OVERLAY_CIDR.flag(),
-                        Setting.KEY_FILE.flag());
+        assertThat(printed(out))
+                .containsSubsequence("--seed=", "--subnet=", "--allow=", "Other settings", " --mtu ")
+                .doesNotContain("--mtu=", "mass-departure-share");
+        assertThat(printed(out).lines()).hasSizeLessThan(100);
     }
 
     @Test

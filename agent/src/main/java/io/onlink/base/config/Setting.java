@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Every setting of the agent. {@code GOSSIP_PORT} is the flag {@code --gossip-port}, the environment variable {@code
@@ -305,6 +306,17 @@ public enum Setting {
             Form.one("FILE", "", "/etc/onlink/onlink.yaml if it exists"),
             "The YAML file with settings, at most 64 KiB. Can be given as a flag or in the environment only.",
             "Leave it, unless several agents share a disk.");
+
+    /** The settings that most users need. Help and docs show them first, in this order. */
+    public static List<Setting> common() {
+        return List.of(
+                SEED, SUBNET, OVERLAY_CIDR, KEY_FILE, NODE_NAME, NODE_IP, BRIDGE, ENCRYPT, HTTP, DNS, ACCESS, ALLOW);
+    }
+
+    /** All settings, with the {@link #common} ones first. */
+    public static Stream<Setting> commonFirst() {
+        return Stream.concat(common().stream(), Stream.of(values())).distinct();
+    }
 
     /** How a value is written and shared. {@code defaultText} is shown to people; {@link #defaultValues()} is parsed. */
     private record Form(

@@ -38,7 +38,7 @@ final class ExampleFile {
                 accept-keys: true
 
 
-                # All other settings, with their defaults. 'onlink agent --help' says how to choose a value.
+                # All other settings, with their defaults. 'onlink agent --help --all' says how to choose a value.
                 # A flag (--mtu) overrides the environment (ONLINK_MTU), which overrides this file.
                 """;
         return start
