@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tables of commands, settings, ports, metrics, alerts and problem codes in docs/ match the code. With the system property
+ * The generated tables in docs/ match the code. With the system property
  * {@code update.docs} the tables are written instead of compared.
  */
 class GeneratedTablesTest {
@@ -25,7 +25,19 @@ class GeneratedTablesTest {
 
     @Test
     void settingsAreDocumented() throws IOException {
-        check("reference/settings.md", "Settings", SettingsTable.markdown());
+        check("reference/settings.md", "Common settings", SettingsTable.markdown(true));
+        check("reference/settings.md", "Other settings", SettingsTable.markdown(false));
+    }
+
+    @Test
+    void unitsAndTablesAreDocumented() throws IOException {
+        check("reference/units.md", "Units of systemd", SourceTables.units());
+        check("reference/units.md", "Tables of nftables", SourceTables.tables());
+    }
+
+    @Test
+    void featureBitsAreDocumented() throws IOException {
+        check("internals/protocol.md", "Features", SourceTables.features());
     }
 
     @Test
@@ -82,8 +94,8 @@ class GeneratedTablesTest {
     private static void check(String page, String heading, String table) throws IOException {
         Path file = DOCS.resolve(page);
         String text = Files.readString(file);
-        assertThat(text).contains("\n## " + heading + "\n");
-        int start = text.indexOf("\n| ", text.indexOf("\n## " + heading + "\n")) + 1;
+        assertThat(text).contains("## " + heading + "\n");
+        int start = text.indexOf("\n| ", text.indexOf("## " + heading + "\n")) + 1;
         int blank = text.indexOf("\n\n", start);
         int end = blank < 0 ? text.length() : blank + 1;
         if (System.getProperty("update.docs") != null) {

@@ -42,7 +42,10 @@ final class PortsTable {
 
     static String modules() {
         return "| module | needed for |\n|---|---|\n"
-                + rows(kind -> kind.needs().module(), "esp4", "xfrm_user");
+                + rows(kind -> kind.needs().module(), "esp4", "xfrm_user")
+                + row("nft_fib_inet", "the check of sources, access rules, masquerading")
+                + row("nft_ct", "access rules, masquerading")
+                + row("nft_chain_nat, nft_nat, nft_masq", "masquerading");
     }
 
     private static String outer(CarrierKind kind) {

@@ -17,13 +17,13 @@ public enum Feature {
     UDP_ALWAYS(2),
     /** It has a gre link for each peer that has one too. */
     GRE(3),
-    /** The same with sit links. */
+    /** It has a sit link for each peer that has one too. */
     SIT(4),
-    /** The same with vti links. */
+    /** It has a vti link for each peer that has one too. */
     VTI(5),
     /** It understands the messages of the key exchange. */
     KEY_EXCHANGE(6),
-    /** It encrypts by ESP with peers that do so too. A node without it may encrypt by {@link #WIREGUARD}. */
+    /** It encrypts by ESP with peers that do so too. A node without it may encrypt by WireGuard. */
     ENCRYPT(7),
     /** It sends and accepts encrypted packets only. */
     ENCRYPT_REQUIRED(8),
@@ -47,13 +47,13 @@ public enum Feature {
     AVOIDS_FRAGMENTS(17),
     /** It has a bridge with the first host address of the subnet that has its tunnel address. */
     BRIDGE(18),
-    /** It chooses its subnet, and takes it sooner if all members acknowledge it. */
+    /** It chooses its subnet, and takes it sooner if all members acknowledge it with frame type 17. */
     AWAITS_ACKNOWLEDGEMENTS(19),
-    /** It probes a peer at once if that peer reports unanswered probes. */
+    /** It probes a peer at once if that peer reports unanswered probes with frame type 18. */
     CHECKS_BACK(20),
-    /** It is behind shared NAT, and its public address is a {@link Placeholder}. */
+    /** It is behind shared NAT, and accepts frame type 19. Its advertised address is a placeholder. */
     BEHIND_SHARED_NAT(21),
-    /** It answers such hosts where their packets come from, and sends nothing to a placeholder. */
+    /** It answers hosts behind shared NAT at the source of their packets, and passes on frame types 17 and 18 for them. */
     KNOWS_SHARED_NAT(22),
     /** A name server at its IPv4 tunnel address answers for its workloads. */
     DNS(23);

@@ -26,8 +26,8 @@ class SettingTest {
 
     @Test
     void tableHasARowForEachSetting() {
-        assertThat(SettingsTable.markdown().lines())
-                .hasSize(Setting.values().length + 2)
+        assertThat((SettingsTable.markdown(true) + SettingsTable.markdown(false)).lines())
+                .hasSize(Setting.values().length + 4)
                 .contains("| `bind: ADDRESS` | node-ip | The local address on which gossip listens. |");
     }
 

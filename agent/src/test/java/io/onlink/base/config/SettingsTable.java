@@ -1,15 +1,17 @@
 package io.onlink.base.config;
 
-import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** Generates the table of settings in docs/reference/settings.md. */
+/** Generates the tables of settings in docs/reference/settings.md. */
 public final class SettingsTable {
     private SettingsTable() {}
 
-    public static String markdown() {
+    public static String markdown(boolean common) {
         return "| setting | default | what it is |\n|---|---|---|\n"
-                + Arrays.stream(Setting.values()).map(SettingsTable::row).collect(Collectors.joining());
+                + Setting.commonFirst()
+                        .filter(one -> Setting.common().contains(one) == common)
+                        .map(SettingsTable::row)
+                        .collect(Collectors.joining());
     }
 
     private static String row(Setting setting) {
