@@ -31,10 +31,13 @@ class ReleasedAgentIT {
                         .as(line)
                         .startsWith(statusAndCommand[0] + ": ");
             }
+            assertJsonOfCommands(net);
             connectTunnels(net);
             net.agent(2);
-            Process agent = started(net);
+            Process agent = started(net, "--access=enforce", "--allow=h2:tcp/5432");
             assertJsonFields(net);
+            assertVerdict(net, 5432, "allowed");
+            assertVerdict(net, 22, "denied");
             await().atMost(Netns.SOON).untilAsserted(() -> assertStatusLines(net));
             await().atMost(Netns.SOON)
                     .untilAsserted(() -> assertThat(net.dir(1).resolve("subnet.env"))
@@ -52,7 +55,13 @@ class ReleasedAgentIT {
             assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(agent.exitValue()).as("after leave").isZero();
 
-            agent = started(net);
+            // Without dnsmasq, this agent soon has a problem, so the first agent has no DNS.
+            agent = started(net, "--dns=true", "--access=count");
+            assertVerdict(net, 22, "counted");
+            await().atMost(Netns.SOON)
+                    .untilAsserted(() -> assertThat(fetch(net, "socket GET /v1/dns"))
+                            .contains("169.254.114.53")
+                            .endsWith("\n200"));
             assertThat(fetch(net, "tcp GET /metrics").lines())
                     .containsAll(Released.names("runtime-metrics.txt").stream()
                             .map(metric -> "# TYPE " + metric)
@@ -78,9 +87,10 @@ class ReleasedAgentIT {
         net.ip(2, "neigh add 172.31.7.1 lladdr 02:00:00:00:00:01 dev tunl0");
     }
 
-    private static void assertJsonFields(Netns net) {
+    private static void assertJsonFields(Netns net) throws Exception {
         await().atMost(Netns.SOON).until(() -> net.onlink(1, "paths").endsWith(": ok\n"));
         net.ip(1, "route del 10.42.2.0/24"); // for a repair in the history
+        assertThat(net.ended(1, "nft", "delete table inet onlink-access")).startsWith("0: ");
         for (String line : Released.names("json.txt")) {
             List<String> words = List.of(line.split(" ", -1));
             await().atMost(Netns.SOON)
@@ -88,6 +98,20 @@ class ReleasedAgentIT {
                             .as(words.get(0))
                             .containsAll(words.subList(1, words.size())));
         }
+    }
+
+    /** Each line has fields, and a command that prints them. A line of {@code exit-statuses.txt} has written {@code set.yaml}. */
+    private void assertJsonOfCommands(Netns net) throws Exception {
+        for (String line : Released.names("json-commands.txt")) {
+            String[] fieldsAndCommand = line.split(": ", 2);
+            String output = net.ended(1, "sh", "-c", withPath(fieldsAndCommand[1] + " 2>/dev/null"));
+            assertThat(fields("", parsed(output))).as(line).contains(fieldsAndCommand[0].split(" ", -1));
+        }
+    }
+
+    private static void assertVerdict(Netns net, int port, String verdict) throws Exception {
+        assertThat(fetch(net, "socket GET /v1/access.json/h1:" + port + "+10.42.2.7"))
+                .contains("\"verdict\":\"" + verdict + "\"");
     }
 
     /** Scripts read these lines from a pipe, or from the field {@code lines}. */
@@ -123,6 +147,10 @@ class ReleasedAgentIT {
                         "--state-dir",
                         dir)
                 : fetch(net, "socket GET " + source);
+        return parsed(output);
+    }
+
+    private static Object parsed(String output) {
         return new Load(LoadSettings.builder().build()).loadFromString(output.replaceAll("^\\d+: |\n200$", ""));
     }
 
@@ -139,8 +167,9 @@ class ReleasedAgentIT {
         return "PATH=" + Path.of(Netns.LAUNCHER).getParent() + ":$PATH; cd " + directory + "; " + command;
     }
 
-    private static Process started(Netns net) throws Exception {
-        Process agent = net.agent(1, "--bridge", "mybr0", "--masquerade=true", "--overlay-cidr", "10.42.0.0/16");
+    private static Process started(Netns net, String... more) throws Exception {
+        Stream<String> flags = Stream.of("--bridge", "mybr0", "--masquerade=true", "--overlay-cidr", "10.42.0.0/16");
+        Process agent = net.agent(1, Stream.concat(flags, Stream.of(more)).toArray(String[]::new));
         await().atMost(Netns.SOON).until(() -> fetch(net, "socket GET /readyz").endsWith("\n200"));
         return agent;
     }
@@ -148,9 +177,10 @@ class ReleasedAgentIT {
     /** The page and, on a line of its own, the status of the response. */
     private static String fetch(Netns net, String page) throws Exception {
         String[] words = page.split(" ", -1);
+        String socket = words[0].equals("users") ? "users.sock" : "onlink.sock";
         String address = words[0].equals("tcp")
                 ? "http://127.0.0.1:5115"
-                : "--unix-socket " + net.dir(1).resolve("onlink.sock") + " http://agent";
+                : "--unix-socket " + net.dir(1).resolve(socket) + " http://agent";
         return net.ended(1, "sh", "-c", "curl -s -m 20 -w '\\n%{http_code}' -X " + words[1] + " " + address + words[2]);
     }
 }

@@ -36,8 +36,8 @@ class ReleasedNamesTest {
     private static final Pattern METRIC = Pattern.compile("(?m)^\\| `(\\w+)` \\| (\\w+) \\| (.*?) \\| ");
     private static final Pattern ALERT = Pattern.compile("(?m)^ *- alert: (\\w+)$");
 
-    private static final Pattern SWITCHES =
-            Pattern.compile("--(all|apply|brief|check|dry-run|fix|force|json|keep-key|metrics|open-firewall|yes)");
+    private static final Pattern SWITCHES = Pattern.compile(
+            "--(all|apply|brief|check|dry-run|fix|force|json|keep-key|metrics|open-firewall|watch|yes)");
 
     /** If {@code reset --yes} overlooked the unknown flag, it would reset the machine that runs the tests. */
     private static final Pattern NOT_RUN = Pattern.compile("onlink (authority .*|reset --yes|.* -h|.* --help)");
@@ -54,6 +54,7 @@ class ReleasedNamesTest {
      *
      * <p>A command that overlooks the unknown flag must not change this machine either. {@code names} and {@code forget} need
      * an agent, and the run directory has none. {@code set} and {@code unset} get a file of their own and {@code --dry-run}.
+     * {@code bridge} finds neither settings nor state.
      */
     @Test
     void commandsAndOptions() throws IOException {
@@ -68,7 +69,9 @@ class ReleasedNamesTest {
                 arguments.addAll(
                         switch (words[1]) {
                             case "explain" -> List.of("10.42.2.7");
-                            case "remove" -> List.of("b");
+                            case "remove", "ping" -> List.of("b");
+                            case "bridge" ->
+                                flag.equals("--state-dir") ? List.<String>of() : List.of("--state-dir=" + directory);
                             case "monitoring" -> List.of(directory.toString());
                             case "network" -> List.of("docker");
                             case "init" -> List.of("--node-ip=192.0.2.1", "--overlay-cidr=10.42.0.0/16");
@@ -80,6 +83,8 @@ class ReleasedNamesTest {
                 if (line.matches("onlink (set|unset) --config")) {
                     // Without a settings file, these commands end before they look at their flags.
                     arguments.add(settings.toString());
+                } else if (flag.equals("-c")) {
+                    arguments.add("1");
                 } else if (!SWITCHES.matcher(flag).matches()) {
                     arguments.add(
                             flag.equals("-o")
@@ -87,7 +92,9 @@ class ReleasedNamesTest {
                                     : directory.resolve("value").toString());
                 }
                 arguments.add("--never-released=1");
-                assertThat(run(arguments, ExitException.CONFIG).lines().filter(error -> error.contains("no such flag")))
+                // With --json, the object repeats the error.
+                assertThat(run(arguments, ExitException.CONFIG).lines())
+                        .filteredOn(error -> error.contains("no such flag") && !error.startsWith("{"))
                         .as(line)
                         .singleElement()
                         .asString()
@@ -249,6 +256,24 @@ class ReleasedNamesTest {
             }
         });
         assertThat(names).containsAll(Released.names("metrics.txt"));
+    }
+
+    /** Ansible silently ignores a variable of the inventory that no task reads. */
+    @Test
+    void ansibleRoleReadsItsVariables() throws IOException {
+        Path role = Path.of("..", "deploy", "ansible", "roles", "onlink");
+        Path defaults = role.resolve("defaults/main.yml");
+        StringBuilder uses = new StringBuilder();
+        try (Stream<Path> files = Files.walk(role)) {
+            for (Path file : files.filter(one -> Files.isRegularFile(one) && !one.equals(defaults))
+                    .toList()) {
+                uses.append(Files.readString(file));
+            }
+        }
+        for (String name : Released.names("ansible-variables.txt")) {
+            assertThat(defaults).content().containsPattern("(?m)^" + name + ":");
+            assertThat(uses.toString()).containsPattern("\\b" + name + "\\b");
+        }
     }
 
     @Test
