@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # Chooses the kernel for real tunnels. To be sourced after lib.sh.
 
+# Of the package user-mode-linux. It lacks WireGuard, and nftables for IP.
+DEBIAN_KERNEL=/usr/bin/linux.uml
+
 # The probes run in a temporary namespace; only the modules stay loaded.
 kernel_has_ipip() {
   unshare --net sh -c 'ip link show tunl0 || ip link add name probe0 type ipip local 127.0.0.1' >/dev/null 2>&1
@@ -38,9 +41,9 @@ uml_kernel() {
     if has_amx; then die "Linux 6.1 cannot boot as User-Mode Linux on a processor with AMX; use another machine"; fi
     "$LAB/build-kernel" --oldest
   elif [[ ${LAB_KERNEL:-} == debian ]] && ! has_amx; then
-    need_file /usr/bin/linux.uml user-mode-linux
+    need_file "$DEBIAN_KERNEL" user-mode-linux
     install_missing >&2
-    say /usr/bin/linux.uml
+    say "$DEBIAN_KERNEL"
   else
     "$LAB/build-kernel"
   fi
@@ -51,7 +54,7 @@ kernel_kind() {
   case ${LAB_KERNEL:-} in
     native) say native ;;
     uml | oldest | debian | */*) say uml ;;
-    '') if "$1"; then say native; else say uml; fi ;;
+    '') if has_namespaces && "$1"; then say native; else say uml; fi ;;
     *) die "LAB_KERNEL=$LAB_KERNEL: use native, uml, oldest, debian, or the path of a User-Mode Linux kernel" ;;
   esac
 }
@@ -65,6 +68,7 @@ can_get_uml() { [[ $(uname -m) == x86_64 && $(os_release ID) == debian ]]; }
 check_kernel() {
   local modules="its modules for tunnels"
   if [[ -n ${LAB_KERNEL:-} ]] || can_get_uml; then return; fi
+  has_namespaces || cannot_run "without the privileges for network namespaces, this needs Debian on x86_64; run it as root outside a container"
   need ip iproute2
   need tc iproute2
   need nft nftables
@@ -84,15 +88,23 @@ ready_uml_kernel() {
   if [[ -n ${LAB_KERNEL:-} ]]; then uml_kernel; else "$LAB/build-kernel" --cached || LAB_KERNEL=debian uml_kernel; fi
 }
 
+# Adds what ready_uml_kernel needs to the missing packages, so that an ordinary user gets one command for all of them.
+need_ready_uml_kernel() {
+  if [[ ${LAB_KERNEL:-} == */* ]] || { [[ ${LAB_KERNEL:-uml} == uml ]] && "$LAB/build-kernel" --cached >/dev/null; }; then return; fi
+  if [[ ${LAB_KERNEL:-debian} == debian ]] && ! has_amx; then need_file "$DEBIAN_KERNEL" user-mode-linux; else need_kernel_tools; fi
+}
+
 # provide_kernel PROBE [CHOICE]: exports LAB_KERNEL as native, or as the path that the command CHOICE prints; default: uml_kernel. No
 # later lab/run then has to build a kernel.
 provide_kernel() {
-  local kind
+  local kind reason
+  reason="This machine's kernel ($(uname -r)) lacks modules"
+  has_namespaces || reason="This process lacks the privileges"
   kind=$(kernel_kind "$1")
   if [[ $kind == native ]]; then
     LAB_KERNEL=native
   else
-    [[ -n ${LAB_KERNEL:-} ]] || say "This machine's kernel ($(uname -r)) lacks modules for tunnels, so they run in User-Mode Linux."
+    [[ -n ${LAB_KERNEL:-} ]] || say "$reason for tunnels, so they run in User-Mode Linux."
     LAB_KERNEL=$("${2:-uml_kernel}")
   fi
   export LAB_KERNEL

@@ -12,6 +12,8 @@ ONLINK=${ONLINK:-$BUILT_LAUNCHER}
 # shellcheck disable=SC2034 # for the scripts that source this
 CACHE=${XDG_CACHE_HOME:-${HOME:-~}/.cache}/onlink
 export LC_ALL=C ONLINK
+# Debian leaves these directories out of an ordinary user's PATH.
+[[ :$PATH: == *:/usr/sbin:* ]] || PATH+=:/usr/sbin:/sbin
 
 say() { printf '%s\n' "$*"; }
 
@@ -32,7 +34,7 @@ usage_error() {
 cannot_run() {
   die "$1
 Or run the same command in the development container:
-  docker run -it --init --privileged -v \"$REPO:/onlink\" -w /onlink debian:13"
+  docker run -it --init $([[ $(uname -m) == x86_64 ]] || say '--privileged ')-v \"$REPO:/onlink\" -w /onlink debian:13"
 }
 
 # The lines up to here also work in the bash 3.2 of macOS.
@@ -71,7 +73,7 @@ need_root() {
 
 # Whether this process can do what "ip netns" does. Root cannot in most containers, nor in a chroot that is not a mount point.
 has_namespaces() {
-  ((EUID == 0)) && unshare --net --mount true 2>/dev/null
+  ((EUID == 0)) && unshare --net --mount sh -c '! command -v ip >/dev/null || ip link set lo up' 2>/dev/null
 }
 
 # unchanged_since FILE [PATH...]: whether no source of the agent, and no file under a PATH, is newer than FILE. Runs in REPO.
@@ -87,9 +89,15 @@ BUILD_STAMP=$REPO/agent/target/onlink.built
 # Maven's options for a build without ErrorProne, which takes longer than the compiler, and without the format check.
 NO_LINT=('-Derrorprone.checks=-XepExcludedPaths:.*' -Dspotless.check.skip)
 
+# has_build RESULT: whether the last build has made that file, and is newer than all sources of the agent. Runs in REPO.
+has_build() { [[ -x $BUILT_LAUNCHER && -e $1 && -e $BUILD_STAMP ]] && unchanged_since "$BUILD_STAMP"; }
+
+# The same for the test classes and their sources. A directory is newer if one of its files was deleted.
+has_test_build() { has_build agent/target/test-classes/io && [[ -z $(find agent/src -newer "$BUILD_STAMP" -print -quit) ]]; }
+
 # Builds the agent and the test classes, unless the last build is newer than every source file.
 build_if_stale() {
-  if [[ ${LAB_PHASE:-} != run && -e $BUILD_STAMP && -n $(find "$REPO/agent/src/test" -newer "$BUILD_STAMP" -print -quit) ]]; then rm "$BUILD_STAMP"; fi
+  if [[ ${LAB_PHASE:-} != run ]] && ! (cd "$REPO" && has_test_build); then rm -f "$BUILD_STAMP"; fi
   build_with agent/target/test-classes/io -DskipTests "${NO_LINT[@]}"
 }
 
@@ -114,7 +122,7 @@ build_with() {
   # Other rows use the build now.
   [[ ${LAB_PHASE:-} != run ]] || return 0
   cd "$REPO" || return
-  if [[ -x $BUILT_LAUNCHER && -e $result && -e $BUILD_STAMP ]] && unchanged_since "$BUILD_STAMP"; then return; fi
+  if has_build "$result"; then return; fi
   say "Building (mvn package); the first build fetches its libraries."
   start=$(now)
   log=$(mktemp)

@@ -42,7 +42,7 @@ missing_as() {
 
 install_advice() {
   if installed apt-get; then
-    say "run as root: apt-get update && apt-get install ${MISSING[*]}"
+    say "run as root: apt-get update && apt-get install --no-install-recommends ${MISSING[*]}"
   elif installed dnf; then
     say "run as root: dnf install $(missing_as 1)"
   elif installed zypper; then
@@ -103,9 +103,18 @@ install_for_build() {
   install_maven
 }
 
+need_kernel_tools() {
+  need gcc gcc
+  need make make
+  need flex flex
+  need bison bison
+  need bc bc
+  need xz xz-utils
+  need_file /usr/include/stdio.h libc6-dev
+}
+
 # Installs all that the build and the demo need, except a kernel with ipip.
 install_for_demo() {
-  need_root
   need ip iproute2
   need tc iproute2
   need ping iputils-ping
@@ -117,6 +126,7 @@ install_for_demo() {
   need nft nftables
   need ethtool ethtool
   need mount mount
+  need perl perl-base
   need_file /etc/protocols netbase
   install_for_build
 }
@@ -124,7 +134,6 @@ install_for_demo() {
 # The same for the tests and the scenarios.
 install_for_lab() {
   need iptables-legacy iptables
-  need perl perl-base
   need_file /usr/bin/python3 python3
   need mkfs.ext4 e2fsprogs
   install_for_demo
