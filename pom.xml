@@ -314,7 +314,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds the tests that need a kernel with ipip, if necessary User-Mode Linux. -->
+      <!-- Adds the tests that need a kernel with ipip, if necessary User-Mode Linux. On Debian's User-Mode Linux,
+           deploy/test sets the property to the tag full-kernel. -->
       <id>uml</id>
       <properties>
         <excluded.uml>none</excluded.uml>

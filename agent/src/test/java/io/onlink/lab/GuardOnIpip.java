@@ -29,7 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The packet guard with both back ends on a kernel with ipip. {@link TunnelGuardIT} runs it inside such a kernel. It prints
+ * The packet guard on a kernel with ipip; the argument is tc or nftables. {@link TunnelGuardIT} runs it inside such a kernel. It prints
  * one line for each case; the exit status is 0 if all cases passed.
  */
 final class GuardOnIpip {
@@ -56,7 +56,7 @@ final class GuardOnIpip {
         scenario.hosts.make();
         // The guard acts in the namespace of the thread that opens it.
         Wire.enter(scenario.hosts.of("a"));
-        scenario.run();
+        scenario.run(args[0].equals("nftables"));
         System.out.printf("%d passed, %d failed%n", scenario.cases - scenario.failed.size(), scenario.failed.size());
         System.exit(scenario.failed.isEmpty() ? 0 : 1);
     }
@@ -92,7 +92,7 @@ final class GuardOnIpip {
         return new AllowedSource(Ipv4.parse(outer), Prefix.parse(inner));
     }
 
-    private void run() throws Exception {
+    private void run(boolean nftables) throws Exception {
         for (String host : List.of("a", "b", "c")) {
             hosts.tunnel(host);
         }
@@ -100,9 +100,17 @@ final class GuardOnIpip {
         hosts.on("a", "tc qdisc add dev eth1 clsact");
         hosts.on("a", "tc filter add dev eth1 ingress protocol ip pref 10 u32 match ip dport 9 0xffff action drop");
         hosts.on("a", "tc filter add dev eth1 egress protocol ip pref 5 u32 match ip dport 9 0xffff action ok");
-        hosts.on("a", "nft add table ip firewall");
+        if (nftables) {
+            hosts.on("a", "nft add table ip firewall");
+        }
         hosts.on("a", "ip link add idle0 type veth peer name idle1");
         String before = filters();
+        if (nftables) {
+            try (NftGuard guard = NftGuard.open("tunl0")) {
+                guarded(guard, before, () -> {});
+            }
+            return;
+        }
 
         check("without a guard 14 of 16 hostile packets are let in, and 4 of 4 others", this::unguarded);
         check("without a guard 60 headers cost 60 decapsulations", () -> bomb(HEADERS, HEADERS));
@@ -115,9 +123,6 @@ final class GuardOnIpip {
             return "let in";
         });
         untag();
-        try (NftGuard guard = NftGuard.open("tunl0")) {
-            guarded(guard, before, () -> {});
-        }
         try (TcGuard guard = TcGuard.open("tunl0")) {
             guarded(guard, before, () -> {
                 fragments(guard);

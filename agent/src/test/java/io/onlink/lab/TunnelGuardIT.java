@@ -7,7 +7,13 @@ import org.junit.jupiter.api.Test;
 @Tag("uml")
 class TunnelGuardIT {
     @Test
-    void onlyPeersPacketsEnterTheTunnel() throws Exception {
-        IpipKernel.run("guard", Netns.java(GuardOnIpip.class));
+    void tcAdmitsOnlyPeersPackets() throws Exception {
+        IpipKernel.run("guard-tc", Netns.java(GuardOnIpip.class, "tc"));
+    }
+
+    @Test
+    @Tag("full-kernel")
+    void nftablesAdmitsOnlyPeersPackets() throws Exception {
+        IpipKernel.run("guard-nft", Netns.java(GuardOnIpip.class, "nftables"));
     }
 }

@@ -9,7 +9,16 @@ import org.junit.jupiter.api.Test;
 @Tag("uml")
 class TunnelPacketsIT {
     @Test
+    void restartLosesNoPacketWithoutNftables() throws Exception {
+        assertThat(IpipKernel.run("packets-tc", "lab/scenarios/packets", "tc"))
+                .containsPattern("All \\d+ claims are true");
+    }
+
+    @Test
+    @Tag("full-kernel")
     void restartLosesNoPacketOnAnyCarrier() throws Exception {
-        assertThat(IpipKernel.run("packets", "lab/scenarios/packets")).containsPattern("All \\d+ claims are true");
+        assertThat(IpipKernel.run(
+                        "packets", "lab/scenarios/packets ipip udp direct gre encrypted wireguard".split(" ", -1)))
+                .containsPattern("All \\d+ claims are true");
     }
 }
