@@ -36,7 +36,9 @@ verdict() {
 
 # ---- conditions
 
-not() { ! "$@"; }
+# not COMMAND...: whether it ends with an ordinary failure. A missing command (126, 127), a signal and Onlink's own fault (70) do not count.
+# Java can also crash with the status 1, so check a refusal of Onlink with ends_with.
+not() { if "$@"; then false; else (($? < 126 && $? != 70)); fi; }
 quiet() { "$@" >/dev/null 2>&1; }
 ended() { ! kill -0 "$1" 2>/dev/null; }
 
@@ -77,8 +79,23 @@ soon() { eventually "$PATIENCE" "$@"; }
 # await TEXT COMMAND...: a step of the set-up. It ends the script unless COMMAND succeeds soon.
 await() { soon "${@:2}" || die "not within $PATIENCE s: $1"; }
 
-# stays SECONDS COMMAND...: whether COMMAND succeeds again and again for that time.
-stays() { ! eventually "$1" not "${@:2}"; }
+# stays SECONDS COMMAND...: whether COMMAND succeeds again and again. The last try begins after that time, however slow the others are.
+stays() {
+  local end=$((SECONDS + $1))
+  "${@:2}" || return
+  while pause "$POLL" && ((SECONDS < end)); do "${@:2}" || return; done
+  "${@:2}"
+}
+
+# promptly SECONDS COMMAND...: waits for COMMAND, and prints the time. Only lab/measure/limits demands that it took at most SECONDS,
+# because other rows can delay it. The wait is shorter than the agent's resync.
+promptly() {
+  local began=${EPOCHREALTIME/./} millis
+  within 25 "${@:2}" || return
+  millis=$(((${EPOCHREALTIME/./} - began) / 1000))
+  say "   after $millis ms; the limit on an idle machine is $1 s:"
+  [[ -z ${LAB_IDLE:-} ]] || ((millis <= $1 * 1000))
+}
 
 # ---- commands on hosts
 

@@ -60,6 +60,11 @@ class LabChecksTest {
                 "claim it lacks text false",
                 "claim it ends_with 1 text record false",
                 "claim it stays 1 false",
+                "slow() { pause 1.1; ((++tries < 2)); }; tries=0; claim it stays 1 slow",
+                "claim it not no-such-command",
+                "claim it not sh -c 'exit 70'",
+                "claim it not sh -c 'kill -9 $$'",
+                "LAB_IDLE=1 claim it promptly 0 pause 0.01",
                 "claim it eventually 0 false",
                 "PATIENCE=0 await it false; claim it true",
                 "part_one() { claim it true; }; run_parts one two"

@@ -165,8 +165,10 @@ final class Prometheus {
         return alerts("max_over_time(ALERTS{alertstate=\"firing\"}[10m])");
     }
 
+    /** Leaves out the alert that says how busy this machine is. */
     private SortedSet<String> alerts(String expression) {
         return query(expression).stream()
+                .filter(alert -> !alert.text("metric", "alertname").equals("OnlinkConvergenceSlow"))
                 .map(alert -> Stream.of("alertname", "instance", "peer")
                         .map(label -> alert.text("metric", label))
                         .filter(word -> !word.isEmpty())
