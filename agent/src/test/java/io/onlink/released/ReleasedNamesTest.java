@@ -132,7 +132,7 @@ class ReleasedNamesTest {
 
     private String help(List<String> words) {
         List<String> arguments = new ArrayList<>(words);
-        arguments.add("--help");
+        arguments.addAll(List.of("--help", "--all"));
         return run(arguments, 0);
     }
 
