@@ -88,10 +88,10 @@ stays() {
 }
 
 # promptly SECONDS COMMAND...: waits for COMMAND, and prints the time. Only lab/measure/limits demands that it took at most SECONDS,
-# because other rows can delay it. The wait is shorter than the agent's resync.
+# because other rows can delay it. With TRIES_FOR=0, COMMAND gets one try.
 promptly() {
   local began=${EPOCHREALTIME/./} millis
-  within 25 "${@:2}" || return
+  within "${TRIES_FOR:-25}" "${@:2}" || return
   millis=$(((${EPOCHREALTIME/./} - began) / 1000))
   say "   after $millis ms; the limit on an idle machine is $1 s:"
   [[ -z ${LAB_IDLE:-} ]] || ((millis <= $1 * 1000))

@@ -17,8 +17,6 @@ class TunnelPacketsIT {
     @Test
     @Tag("full-kernel")
     void restartLosesNoPacketOnAnyCarrier() throws Exception {
-        assertThat(IpipKernel.run(
-                        "packets", "lab/scenarios/packets ipip udp direct gre encrypted wireguard".split(" ", -1)))
-                .containsPattern("All \\d+ claims are true");
+        assertThat(IpipKernel.run("packets", "lab/scenarios/packets")).containsPattern("All \\d+ claims are true");
     }
 }

@@ -64,7 +64,7 @@ final class SettingsAdvice {
         if (!added.isEmpty()) {
             List<String> names = new ArrayList<>(List.of(after.nodeName()));
             LivePeers.ask(before).status().list("peers").forEach(peer -> names.add(peer.text("name")));
-            PeerCacheFile.read(before.stateDir())
+            PeerCacheFile.readIfAllowed(before.stateDir())
                     .forEach(peer -> names.add(peer.name().text()));
             added.stream()
                     .flatMap(rule -> Stream.of(rule.from(), rule.to()))
