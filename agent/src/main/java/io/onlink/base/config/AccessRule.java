@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One value of the setting {@code allow}: {@code FROM:PORT[@TO]}.
@@ -132,6 +133,37 @@ public record AccessRule(Hosts from, Ports ports, Hosts to) {
         @Override
         public String toString() {
             return ValueParser.lower(protocol) + (hasNumbers() ? "/" + first : "") + (last > first ? "-" + last : "");
+        }
+    }
+
+    /**
+     * Parses the access rules of one list, in their order. A comma separates rules, so {@code web:tcp/80,443} arrives here as two
+     * values. The parser remembers the first value, so that its error for the second one can show both rules. Not thread-safe.
+     */
+    public static final class ListParser {
+        private static final Pattern ONLY_PORT =
+                Pattern.compile("(?i)((?:tcp/|udp/)?[0-9][0-9-]*(?:/tcp|/udp)?)(?:@(.+))?");
+
+        private @Nullable AccessRule previous;
+
+        /** Throws {@link IllegalArgumentException} with a message for people. */
+        public AccessRule next(String text) {
+            AccessRule first = previous;
+            Matcher parts = ONLY_PORT.matcher(text);
+            if (first == null || !first.ports().hasNumbers() || !parts.matches()) {
+                // After a wrong rule, the source of a following port is unknown.
+                previous = null;
+                previous = parse(text);
+                return previous;
+            }
+            String protocol = parts.group(1).contains("/")
+                    ? ""
+                    : ValueParser.lower(first.ports().protocol()) + "/";
+            Hosts to = parts.group(2) == null ? first.to() : Hosts.parse(parts.group(2));
+            AccessRule second = new AccessRule(first.from(), Ports.parse(protocol + parts.group(1)), to);
+            throw new IllegalArgumentException("'" + text + "' is only a port; each port needs its own rule: "
+                    + (first.to().equals(Hosts.ALL) ? new AccessRule(first.from(), first.ports(), to) : first)
+                    + "," + second);
         }
     }
 

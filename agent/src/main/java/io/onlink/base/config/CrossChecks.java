@@ -273,7 +273,7 @@ final class CrossChecks {
     private void checkAccess() {
         Config.AccessMode mode = values.one(
                 Setting.ACCESS, text -> ValueParser.choice(Config.AccessMode.class, text), Config.AccessMode.OFF);
-        if (!values.manyUnless("none", Setting.ALLOW, AccessRule.MAX_RULES, new RuleListParser()::next)
+        if (!values.manyUnless("none", Setting.ALLOW, AccessRule.MAX_RULES, new AccessRule.ListParser()::next)
                         .isEmpty()
                 && !config.isSet(Setting.ACCESS)) {
             values.problem(

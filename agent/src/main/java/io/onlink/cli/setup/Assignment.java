@@ -1,7 +1,7 @@
 package io.onlink.cli.setup;
 
+import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.InputText;
-import io.onlink.base.config.RuleListParser;
 import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
@@ -56,11 +56,11 @@ record Assignment(Setting setting, String operator, List<String> values) {
         if (!isRelative()) {
             return values;
         }
-        RuleListParser rules = new RuleListParser();
+        AccessRule.ListParser rules = new AccessRule.ListParser();
         Map<Object, String> list = new LinkedHashMap<>();
         for (String value : present) {
             if (!value.matches("none|")) {
-                list.put(meaning(value, new RuleListParser()), value);
+                list.put(meaning(value, new AccessRule.ListParser()), value);
             }
         }
         int before = list.size();
@@ -75,7 +75,7 @@ record Assignment(Setting setting, String operator, List<String> values) {
     }
 
     /** A seed, a rule or a prefix has several spellings. */
-    private Object meaning(String value, RuleListParser rules) throws ExitException {
+    private Object meaning(String value, AccessRule.ListParser rules) throws ExitException {
         try {
             if (setting == Setting.SEED) {
                 return Seed.parse(value);
