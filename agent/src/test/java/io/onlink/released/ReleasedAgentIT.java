@@ -17,7 +17,6 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** What an installed agent answers, seen from outside. */
 @Tag("netns")
-@Tag("slow")
 class ReleasedAgentIT {
     @TempDir
     private Path directory;

@@ -1,0 +1,62 @@
+package io.onlink.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The budgets and shards of {@code lab/all}. */
+@Tag("uml") // deploy/test installs Python for that tag
+class BudgetTest {
+    private static final String TABLE = """
+            | commit | 100 |
+            | `one` | commit | guard | 90 | 60 | `true` | - |
+            | `two` | %s | guard | %s | %s | `true` | - |
+            """;
+
+    @TempDir
+    private Path work;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            commit  | 40 | 0:
+            commit  | 41 | 1: failed: the tier commit needs 101 s
+            commit  | ~1 | 1: failed: the row two has only an estimate
+            release | 1  | 1: failed: the tier release has no budget
+            """)
+    void checkDemandsMeasuredTimesWithinTheBudget(String tier, String cpu, String result) throws IOException {
+        assertThat(budget("check", TABLE.formatted(tier, "50", cpu))).startsWith(result);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"70 30 0.35 0.35", "200 90 1.05 1.05"})
+    void slowerMachineRecordsTheSameTime(String times) throws IOException {
+        Files.writeString(Files.createDirectory(work.resolve("two")).resolve("times"), times);
+
+        assertThat(budget("record", TABLE.formatted("commit", "~50", "~10"))).startsWith("0: ");
+        assertThat(work.resolve("rows.md")).hasContent(TABLE.formatted("commit", "70", "30"));
+    }
+
+    private String budget(String action, String table) throws IOException {
+        Path file = Files.writeString(work.resolve("rows.md"), table);
+        return Netns.ended("/usr/bin/python3", "../lab/lib/budget.py", action, file.toString(), work.toString(), "two");
+    }
+
+    @Test
+    void eachRowIsInExactlyOneShard() {
+        assertThat(Stream.of("1/2", "2/2").flatMap(BudgetTest::rows))
+                .contains("readme")
+                .containsExactlyInAnyOrderElementsOf(rows("1/1").toList());
+    }
+
+    private static Stream<String> rows(String shard) {
+        return Netns.run("../lab/all", "--list", "--shard", shard, "commit").lines();
+    }
+}
