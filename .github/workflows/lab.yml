@@ -2,6 +2,10 @@ name: Lab
 on:
   workflow_call:
     inputs:
+      name:
+        description: names the cache and the logs of this job
+        type: string
+        required: true
       command:
         type: string
         required: true
@@ -19,6 +23,7 @@ jobs:
     env:
       # The runner's kernel changes without notice.
       LAB_KERNEL: uml
+      XDG_CACHE_HOME: /var/cache/lab
     steps:
       - uses: actions/checkout@v5
         with:
@@ -26,6 +31,19 @@ jobs:
           persist-credentials: false
       # The checkout belongs to the runner's user.
       - run: git config --global --add safe.directory '*'
+      # The cache lasts for a month at most, so that the lab gets new kernels and tools.
+      - id: month
+        run: date +value=%Y-%m >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /var/cache/lab/onlink
+            /root/.m2/repository
+          key: ${{ inputs.name }}-${{ steps.month.outputs.value }}-${{ hashFiles('**/pom.xml', 'lab/lib/kernel-options', 'lab/lib/releases.sh') }}
+          # A tag has no cache of its own, and takes the kernel from the default branch.
+          restore-keys: |
+            ${{ inputs.name }}-${{ steps.month.outputs.value }}-
+            commit-1-${{ steps.month.outputs.value }}-
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -43,7 +61,7 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: logs-${{ github.run_attempt }}-${{ inputs.command == '.ci/run' && 'commit' || 'release' }}
+          name: logs-${{ github.run_attempt }}-${{ inputs.name }}
           path: |
             target/**/*.log
             target/lab/*/*.txt

@@ -10,9 +10,14 @@ jobs:
     uses: ./.github/workflows/test.yml
 
   lab:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     uses: ./.github/workflows/lab.yml
     with:
-      command: lab/all release
+      name: release-${{ matrix.shard }}
+      command: lab/all --shard ${{ matrix.shard }}/4 release
 
   release:
     needs: [test, lab]

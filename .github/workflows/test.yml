@@ -8,24 +8,34 @@ permissions:
   contents: read
 
 jobs:
-  commit:
+  # This job and the next one are the steps of .ci/run.
+  suite:
     uses: ./.github/workflows/lab.yml
     with:
-      command: .ci/run
+      name: suite
+      command: deploy/package && deploy/test && .ci/lint
+
+  commit:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2]
+    uses: ./.github/workflows/lab.yml
+    with:
+      name: commit-${{ matrix.shard }}
+      command: lab/all --shard ${{ matrix.shard }}/2 commit
 
   debian-13:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     container:
       image: debian:13
-      options: --privileged --init --tmpfs /dev/shm:exec
+      options: --init
     steps:
       - uses: actions/checkout@v5
+      # As a newcomer runs them: in an ordinary container, on Debian's kernel, and without a cache.
       - run: deploy/demo
-      - run: deploy/test
-        env:
-          # The runner's kernel changes without notice.
-          LAB_KERNEL: uml
+      - run: env -u CI deploy/test
 
   java:
     strategy:
