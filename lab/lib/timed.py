@@ -46,10 +46,11 @@ signal.signal(signal.SIGTERM, lambda *_: os.kill(row.pid, signal.SIGTERM))
 while (ended := os.wait())[0] != row.pid:
     pass
 wall = time.monotonic() - began
-time.sleep(0.2)  # for the processes that the row has just killed
+# The processes that the row has just killed count only when they have ended, which takes seconds on a busy machine.
 with contextlib.suppress(ChildProcessError):
-    while os.waitpid(-1, os.WNOHANG)[0]:
-        pass
+    while time.monotonic() < began + wall + 10:
+        if not os.waitpid(-1, os.WNOHANG)[0]:
+            time.sleep(0.05)
 used = os.times()
 cpu = used.children_user + used.children_system
 Path(sys.argv[2]).write_text(f"{math.ceil(wall)} {math.ceil(cpu)} {first_job:.3f} {reference_job():.3f}\n")
