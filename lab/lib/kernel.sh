@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Chooses the kernel for real tunnels. To be sourced after lib.sh.
 
-# Of the package user-mode-linux. It lacks WireGuard, and nftables for IP.
+# Of the package user-mode-linux. It lacks WireGuard, IPIP in UDP, and nftables for IP.
 DEBIAN_KERNEL=/usr/bin/linux.uml
 
 # The probes run in a temporary namespace; only the modules stay loaded.

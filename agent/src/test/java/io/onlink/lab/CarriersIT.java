@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link CarriersOnIpip} on a kernel with ipip. */
 @Tag("uml")
+@Tag("full-kernel")
 class CarriersIT {
     @Test
     void eachCarrierGetsItsLinksAndRoutes() throws Exception {
