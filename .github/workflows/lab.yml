@@ -24,6 +24,7 @@ jobs:
       # The runner's kernel changes without notice.
       LAB_KERNEL: uml
       XDG_CACHE_HOME: /var/cache/lab
+      MAVEN_OPTS: -Dmaven.repo.local=/var/cache/lab/maven
     steps:
       - uses: actions/checkout@v5
         with:
@@ -36,9 +37,7 @@ jobs:
         run: date +value=%Y-%m >>"$GITHUB_OUTPUT"
       - uses: actions/cache@v4
         with:
-          path: |
-            /var/cache/lab/onlink
-            /root/.m2/repository
+          path: ${{ env.XDG_CACHE_HOME }}
           key: ${{ inputs.name }}-${{ steps.month.outputs.value }}-${{ hashFiles('**/pom.xml', 'lab/lib/kernel-options', 'lab/lib/releases.sh') }}
           # A tag has no cache of its own, and takes the kernel from the default branch.
           restore-keys: |
