@@ -41,6 +41,7 @@ class Mesh:
         self.started_at = time.monotonic()
         yield "cold start until all routes exist, s", self.settle(start) - start
         yield "CPU time until then, s", median(host.cpu_seconds() for host in self.members)
+        yield "sent until then, kB", median(host.bytes_sent() for host in self.members) / 1000
 
     def reboot(self) -> Rows:
         """All hosts lose their agents, routes and mesh addresses, and start again with their state."""

@@ -1,4 +1,5 @@
 """Measures Onlink, serf, BIRD with BFD and Atomix's SWIM in network namespaces. The table goes to stdout, progress to stderr.
+The table marks each figure that is a fifth worse than with an earlier release or another build.
 The exit status is 1 if an agent exited or a mesh was incomplete. With --waits as the first option, it measures
 starts and broken paths next to nebula instead."""
 
@@ -18,13 +19,20 @@ from statistics import median
 from figures import FIGURES, RESTORE_SECONDS, Mesh
 from hosts import Failure, create_hosts
 from routes import Routes
-from systems import Atomix, Bird, Onlink, Serf
+from systems import Atomix, Bird, Onlink, Release, Serf
 
 Results = dict[str, dict[str, list[float]]]  # by figure and system
 
 ONLINK = os.environ["ONLINK"]
 DEFAULT_SYSTEMS = {"onlink": Onlink(ONLINK), "onlink-auto": Onlink(ONLINK, auto=True), "serf": Serf(), "bird": Bird()}
 SYSTEMS = {**DEFAULT_SYSTEMS, "atomix": Atomix()}
+# compare passes a line "VERSION COMMIT LAUNCHER" for each release, and builds the selected releases.
+RELEASES = {
+    version + suffix: Release(commit, launcher, auto=bool(suffix))
+    for version, commit, launcher in sorted(line.split(" ", 2) for line in os.environ["LAB_RELEASES"].splitlines())
+    for suffix in ("", "-auto")
+}
+WORSE = 1.2
 
 
 def between(low: int, high: int) -> Callable[[str], int]:
@@ -36,13 +44,14 @@ def between(low: int, high: int) -> Callable[[str], int]:
     return parse
 
 
-def some_of(names: Collection[str]) -> Callable[[str], list[str]]:
+def some_of(names: Collection[str], further: Collection[str] = ()) -> Callable[[str], list[str]]:
     def parse(text: str) -> list[str]:
         if text == "all":
             return list(names)
         for name in text.split(","):
-            if name not in names:
-                raise argparse.ArgumentTypeError(f"'{name}' is unknown; use 'all' or some of {','.join(names)}")
+            if name not in names and name not in further:
+                known = ",".join([*names, *further])
+                raise argparse.ArgumentTypeError(f"'{name}' is unknown; use 'all' or some of {known}")
         return text.split(",")
 
     return parse
@@ -55,9 +64,10 @@ def parse_options() -> argparse.Namespace:
     add("--runs", type=between(1, 99), default=3, help="default: 3")
     add(
         "--systems",
-        type=some_of(SYSTEMS),
+        type=some_of(SYSTEMS, RELEASES),
         default=DEFAULT_SYSTEMS,
-        help=f"'all' or some of {','.join(SYSTEMS)}; default: all except atomix",
+        help=f"'all' or some of {','.join(SYSTEMS)}; default: all except atomix. "
+        "A number, such as 0.5.0 or 0.5.0-auto, selects that release",
     )
     add(
         "--also",
@@ -92,7 +102,7 @@ def parse_options() -> argparse.Namespace:
     if options.late:
         options.figures = {*options.figures, "late"}
     options.late = sorted(set(options.late or [2]))
-    options.systems = {name: SYSTEMS[name] for name in options.systems}
+    options.systems = {name: (SYSTEMS | RELEASES)[name] for name in options.systems}
     for text in options.also:
         name, _, launcher = text.partition("=")
         if not re.fullmatch(r"[\w.-]+", name) or not (path := shutil.which(launcher)):
@@ -149,19 +159,31 @@ def ratio(ours: list[float] | None, theirs: list[float] | None) -> str:
     return "-"
 
 
+def mark(ours: list[float] | None, theirs: list[float] | None) -> str:
+    """A lower value is better in all figures."""
+    worse = ours and theirs and median(ours) > median(theirs) and median(ours) >= WORSE * median(theirs)
+    return " **worse**" if worse else ""
+
+
 def print_table(results: Results, options: argparse.Namespace) -> None:
     names = list(options.systems)
-    others = [name for name in names if name != "onlink" and "onlink" in names]
+    builds = [name for name in names if name not in SYSTEMS]
+    pairs = [("onlink-auto" if name in builds and name.endswith("-auto") else "onlink", name) for name in names]
+    pairs = [(ours, name) for ours, name in pairs if ours != name and ours in names]
     print(
         f"{options.nodes} nodes, {len(os.sched_getaffinity(0))} processors, Linux {os.uname().release}, runs: {options.runs}. "
         f"Median (minimum–maximum); ratios of medians. Timeout: {options.timeout} s, for a deleted route {RESTORE_SECONDS} s.\n"
     )
-    head = ["figure", *names, *(f"onlink ÷ {name}" for name in others)]
+    head = ["figure", *names, *(f"{ours} ÷ {name}" for ours, name in pairs)]
     rows = [
         [
             title,
             *(cell(values.get(name), options.runs) for name in names),
-            *(ratio(values.get("onlink"), values.get(name)) for name in others),
+            *(
+                ratio(values.get(ours), values.get(name))
+                + (mark(values.get(ours), values.get(name)) if name in builds else "")
+                for ours, name in pairs
+            ),
         ]
         for title, values in results.items()
     ]

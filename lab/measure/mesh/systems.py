@@ -2,11 +2,13 @@
 
 import base64
 import os
+import subprocess
 from pathlib import Path
 
 from hosts import Command, Host, run
 
 SEEDS = 3
+REPO = Path(__file__).resolve().parents[3]
 
 
 class System:
@@ -24,16 +26,20 @@ class Onlink(System):
         self.launcher, self.auto = os.path.abspath(launcher), auto
         self.key = base64.b64encode(os.urandom(32))
 
+    def settings(self) -> bytes:
+        return (REPO / "deploy/onlink.yaml").read_bytes()
+
     def prepare(self, host: Host, members: list[Host]) -> Command:
         host.add_tunnel()
         host.ip("link delete cni0")  # the agent creates a bridge with that address
         key = host.directory / "key"
         key.touch(mode=0o600)
         key.write_bytes(self.key)
+        (host.directory / "onlink.yaml").write_bytes(self.settings())
         return [
             self.launcher,
             "agent",
-            f"--config={Path(__file__).resolve().parents[3]}/deploy/onlink.yaml",
+            f"--config={host.directory}/onlink.yaml",
             "--overlay-cidr=10.42.0.0/16",
             "--node-name",
             host.name,
@@ -50,6 +56,17 @@ class Onlink(System):
             "--state-dir",
             host.directory,
         ]
+
+
+class Release(Onlink):
+    """An earlier release, with its own example of the settings."""
+
+    def __init__(self, commit: str, launcher: str, auto: bool) -> None:
+        super().__init__(launcher, auto)
+        self.commit = commit
+
+    def settings(self) -> bytes:
+        return subprocess.check_output(["git", "-C", REPO, "show", f"{self.commit}:deploy/onlink.yaml"])
 
 
 class Atomix(System):
