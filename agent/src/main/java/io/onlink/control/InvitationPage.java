@@ -77,7 +77,7 @@ public final class InvitationPage {
         config.seeds().forEach(seed -> seed.address().ifPresent(address -> configured.put(address, seed)));
         // A host inside a LAN of the mesh reaches only its gateways at first.
         List<Peer> live = status.peers().stream()
-                .filter(peer -> peer.lost().isEmpty())
+                .filter(peer -> peer.silence().isEmpty())
                 .map(PeerStatus::peer)
                 .filter(peer -> !peer.features().contains(Feature.BEHIND_SHARED_NAT))
                 .sorted(Comparator.comparing((Peer peer) -> peer.lanRoutes().isEmpty())

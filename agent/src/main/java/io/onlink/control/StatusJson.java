@@ -60,7 +60,7 @@ public final class StatusJson {
         if (peer.hostAddress().behindNat()) {
             object.put("behind_nat", true);
         }
-        object.put("silent", status.lost().isPresent());
+        object.put("silent", status.silence().isPresent());
         addEncryption(object, status);
         status.routes().stream().findFirst().ifPresent(route -> object.put("carrier", route.carrier()));
         status.relay().ifPresent(relay -> object.put("via", relay));

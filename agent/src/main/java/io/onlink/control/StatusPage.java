@@ -158,8 +158,8 @@ public final class StatusPage {
         int carriers = 2 + width(status, PeerStatus::carrier);
         for (PeerStatus one : status.peers()) {
             String name = pad(one.peer().name().text(), names);
-            String lost = one.lost()
-                    .map(state -> "  (" + PeerStatus.silence(state) + ")")
+            String lost = one.silence()
+                    .map(state -> "  (" + PeerStatus.describe(state) + ")")
                     .orElse("");
             lines.add(new Line(
                     "peer",
@@ -246,7 +246,7 @@ public final class StatusPage {
     static String joined(NodeStatus status) {
         long peers = status.peers().stream()
                 .filter(peer -> peer.isReachable()
-                        || (peer.lost().isEmpty() && peer.paths().stream().noneMatch(PathStatus::down)))
+                        || (peer.silence().isEmpty() && peer.paths().stream().noneMatch(PathStatus::down)))
                 .count();
         boolean chosen = status.facts().stream().anyMatch(fact -> fact.label().equals("subnet"));
         return (status.peers().isEmpty()

@@ -170,13 +170,13 @@ public final class StatusTable {
     }
 
     private static boolean isWell(PeerStatus peer) {
-        return peer.lost().isEmpty()
+        return peer.silence().isEmpty()
                 && peer.paths().stream()
                         .allMatch(path -> path.verdict() == PathVerdict.OK || path.verdict() == PathVerdict.NOT_PROBED);
     }
 
     private static String state(PeerStatus peer) {
-        PathVerdict verdict = peer.lost().isPresent()
+        PathVerdict verdict = peer.silence().isPresent()
                 ? PathVerdict.AGENT_SILENT
                 : peer.worstPath().map(PathStatus::verdict).orElse(PathVerdict.NOT_PROBED);
         String words = verdict == PathVerdict.PROTOCOL_4_DROPPED

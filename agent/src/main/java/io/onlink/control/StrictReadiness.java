@@ -37,7 +37,7 @@ final class StrictReadiness {
             return Optional.of("forwarding is off; see 'onlink status'");
         }
         List<PeerStatus> live =
-                status.peers().stream().filter(peer -> peer.lost().isEmpty()).toList();
+                status.peers().stream().filter(peer -> peer.silence().isEmpty()).toList();
         if (!wasReady
                 && !live.isEmpty()
                 && live.stream().allMatch(peer -> isRefused(peer, status.self().encrypt()))) {

@@ -93,7 +93,7 @@ public final class ConvergenceTimer {
     /** For a dead member, the time when gossip lost it. Its host was found silent only after that. */
     private static OptionalLong newsAt(PassReport report) {
         OptionalLong lost = report.news().departed().values().stream()
-                .filter(departure -> departure.cause() == Departure.Cause.SILENT)
+                .filter(departure -> departure.cause() == Departure.Cause.NO_ANSWER)
                 .mapToLong(Departure::lostAt)
                 .min();
         return lost.isPresent() ? lost : report.news().eventAt();

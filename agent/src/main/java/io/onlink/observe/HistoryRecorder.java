@@ -208,14 +208,14 @@ public final class HistoryRecorder {
             events.departed(peer.name(), departure.cause(), now);
             what = switch (departure.cause()) {
                 case LEFT, DELETED -> What.LEFT;
-                case SILENT, REPLACED -> What.DIED;
+                case NO_ANSWER, REPLACED -> What.DIED;
                 case EXPIRED -> What.EXPIRED;
                 case EXPELLED, REMOVED -> What.EXPELLED;
             };
             reason = switch (departure.cause()) {
                 case LEFT -> "left the mesh";
                 case DELETED -> "left the mesh: its agent is silent, and its Node was deleted";
-                case SILENT -> "died: its agent and its host are silent";
+                case NO_ANSWER -> "died: its agent and its host are silent";
                 case EXPIRED -> "was removed: its agent was silent for the hold time, although its host answers";
                 case EXPELLED -> "was expelled: a mesh key was deleted, and it does not answer under a remaining one";
                 case REMOVED -> "was removed by a command, or left behind by a rotation";

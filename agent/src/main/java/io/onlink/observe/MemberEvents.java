@@ -25,9 +25,9 @@ public final class MemberEvents {
         count(
                 switch (cause) {
                     case LEFT, DELETED, REMOVED, EXPELLED -> "leave";
-                    case SILENT, REPLACED, EXPIRED -> "fail";
+                    case NO_ANSWER, REPLACED, EXPIRED -> "fail";
                 });
-        if (cause == Departure.Cause.SILENT) {
+        if (cause == Departure.Cause.NO_ANSWER) {
             silentAt.put(host, now);
         }
     }

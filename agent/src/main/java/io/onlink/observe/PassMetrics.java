@@ -83,7 +83,7 @@ public final class PassMetrics implements Source {
     public synchronized void measure(Readings to) {
         to.setAll(kept);
         to.set(Metric.MEMBERS, members.alive(), "alive");
-        to.set(Metric.MEMBERS, members.held(), "held");
+        to.set(Metric.MEMBERS, members.silent(), "held");
         to.set(Metric.MEMBERS, members.left(), "left");
         to.set(Metric.MEMBERS_GUARDED, members.guarded());
         to.set(Metric.MEMBERS_REMEMBERED, status.cachedPeers());

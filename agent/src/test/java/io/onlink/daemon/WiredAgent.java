@@ -130,7 +130,7 @@ final class WiredAgent implements AutoCloseable {
         AgentContext context = new AgentContext(reconciler, new SilentHosts(), events, () -> now)
                 .cachedPeers(PeerCacheFile.read(config.stateDir()))
                 .storePeers(new PeerCacheFile(StateDirectory.of(config.stateDir()))::keep)
-                .askHosts(peer -> events.answered(peer.name(), peer.boot(), Reachability.SILENT))
+                .askHosts(peer -> events.answered(peer.name(), peer.boot(), Reachability.NO_ANSWER))
                 .paths(WorkingPaths::new, new WorkingPaths())
                 .reportTo(report -> last = report);
         agent = new Agent(

@@ -119,7 +119,7 @@ class ConvergenceTimerTest {
         driven.events.answered(
                 new NodeName("c"), Claims.one("c 172.16.168.113 10.42.3.0/24").boot(), Reachability.TUNNEL);
         driven.events.answered(
-                new NodeName("b"), Claims.one("b 172.16.165.244 10.42.2.0/24").boot(), Reachability.SILENT);
+                new NodeName("b"), Claims.one("b 172.16.165.244 10.42.2.0/24").boot(), Reachability.NO_ANSWER);
         step(1);
         convergence.notified(OF_B, false, 4 * SECOND);
         assertThat(seen).containsExactly("leave " + 2 * SECOND);
@@ -137,7 +137,7 @@ class ConvergenceTimerTest {
         driven.events.answered(new NodeName("b"), boot, Reachability.TUNNEL);
         step(2.1);
         assertThat(driven.probed).hasSizeGreaterThan(asked);
-        driven.events.answered(new NodeName("b"), boot, Reachability.SILENT);
+        driven.events.answered(new NodeName("b"), boot, Reachability.NO_ANSWER);
         step(0);
         convergence.notified(OF_B, false, 25 * SECOND);
         assertThat(seen).hasSize(1);

@@ -68,7 +68,7 @@ class HistoryRecorderTest {
         assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 2L, "leave", 0L, "fail", 0L, "flap", 0L));
 
         gossip(C);
-        driven.events.answered(Claims.one(B).name(), Claims.one(B).boot(), Reachability.SILENT);
+        driven.events.answered(Claims.one(B).name(), Claims.one(B).boot(), Reachability.NO_ANSWER);
         step(0.1);
         gossip(B + "\n" + C);
         assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 3L, "leave", 0L, "fail", 1L, "flap", 1L));
@@ -92,7 +92,7 @@ class HistoryRecorderTest {
         assertThat(step(0.1)).containsExactly("left: peer b left the mesh; it was 172.16.165.244 with 10.42.2.0/24");
         gossip("d 172.16.168.114 10.42.4.0/24");
         answered("d 172.16.168.114 10.42.4.0/24", Reachability.UNDERLAY);
-        answered(C, Reachability.SILENT);
+        answered(C, Reachability.NO_ANSWER);
         assertThat(step(0.1))
                 .containsExactly("died: peer c died: its agent and its host are silent; it was 172.16.168.113 with"
                         + " 10.42.3.0/24");
@@ -227,7 +227,7 @@ class HistoryRecorderTest {
         gossip(three);
         gossip("");
         step(0);
-        three.lines().forEach(claim -> answered(claim, Reachability.SILENT_ALONE));
+        three.lines().forEach(claim -> answered(claim, Reachability.NO_ANSWER_ALONE));
         assertThat(step(0.1)).singleElement().asString().startsWith("guarded: this host may be isolated");
         assertThat(gossip(three)).singleElement().asString().startsWith("released: this host is connected again");
     }

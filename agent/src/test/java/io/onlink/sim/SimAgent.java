@@ -568,7 +568,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     /** Whether the last question to that node's host has found it silent. */
     boolean wasSilent(NodeName name) {
-        return lastAnswers.get(name) == Reachability.SILENT;
+        return lastAnswers.get(name) == Reachability.NO_ANSWER;
     }
 
     private void answered(NodeName name, long of, Reachability verdict) {

@@ -205,7 +205,7 @@ public final class SignOfLife implements Suspects {
                 end(
                         onUnderlay
                                 ? Reachability.UNDERLAY
-                                : heardAnother ? Reachability.SILENT : Reachability.SILENT_ALONE);
+                                : heardAnother ? Reachability.NO_ANSWER : Reachability.NO_ANSWER_ALONE);
             } else if (listener != null && waitedMillis >= usual && heardAnother && !onUnderlay && !late) {
                 late = true;
                 listener.accept(Reachability.LATE);
@@ -297,7 +297,7 @@ public final class SignOfLife implements Suspects {
     private void tidy() {
         early.values().removeIf(question -> {
             Reachability result = question.result;
-            boolean silent = result == null || result == Reachability.SILENT || result == Reachability.SILENT_ALONE;
+            boolean silent = result == null || result == Reachability.NO_ANSWER || result == Reachability.NO_ANSWER_ALONE;
             boolean useless = !silent || io.now() - question.steppedAt > SILENCE_NANOS;
             if (useless) {
                 question.cancel();

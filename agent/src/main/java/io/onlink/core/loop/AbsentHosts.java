@@ -217,7 +217,7 @@ final class AbsentHosts {
                 hosts.remove(name);
                 return true;
             }
-        } else if (answer == Reachability.SILENT) {
+        } else if (answer == Reachability.NO_ANSWER) {
             host.onUnderlaySince = OptionalLong.empty();
         }
         return host.hasRoute() != hadRoute;

@@ -329,7 +329,7 @@ public final class Agent {
                 end - start,
                 result,
                 status,
-                new PassReport.Members(members.alive(), members.lost().size(), members.isolated(), members.left()),
+                new PassReport.Members(members.alive(), members.silent().size(), members.isolated(), members.left()),
                 overrun,
                 repairs,
                 newMtu,
@@ -350,14 +350,14 @@ public final class Agent {
         context.keyProofs.afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), end);
     }
 
-    /** Asks the hosts of lost peers, ranks this node's claim, and answers nodes that choose a subnet. Returns all claims that count now. */
+    /** Asks the hosts of silent peers, ranks this node's claim, and answers nodes that choose a subnet. Returns all claims that count now. */
     private List<Advertisement> updateMembers(Map<NodeName, Departure> departures, long now) {
         changeLog.members(members, departures);
         context.reconciler.departed(departures);
         members.due(now).forEach(context.askHost);
         absent.add(members.silenced(), view.peers(), index, now);
         departures.forEach((name, departure) -> {
-            if (departure.cause() != Departure.Cause.SILENT) {
+            if (departure.cause() != Departure.Cause.NO_ANSWER) {
                 absent.remove(name);
             }
         });
@@ -484,15 +484,15 @@ public final class Agent {
     private void remember(PeerView now) {
         adoption.claim(now.peers().stream().filter(peer -> !members.isCached(peer.name())));
         Advertisement self = claim.now();
-        Set<NodeName> lost = members.lost().keySet();
+        Set<NodeName> silent = members.silent().keySet();
         Collection<Advertisement> claims = settings.site().network().isEmpty() ? List.of() : members.peers();
-        viewHash = () -> ViewHash.of(self, now, lost, claims);
+        viewHash = () -> ViewHash.of(self, now, silent, claims);
         view = now;
     }
 
     /**
-     * Keeps the last peers if all are lost, because this host may be isolated. Peers that left are removed, and so
-     * are all lost ones after the deletion of a key: the next run must not take them back.
+     * Keeps the last peers if all are silent, because this host may be isolated. Peers that left are removed, and so
+     * are all silent ones after the deletion of a key: the next run must not take them back.
      */
     private void storePeers() {
         boolean keyDeleted = context.keyProofs.isPending();
@@ -526,6 +526,6 @@ public final class Agent {
                 problems.after(result, broken, members, claim),
                 members.cached(),
                 result != null,
-                members.lost());
+                members.silent());
     }
 }

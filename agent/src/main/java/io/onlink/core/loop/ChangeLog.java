@@ -69,7 +69,7 @@ final class ChangeLog {
             }
         }
         departures.forEach((name, departure) -> {
-            if (departure.cause() == Departure.Cause.SILENT && !names.containsValue(name)) {
+            if (departure.cause() == Departure.Cause.NO_ANSWER && !names.containsValue(name)) {
                 LOG.info("{}: neither its agent nor its host answers; it had no routes here", name);
             } else {
                 departed(name, departure);
@@ -80,7 +80,7 @@ final class ChangeLog {
     private static void departed(NodeName name, Departure departure) {
         switch (departure.cause()) {
             case LEFT -> LOG.info("{} left the mesh; removing its routes", name);
-            case SILENT -> LOG.info("{}: neither its agent nor its host answers; removing its routes", name);
+            case NO_ANSWER -> LOG.info("{}: neither its agent nor its host answers; removing its routes", name);
             case EXPIRED -> LOG.warn("{}: not heard for too long; removing its routes", name);
             case EXPELLED -> LOG.warn("{}: does not answer under a remaining mesh key; removing its routes", name);
             case DELETED -> LOG.info("{}: its agent is silent, and its Node was deleted; removing its routes", name);

@@ -107,9 +107,9 @@ public record PassReport(
      * Number of members, without this node.
      *
      * @param alive members that gossip considers alive
-     * @param held lost members whose routes stay
+     * @param silent members that gossip does not hear, and whose routes stay
      * @param guarded of those, the ones that stay because this host may be isolated
      * @param left members that announced their leave
      */
-    public record Members(int alive, int held, int guarded, int left) {}
+    public record Members(int alive, int silent, int guarded, int left) {}
 }

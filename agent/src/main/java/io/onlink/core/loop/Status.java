@@ -16,13 +16,13 @@ import java.util.function.LongSupplier;
  * @param viewComplete whether another host has told this one about the whole mesh, or there is no other host
  * @param routesDesired routes there should be
  * @param routesInstalled of those, the routes in the kernel
- * @param guarded lost peers whose routes stay because this host may be isolated
+ * @param guarded silent peers whose routes stay because this host may be isolated
  * @param view peers and refused claims
  * @param viewHash computes the hash of all nodes and subnets, this node included: equal on nodes that agree
  * @param problems why the last pass is not finished, and what is wrong with this node's name, key or connection
  * @param cachedPeers peers that are known from the previous run only
  * @param current whether the last pass could read and write the kernel; if not, tunnel and routes are as before
- * @param lost peers that gossip does not hear, whose routes stay
+ * @param silent peers that gossip does not hear, whose routes stay
  */
 public record Status(
         boolean tunnelUp,
@@ -35,7 +35,7 @@ public record Status(
         List<Problem> problems,
         int cachedPeers,
         boolean current,
-        Map<NodeName, PeerState> lost) {
+        Map<NodeName, PeerState> silent) {
     public static final Status STARTING =
             new Status(false, false, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
 

@@ -110,7 +110,7 @@ public record NodeStatus(
         private final Map<NodeName, PairStatus> pairs = new HashMap<>();
         private final Map<Prefix, String> unrouted = new HashMap<>();
         private PeerView view = PeerView.EMPTY;
-        private Map<NodeName, PeerState> lost = Map.of();
+        private Map<NodeName, PeerState> silent = Map.of();
         private boolean viewComplete;
         private boolean ready = true;
         private String notProbing = "the agent is starting";
@@ -145,7 +145,7 @@ public record NodeStatus(
         public void view(PeerView peers, boolean complete, Map<NodeName, PeerState> silent) {
             view = peers;
             viewComplete = complete;
-            lost = silent;
+            this.silent = silent;
         }
 
         public void route(NodeName peer, PeerStatus.Route route) {
@@ -175,7 +175,7 @@ public record NodeStatus(
             List<PeerStatus> peers = view.peers().stream()
                     .map(peer -> new PeerStatus(
                             peer,
-                            Optional.ofNullable(lost.get(peer.name())),
+                            Optional.ofNullable(silent.get(peer.name())),
                             routes.getOrDefault(peer.name(), List.of()),
                             paths.getOrDefault(peer.name(), List.of()),
                             Optional.ofNullable(pairs.get(peer.name()))))

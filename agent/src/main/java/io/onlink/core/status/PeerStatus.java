@@ -12,13 +12,13 @@ import java.util.stream.Collectors;
 /**
  * A peer as this host sees it.
  *
- * @param lost why its routes stay although gossip does not hear it; empty if gossip does
+ * @param silence why its routes stay although gossip does not hear it; empty if gossip does
  * @param routes one for each family that both hosts have, IPv4 first
  * @param paths the same; none without probes
  */
 public record PeerStatus(
         Peer peer,
-        Optional<PeerState> lost,
+        Optional<PeerState> silence,
         List<Route> routes,
         List<PathStatus> paths,
         Optional<PairStatus> encryption) {
@@ -32,8 +32,8 @@ public record PeerStatus(
      */
     public record Route(Family family, String carrier, String link, String words, int mtu, Optional<NodeName> relay) {}
 
-    /** What is known about a lost peer, for people. */
-    public static String silence(PeerState state) {
+    /** What is known about a silent peer, for people. */
+    public static String describe(PeerState state) {
         return switch (state) {
             case REACHABLE -> "its agent is silent; its host answers through the tunnel";
             case UNDERLAY -> "its agent is silent; its host answers, but not through the tunnel";

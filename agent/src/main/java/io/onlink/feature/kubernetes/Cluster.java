@@ -208,13 +208,13 @@ public final class Cluster implements Subsystem {
 
     /** The Nodes of this cluster whose hosts answer without an agent, or may do so again. Hosts outside it have no Node here. */
     private List<Advertisement> silent(PassReport report) {
-        Map<NodeName, PeerState> lost = report.status().lost();
-        Stream<Advertisement> answering = (lost.isEmpty()
+        Map<NodeName, PeerState> silent = report.status().silent();
+        Stream<Advertisement> answering = (silent.isEmpty()
                         ? List.<Advertisement>of()
                         : report.news().known())
                 .stream()
-                        .filter(peer -> lost.get(peer.name()) == PeerState.REACHABLE
-                                || lost.get(peer.name()) == PeerState.UNDERLAY);
+                        .filter(peer -> silent.get(peer.name()) == PeerState.REACHABLE
+                                || silent.get(peer.name()) == PeerState.UNDERLAY);
         return Stream.concat(answering, report.news().absent().stream())
                 .filter(peer -> peer.attachment().cluster() == id)
                 .toList();

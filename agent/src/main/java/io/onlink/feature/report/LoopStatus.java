@@ -59,7 +59,7 @@ public final class LoopStatus implements Subsystem {
     public void describe(NodeStatus.Builder to) {
         Status now = status;
         to.readyIf(now.ready());
-        to.view(now.view(), now.viewComplete(), now.lost());
+        to.view(now.view(), now.viewComplete(), now.silent());
         to.fact("tunnel", now.tunnelUp() ? "up" : "down");
         to.fact(
                 "view",
@@ -81,7 +81,7 @@ public final class LoopStatus implements Subsystem {
                 .filter(claim -> !nameLost || claim.reason() != Rejection.Reason.OWN_NAME)
                 .forEach(claim -> to.problem(isOfOtherFamily(claim, to.self()) ? otherFamily(claim) : refused(claim)));
         for (Peer peer : now.view().peers()) {
-            Optional.ofNullable(now.lost().get(peer.name())).ifPresent(state -> to.problem(silent(peer, state)));
+            Optional.ofNullable(now.silent().get(peer.name())).ifPresent(state -> to.problem(silent(peer, state)));
         }
         for (Hop hop : hops) {
             to.route(hop.peer().name(), route(hop));
@@ -150,7 +150,7 @@ public final class LoopStatus implements Subsystem {
 
     private static Problem silent(Peer peer, PeerState state) {
         Problem problem = Code.PEER_SILENT
-                .error(peer.name() + ": " + PeerStatus.silence(state))
+                .error(peer.name() + ": " + PeerStatus.describe(state))
                 .about(peer.name())
                 .advise(
                         "check the host " + peer.hostAddress()

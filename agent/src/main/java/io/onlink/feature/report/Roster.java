@@ -104,7 +104,7 @@ public final class Roster implements Subsystem {
         List<NodeName> waiting = now.news.known().stream()
                 .filter(node -> node.subnets().isEmpty()
                         && node.reservations().wanted().isEmpty()
-                        && !now.status.lost().containsKey(node.name()))
+                        && !now.status.silent().containsKey(node.name()))
                 .map(Advertisement::name)
                 .sorted()
                 .toList();
@@ -125,7 +125,7 @@ public final class Roster implements Subsystem {
                 (node, kind) -> hosts.putIfAbsent(List.of(node.name(), node.nodeIp()), MemberStatus.of(node, kind));
         hosts.put(List.of(self.name(), claim.nodeIp()), self);
         for (Advertisement node : now.news.known()) {
-            boolean silent = now.status.lost().containsKey(node.name());
+            boolean silent = now.status.silent().containsKey(node.name());
             if (!silent || !leftUnseen.contains(node.boot())) {
                 add.accept(
                         node,
@@ -157,7 +157,7 @@ public final class Roster implements Subsystem {
         List<Advertisement> all = Stream.concat(Stream.of(claim), now.news.known().stream())
                 .filter(node -> node.key().isPresent()
                         && !node.isBehindSharedNat()
-                        && !now.status.lost().containsKey(node.name()))
+                        && !now.status.silent().containsKey(node.name()))
                 .sorted(Comparator.comparing(Advertisement::isEphemeral))
                 .toList();
         // Those without NAT go first: a NAT may not translate between two of its own hosts.

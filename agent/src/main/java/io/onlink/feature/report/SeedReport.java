@@ -123,7 +123,7 @@ public final class SeedReport implements Subsystem {
     @Override
     public void afterPass(PassReport report) {
         boolean hears = report.members().alive() > 0;
-        boolean now = hears || report.status().lost().containsValue(PeerState.REACHABLE);
+        boolean now = hears || report.status().silent().containsValue(PeerState.REACHABLE);
         boolean joined = !answered && (hears || report.status().viewComplete());
         answered |= joined;
         if (now != hasPeer || joined) {

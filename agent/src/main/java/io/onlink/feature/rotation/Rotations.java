@@ -133,7 +133,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     @Override
     public void afterPass(PassReport report) {
         PassReport.News news = report.news();
-        Set<NodeName> lost = report.status().lost().keySet();
+        Set<NodeName> silent = report.status().silent().keySet();
         boolean whole = report.status().viewComplete();
         thread.execute(() -> {
             Hosts hosts = parts().hosts();
@@ -149,7 +149,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
                     .spread(
                             hosts.update(
                                     news.known(),
-                                    lost,
+                                    silent,
                                     news.alive(),
                                     parts().seconds().getAsLong()),
                             news.known().size());

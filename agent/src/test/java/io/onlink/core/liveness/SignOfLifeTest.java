@@ -2,8 +2,8 @@ package io.onlink.core.liveness;
 
 import static io.onlink.core.mesh.member.Reachability.LATE;
 import static io.onlink.core.mesh.member.Reachability.NOT_ASKED;
-import static io.onlink.core.mesh.member.Reachability.SILENT;
-import static io.onlink.core.mesh.member.Reachability.SILENT_ALONE;
+import static io.onlink.core.mesh.member.Reachability.NO_ANSWER;
+import static io.onlink.core.mesh.member.Reachability.NO_ANSWER_ALONE;
 import static io.onlink.core.mesh.member.Reachability.TUNNEL;
 import static io.onlink.core.mesh.member.Reachability.UNDERLAY;
 import static io.onlink.core.mesh.member.Reachability.UNKNOWN;
@@ -197,7 +197,7 @@ class SignOfLifeTest {
         io.at(1.5);
         assertThat(results).containsExactly(LATE);
         io.at(3.75);
-        assertThat(results).containsExactly(LATE, SILENT);
+        assertThat(results).containsExactly(LATE, NO_ANSWER);
     }
 
     @Test
@@ -207,7 +207,7 @@ class SignOfLifeTest {
         assertThat(results).isEmpty();
         assertThat(io.probes).hasSize(4);
         io.at(7);
-        assertThat(results).containsExactly(SILENT);
+        assertThat(results).containsExactly(NO_ANSWER);
     }
 
     /** The agent runs for a moment in every two seconds. The table repeats its question meanwhile. */
@@ -222,7 +222,7 @@ class SignOfLifeTest {
         }
         assertThat(results).isEmpty();
         io.resumeAt(56);
-        assertThat(results).containsExactly(SILENT);
+        assertThat(results).containsExactly(NO_ANSWER);
     }
 
     @Test
@@ -242,7 +242,7 @@ class SignOfLifeTest {
         List<Reachability> results = askAndHearAnother(B);
         asked(0).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
         io.at(3.75);
-        assertThat(results).endsWith(SILENT);
+        assertThat(results).endsWith(NO_ANSWER);
     }
 
     @Test
@@ -270,7 +270,7 @@ class SignOfLifeTest {
         io.at(1.1);
         asked(1).underlay().complete(Answer.ACCEPTED_OR_REFUSED);
         io.at(4.75);
-        assertThat(results).endsWith(SILENT);
+        assertThat(results).endsWith(NO_ANSWER);
     }
 
     /** The network came back while the question was open. The host may answer a moment later. */
@@ -280,7 +280,7 @@ class SignOfLifeTest {
         io.at(1.3);
         hearing.heard(contact(C));
         io.at(3.75);
-        assertThat(results).containsExactly(SILENT_ALONE);
+        assertThat(results).containsExactly(NO_ANSWER_ALONE);
     }
 
     @Test
@@ -303,7 +303,7 @@ class SignOfLifeTest {
     void silenceOfASuspectedHostIsUsedOnce() {
         hosts.suspected(B);
         io.at(6);
-        assertThat(ask(B)).containsExactly(SILENT_ALONE);
+        assertThat(ask(B)).containsExactly(NO_ANSWER_ALONE);
         assertThat(ask(B)).isEmpty();
         assertThat(io.asked).hasSize(2);
     }
@@ -313,7 +313,7 @@ class SignOfLifeTest {
         hosts.suspected(B);
         io.at(4.9);
         assertThat(asked(0).underlay()).isNotCancelled();
-        assertThat(ask(B)).containsExactly(SILENT_ALONE);
+        assertThat(ask(B)).containsExactly(NO_ANSWER_ALONE);
     }
 
     @Test
@@ -357,7 +357,7 @@ class SignOfLifeTest {
         io.at(4.9);
         assertThat(results).isEmpty();
         io.at(5);
-        assertThat(results).containsExactly(SILENT);
+        assertThat(results).containsExactly(NO_ANSWER);
     }
 
     @Test

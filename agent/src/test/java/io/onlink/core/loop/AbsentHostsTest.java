@@ -1,6 +1,6 @@
 package io.onlink.core.loop;
 
-import static io.onlink.core.mesh.member.Reachability.SILENT;
+import static io.onlink.core.mesh.member.Reachability.NO_ANSWER;
 import static io.onlink.core.mesh.member.Reachability.TUNNEL;
 import static io.onlink.core.mesh.member.Reachability.UNDERLAY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,7 +59,7 @@ class AbsentHostsTest {
     private void silence(Advertisement b) throws InterruptedException {
         alive(b, C);
         alive(C);
-        answer(SILENT);
+        answer(NO_ANSWER);
     }
 
     /** Time passes, and each question gets this answer. Returns the number of questions. */
@@ -87,7 +87,7 @@ class AbsentHostsTest {
     @Test
     void kernelBringsTheRoutesBack() throws InterruptedException {
         silence(B);
-        run(60, SILENT);
+        run(60, NO_ANSWER);
         assertThat(a.kernel).hasToString(TO_C);
 
         a.probed.clear();
@@ -131,11 +131,11 @@ class AbsentHostsTest {
         alive(B, C);
         alive(C);
         answer(TUNNEL);
-        run(60, SILENT);
+        run(60, NO_ANSWER);
         assertThat(a.kernel).hasToString(TO_B_ALONE + TO_C);
         assertThat(a.status().view().peers()).hasSize(1);
 
-        run(541, SILENT);
+        run(541, NO_ANSWER);
         a.step(2);
         assertFinal();
     }
@@ -145,7 +145,7 @@ class AbsentHostsTest {
     void relayKeepsTheRouteForItsPairs() throws InterruptedException {
         a.relayed.add(Ipv4.parse("10.42.2.0"));
         silence(B);
-        run(60, SILENT);
+        run(60, NO_ANSWER);
         assertThat(a.kernel).hasToString(TO_B_ALONE + TO_C);
     }
 
@@ -172,7 +172,7 @@ class AbsentHostsTest {
     @Test
     void questionsEndAfterTenMinutes() throws InterruptedException {
         silence(B);
-        assertThat(run(600, SILENT)).isEqualTo(74);
+        assertThat(run(600, NO_ANSWER)).isEqualTo(74);
         assertFinal();
     }
 
@@ -186,7 +186,7 @@ class AbsentHostsTest {
         alive(all.toArray(Advertisement[]::new));
         alive(C);
         a.step(1);
-        many.forEach(peer -> a.events.answered(peer.name(), peer.boot(), SILENT));
+        many.forEach(peer -> a.events.answered(peer.name(), peer.boot(), NO_ANSWER));
         a.step(0);
         assertThat(a.kernel).hasToString(TO_C);
 
@@ -251,7 +251,7 @@ class AbsentHostsTest {
         alive(B, C);
         a.keys("new");
         alive(C);
-        answer(SILENT);
+        answer(NO_ANSWER);
         assertFinal();
     }
 
@@ -263,7 +263,7 @@ class AbsentHostsTest {
         a.proofs.probeFrom(C.nodeIp());
         run(100, TUNNEL);
         silence(B);
-        run(60, SILENT);
+        run(60, NO_ANSWER);
         answer(UNDERLAY);
         answer(TUNNEL);
         run(100, TUNNEL);

@@ -51,7 +51,7 @@ class AgentRandomTest {
                 agent.events.answered(
                         member.name(),
                         member.boot(),
-                        random.nextBoolean() ? Reachability.UNDERLAY : Reachability.SILENT);
+                        random.nextBoolean() ? Reachability.UNDERLAY : Reachability.NO_ANSWER);
             }
             case 3 -> agent.kernel.refuse(drift.subnet());
             case 4 -> agent.kernel.breakDumps(random.nextInt(2));

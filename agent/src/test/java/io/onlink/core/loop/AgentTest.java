@@ -89,7 +89,7 @@ class AgentTest {
         assertThat(reports).hasSize(passes);
 
         step(5);
-        assertThat(status().lost()).containsOnlyKeys(new NodeName("n0"));
+        assertThat(status().silent()).containsOnlyKeys(new NodeName("n0"));
     }
 
     @Test
@@ -127,7 +127,7 @@ class AgentTest {
         events.gossip(Claims.alive("x 172.16.165.9 10.42.2.0/24 @9\nc 172.16.168.113 10.42.3.0/24"));
         step(1);
         Advertisement b = Claims.one("b 172.16.165.244 10.42.2.0/24");
-        events.answered(b.name(), b.boot(), Reachability.SILENT);
+        events.answered(b.name(), b.boot(), Reachability.NO_ANSWER);
         Advertisement c = Claims.one("c 172.16.168.113 10.42.3.0/24");
         events.answered(c.name(), c.boot(), Reachability.TUNNEL);
         step(1);
@@ -171,7 +171,7 @@ class AgentTest {
                 .contains(
                         "b  172.16.165.244  10.42.2.0/24  (its agent is silent; its host answers through the tunnel)");
         step(2);
-        events.answered(b.name(), b.boot(), Reachability.SILENT);
+        events.answered(b.name(), b.boot(), Reachability.NO_ANSWER);
         step(1);
         assertThat(routes()).isEqualTo("10.42.2.0/32 via 172.16.165.244 dev tunl0 proto onlink onlink\n" + ONLY_C);
         assertThat(driven.probed).containsExactly("b", "b", "b");
@@ -287,16 +287,16 @@ class AgentTest {
         assertThat(routes.lines()).hasSize(3);
         events.gossip(Claims.alive(""));
         step(3);
-        answer(three, Reachability.SILENT_ALONE);
+        answer(three, Reachability.NO_ANSWER_ALONE);
         step(7200);
-        answer(three, Reachability.SILENT_ALONE);
+        answer(three, Reachability.NO_ANSWER_ALONE);
         step(2);
         assertThat(routes()).isEqualTo(routes);
         assertThat(Statuses.text(status())).contains("isolated  no other node is heard; keeping the routes of 3 peers");
         assertThat(driven.lastReport().members()).isEqualTo(new PassReport.Members(0, 3, 3, 0));
 
         events.gossip(Claims.alive("b 172.16.165.244 10.42.2.0/24"));
-        answer(three, Reachability.SILENT);
+        answer(three, Reachability.NO_ANSWER);
         step(1.5);
         assertThat(routes()).isEqualTo("10.42.2.0/24 via 172.16.165.244 dev tunl0 proto onlink onlink\n");
         assertThat(Statuses.text(status())).doesNotContain("isolated");

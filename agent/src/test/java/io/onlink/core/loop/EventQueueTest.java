@@ -86,11 +86,11 @@ class EventQueueTest {
     @Test
     void answersKeepTheirOrderUpToTheLimit() throws InterruptedException {
         for (int boot = 1; boot <= 20_001; boot++) {
-            events.answered(B, boot, boot % 2 == 0 ? Reachability.TUNNEL : Reachability.SILENT);
+            events.answered(B, boot, boot % 2 == 0 ? Reachability.TUNNEL : Reachability.NO_ANSWER);
         }
         List<EventQueue.Answer> answers = events.take(0).answers();
         assertThat(answers).hasSize(20_000);
-        assertThat(answers.get(0)).isEqualTo(new EventQueue.Answer(B, 1, Reachability.SILENT));
+        assertThat(answers.get(0)).isEqualTo(new EventQueue.Answer(B, 1, Reachability.NO_ANSWER));
         assertThat(answers.get(19_999)).isEqualTo(new EventQueue.Answer(B, 20_000, Reachability.TUNNEL));
         events.answered(B, 1, Reachability.TUNNEL);
         assertThat(events.take(0).answers()).hasSize(1);

@@ -82,7 +82,7 @@ class PreviousPeersTest {
         driven.step(5);
         assertThat(driven.probed).containsExactly("c");
         Advertisement c = B_AND_C.get(1);
-        driven.events.answered(c.name(), c.boot(), Reachability.SILENT);
+        driven.events.answered(c.name(), c.boot(), Reachability.NO_ANSWER);
         driven.step(0);
         assertThat(driven.status().cachedPeers()).isZero();
         assertThat(kernel.toString()).isEqualTo("10.42.2.0/24 via 172.16.165.244 dev tunl0 proto onlink onlink\n");
@@ -153,7 +153,7 @@ class PreviousPeersTest {
         driven.step(1);
         driven.events.gossip(Claims.alive(""));
         driven.step(1);
-        driven.events.answered(b.name(), b.boot(), Reachability.SILENT);
+        driven.events.answered(b.name(), b.boot(), Reachability.NO_ANSWER);
         driven.step(1);
         assertThat(kernel.toString()).isEmpty();
         assertThat(driven.storedPeers).hasSize(1);

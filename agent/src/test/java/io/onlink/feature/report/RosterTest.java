@@ -70,14 +70,14 @@ class RosterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SILENT, true", "EXPIRED, true", "LEFT, false", "EXPELLED, false", "REPLACED, false"})
+    @CsvSource({"NO_ANSWER, true", "EXPIRED, true", "LEFT, false", "EXPELLED, false", "REPLACED, false"})
     void onlyADeathKeepsAHostListed(Departure.Cause cause, boolean listed) {
         assertThat(loseB(cause)).isEqualTo(listed ? "a:SELF b:DEAD c:ALIVE" : "a:SELF c:ALIVE");
     }
 
     @Test
     void deadHostOutlastsARestartForAnHour() {
-        loseB(Departure.Cause.SILENT);
+        loseB(Departure.Cause.NO_ANSWER);
 
         assertThat(state.resolve("dead"))
                 .content(StandardCharsets.ISO_8859_1)
@@ -93,7 +93,7 @@ class RosterTest {
     @ParameterizedTest
     @ValueSource(strings = {"b 192.0.2.9", "d 192.0.2.2"})
     void nameOrAddressInUseEndsTheEntry(String successor) {
-        loseB(Departure.Cause.SILENT);
+        loseB(Departure.Cause.NO_ANSWER);
 
         assertThat(pass(successor)).doesNotContain("DEAD");
         assertThat(pass("")).isEqualTo("a:SELF");
@@ -138,7 +138,7 @@ class RosterTest {
         roster.afterPass(Reports.of(
                 Status.STARTING,
                 new PassReport.News(known, known, List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
-        assertThat(pass("", "", Map.of(new NodeName("b"), new Departure(Departure.Cause.SILENT, 0))))
+        assertThat(pass("", "", Map.of(new NodeName("b"), new Departure(Departure.Cause.NO_ANSWER, 0))))
                 .isEqualTo("a:SELF");
     }
 }

@@ -223,7 +223,7 @@ class UnreachablePrefixesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SILENT, true", "EXPIRED, true", "LEFT, false", "REMOVED, false", "DELETED, false"})
+    @CsvSource({"NO_ANSWER, true", "EXPIRED, true", "LEFT, false", "REMOVED, false", "DELETED, false"})
     void deadPeerIsUnreachableWithoutEncryption(Departure.Cause cause, boolean unreachable) throws Exception {
         Namespace.inside(() -> {
             departs("--overlay-cidr=10.42.0.0/16", cause, withB());
@@ -233,7 +233,7 @@ class UnreachablePrefixesTest {
 
     @Test
     void deadPeerStaysUnreachableUntilItIsForgotten() throws Exception {
-        Namespace.inside(() -> departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.SILENT, withB()));
+        Namespace.inside(() -> departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.NO_ANSWER, withB()));
         Namespace.inside(() -> {
             agent("--overlay-cidr=10.42.0.0/16", "");
             assertThat(routes()).isEqualTo(TO_B);
@@ -271,7 +271,7 @@ class UnreachablePrefixesTest {
         String flags = OVERLAY + " --accept-lans=192.168.75.0/24";
         Namespace.inside(() -> {
             run("ip route add default via 10.52.0.1 dev far onlink");
-            departs(flags, Departure.Cause.SILENT, withB("192.168.75.0/24"));
+            departs(flags, Departure.Cause.NO_ANSWER, withB("192.168.75.0/24"));
             assertThat(run("ip route get 192.168.75.20")).contains("dev tunl1 table default src 10.42.1.0");
             try (DatagramSocket socket = new DatagramSocket()) {
                 socket.connect(InetAddress.getByName("192.168.75.20"), 514);

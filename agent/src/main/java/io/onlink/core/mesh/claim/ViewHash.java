@@ -25,16 +25,16 @@ public final class ViewHash {
      * The first 8 bytes of SHA-256 over one line for each node, by name. IPv6 counts only if every node has an IPv6 subnet.
      * Otherwise one of them may run version 0.1.0, which sees neither these subnets nor the nodes that have no others.
      */
-    public static long of(Advertisement self, PeerView view, Set<NodeName> lost) {
-        return of(self, view, lost, List.of());
+    public static long of(Advertisement self, PeerView view, Set<NodeName> silent) {
+        return of(self, view, silent, List.of());
     }
 
     /** The same on a host in a private network. All hosts have to use the public addresses of these claims. */
-    public static long of(Advertisement self, PeerView view, Set<NodeName> lost, Collection<Advertisement> claims) {
+    public static long of(Advertisement self, PeerView view, Set<NodeName> silent, Collection<Advertisement> claims) {
         Map<NodeName, Ipv4> addresses = new HashMap<>(Map.of(self.name(), self.publicIp()));
         claims.forEach(claim -> addresses.putIfAbsent(claim.name(), claim.publicIp()));
         List<Peer> all = new ArrayList<>(view.peers());
-        all.removeIf(peer -> lost.contains(peer.name()));
+        all.removeIf(peer -> silent.contains(peer.name()));
         all.add(new Peer(self.name(), self.nodeIp(), self.subnets()));
         if (all.stream().anyMatch(peer -> Family.IPV6.among(peer.subnets()).isEmpty())) {
             all.removeIf(

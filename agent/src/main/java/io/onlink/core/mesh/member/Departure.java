@@ -8,7 +8,7 @@ package io.onlink.core.mesh.member;
 public record Departure(Cause cause, long lostAt) {
     /** Whether the host may only be out of reach. */
     public boolean isDeath() {
-        return cause == Cause.SILENT || cause == Cause.EXPIRED;
+        return cause == Cause.NO_ANSWER || cause == Cause.EXPIRED;
     }
 
     /** The event that removed the peer. */
@@ -16,7 +16,7 @@ public record Departure(Cause cause, long lostAt) {
         /** Its agent announced that it leaves. */
         LEFT,
         /** Its host does not answer, while other peers are heard. */
-        SILENT,
+        NO_ANSWER,
         /** Its host answered on the underlay only, for longer than {@code hold}. */
         EXPIRED,
         /** A live node has its node IP. */

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class KeyProofs {
     /**
-     * How long a lost peer may take for its proof: enough for a restart of its agent. With the time until gossip loses it
+     * How long a silent peer may take for its proof: enough for a restart of its agent. With the time until gossip loses it
      * and its host is asked, it is gone within 30 s.
      */
     public static final Duration GRACE = Duration.ofSeconds(18);

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The times of the questions to the host of a silent peer. They depend on each other; {@code TimingRelationsTest} says how. */
 public final class LivenessTiming {
-    /** How often the host of a lost peer is asked. */
+    /** How often the host of a silent peer is asked. */
     public static final Duration PERIOD = Duration.ofSeconds(2);
 
     /** A question without a result after this time is asked again. Only a starved agent needs longer for one. */

@@ -378,7 +378,7 @@ public final class MemberTable {
     }
 
     private void removeForSilence(Entry entry) {
-        remove(entry, Departure.Cause.SILENT, entry.answeredAt);
+        remove(entry, Departure.Cause.NO_ANSWER, entry.answeredAt);
         if (proofs.unprovenSince(entry.advertisement).isEmpty()) {
             silenced.add(new Silenced(entry.advertisement, entry.reached, entry.heldSince.orElse(entry.lostAt)));
         }
@@ -409,7 +409,7 @@ public final class MemberTable {
         Advertisement claim = peer.claim();
         Departure lately = departures.get(claim.name());
         if (entries.containsKey(claim.name())
-                || (lately != null && lately.cause() != Departure.Cause.SILENT)
+                || (lately != null && lately.cause() != Departure.Cause.NO_ANSWER)
                 || peers().stream().anyMatch(other -> other.nodeIp().equals(claim.nodeIp()))) {
             return false;
         }
@@ -579,7 +579,7 @@ public final class MemberTable {
     }
 
     /** The peers that gossip does not hear, with their states. */
-    public Map<NodeName, PeerState> lost() {
+    public Map<NodeName, PeerState> silent() {
         return lost.stream().collect(Collectors.toMap(entry -> entry.advertisement.name(), entry -> entry.state));
     }
 

@@ -39,8 +39,8 @@ public enum PeerState {
         return switch (answer) {
             case TUNNEL -> REACHABLE;
             case UNDERLAY -> UNDERLAY;
-            case SILENT -> GONE;
-            case SILENT_ALONE -> aloneIsEnough ? GONE : ISOLATED;
+            case NO_ANSWER -> GONE;
+            case NO_ANSWER_ALONE -> aloneIsEnough ? GONE : ISOLATED;
             case UNKNOWN, LATE -> ASKED;
             case NOT_ASKED -> ISOLATED;
         };

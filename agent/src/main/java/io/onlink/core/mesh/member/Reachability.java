@@ -15,10 +15,10 @@ public enum Reachability {
     LATE,
 
     /** No answer, although this host heard another node in the meantime. */
-    SILENT,
+    NO_ANSWER,
 
     /** No answer, and no sign of any other node either: this host may be isolated. */
-    SILENT_ALONE,
+    NO_ANSWER_ALONE,
 
     /** This host could not send the question, or may have missed the answer. It still hears other nodes. */
     UNKNOWN,

@@ -47,7 +47,7 @@ public final class Hosts {
     private long seconds;
 
     private Map<NodeName, Advertisement> present = Map.of();
-    private Set<NodeName> lost = Set.of();
+    private Set<NodeName> silent = Set.of();
     private List<Advertisement> heard = List.of();
 
     /**
@@ -101,7 +101,7 @@ public final class Hosts {
             Advertisement before = present.get(peer.name());
             boolean isHeard = !silent.contains(peer.name());
             boolean isGained =
-                    isHeard && (before == null || before.boot() != peer.boot() || lost.contains(peer.name()));
+                    isHeard && (before == null || before.boot() != peer.boot() || this.silent.contains(peer.name()));
             if (isGained || !peer.equals(before) || !known.containsKey(peer.name())) {
                 changed |= note(peer, isHeard);
             }
@@ -121,7 +121,7 @@ public final class Hosts {
             exclusions.forget(forgotten);
         }
         present = now;
-        lost = silent;
+        this.silent = silent;
         heard = alive;
         // A lasting host at the address of a dead one has replaced it, or is the same host under a new name.
         lose(gone().stream()
@@ -249,7 +249,7 @@ public final class Hosts {
 
     private Host host(KnownNode node) {
         Advertisement run = present.get(node.name());
-        if (run == null || lost.contains(node.name())) {
+        if (run == null || silent.contains(node.name())) {
             return new Host(node, Host.State.SILENT, run == null ? 0 : run.boot());
         }
         return new Host(

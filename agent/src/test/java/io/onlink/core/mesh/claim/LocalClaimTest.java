@@ -146,7 +146,7 @@ class LocalClaimTest {
         agent.events.gossip(Claims.alive(""));
         agent.step(8);
         agent.events.answered(SELF.name(), 7, Reachability.TUNNEL);
-        others.forEach(peer -> agent.events.answered(peer.name(), peer.boot(), Reachability.SILENT_ALONE));
+        others.forEach(peer -> agent.events.answered(peer.name(), peer.boot(), Reachability.NO_ANSWER_ALONE));
         agent.step(2);
         assertThat(agent.probed).contains("b", "c", "d").doesNotContain("a");
         assertThat(agent.kernel).hasToString(routes);

@@ -1,8 +1,8 @@
 package io.onlink.core.mesh.member;
 
 import static io.onlink.core.mesh.member.Reachability.NOT_ASKED;
-import static io.onlink.core.mesh.member.Reachability.SILENT;
-import static io.onlink.core.mesh.member.Reachability.SILENT_ALONE;
+import static io.onlink.core.mesh.member.Reachability.NO_ANSWER;
+import static io.onlink.core.mesh.member.Reachability.NO_ANSWER_ALONE;
 import static io.onlink.core.mesh.member.Reachability.TUNNEL;
 import static io.onlink.core.mesh.member.Reachability.UNDERLAY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -80,7 +80,7 @@ class MemberTableTest {
             assertThat(ask(t, TUNNEL)).containsExactly(B);
         }
         assertThat(peers.peers()).contains(B);
-        assertThat(peers.lost()).containsEntry(B.name(), PeerState.REACHABLE);
+        assertThat(peers.silent()).containsEntry(B.name(), PeerState.REACHABLE);
     }
 
     @Test
@@ -89,12 +89,12 @@ class MemberTableTest {
                 new MemberTable.Policy(HOLD, false, true, claim -> true), KeyProofs.none(), B.name()::equals);
         gossip(0, B, C, D);
         gossip(10, C, D);
-        ask(10, SILENT);
-        ask(69, SILENT);
-        assertThat(peers.lost()).containsEntry(B.name(), PeerState.UNTRIED);
+        ask(10, NO_ANSWER);
+        ask(69, NO_ANSWER);
+        assertThat(peers.silent()).containsEntry(B.name(), PeerState.UNTRIED);
 
-        ask(71, SILENT);
-        assertThat(peers.departures()).containsEntry(B.name(), new Departure(Departure.Cause.SILENT, at(10)));
+        ask(71, NO_ANSWER);
+        assertThat(peers.departures()).containsEntry(B.name(), new Departure(Departure.Cause.NO_ANSWER, at(10)));
         assertThat(peers.silenced()).hasSize(1);
     }
 
@@ -105,7 +105,7 @@ class MemberTableTest {
         ask(10, Reachability.LATE);
         assertThat(peers.peers()).contains(B);
 
-        peers.answered(B.name(), B.boot(), SILENT, at(12));
+        peers.answered(B.name(), B.boot(), NO_ANSWER, at(12));
         assertThat(peers.peers()).doesNotContain(B);
     }
 
@@ -122,8 +122,8 @@ class MemberTableTest {
         peers.answered(B.name(), B.boot(), TUNNEL, at(12));
         assertThat(peers.late()).isEmpty();
 
-        ask(30, SILENT);
-        assertThat(peers.lost()).containsEntry(B.name(), PeerState.UNTRIED);
+        ask(30, NO_ANSWER);
+        assertThat(peers.silent()).containsEntry(B.name(), PeerState.UNTRIED);
         assertThat(peers.late()).containsExactly(B.name());
     }
 
@@ -154,7 +154,7 @@ class MemberTableTest {
     void choosingNodesHearWhatTheyHadBefore() {
         gossip(0, B, C, D);
         gossip(10, C, D);
-        ask(10, SILENT);
+        ask(10, NO_ANSWER);
         gossip(500, C, D, wanting("b 172.16.165.99", "10.42.7.0/24"));
         assertThat(held())
                 .containsExactly(new Reservations.Held(B.name(), B.subnets().get(0)));
@@ -220,9 +220,9 @@ class MemberTableTest {
     void silentHostGoesWhileOthersAreHeard() {
         gossip(0, B, C, D);
         gossip(10, C, D);
-        assertThat(ask(10, SILENT)).containsExactly(B);
+        assertThat(ask(10, NO_ANSWER)).containsExactly(B);
         assertThat(peers.peers()).containsExactlyInAnyOrder(C, D);
-        assertThat(peers.departures().get(B.name())).isEqualTo(new Departure(Departure.Cause.SILENT, at(10)));
+        assertThat(peers.departures().get(B.name())).isEqualTo(new Departure(Departure.Cause.NO_ANSWER, at(10)));
     }
 
     @Test
@@ -230,7 +230,7 @@ class MemberTableTest {
         gossip(0, B, C, D);
         gossip(10);
         for (double t = 10; t < 100_000; t += 500) {
-            ask(t, SILENT_ALONE);
+            ask(t, NO_ANSWER_ALONE);
         }
         assertThat(peers.isolated()).isEqualTo(3);
         assertThat(peers.peers()).hasSize(3);
@@ -240,10 +240,10 @@ class MemberTableTest {
     void whenIsolationEndsOnlySilentHostsGo() {
         gossip(0, B, C, D);
         gossip(10);
-        ask(10, SILENT_ALONE);
+        ask(10, NO_ANSWER_ALONE);
         gossip(1000, C);
         assertThat(peers.due(at(1000))).containsExactlyInAnyOrder(B, D);
-        peers.answered(B.name(), B.boot(), SILENT, at(1001));
+        peers.answered(B.name(), B.boot(), NO_ANSWER, at(1001));
         peers.answered(D.name(), D.boot(), UNDERLAY, at(1001));
         assertThat(peers.peers()).containsExactlyInAnyOrder(C, D);
         assertThat(peers.isolated()).isZero();
@@ -255,7 +255,7 @@ class MemberTableTest {
         gossip(10);
         peers.due(at(10));
         peers.answered(C.name(), C.boot(), TUNNEL, at(10.1));
-        peers.answered(B.name(), B.boot(), SILENT_ALONE, at(11.5));
+        peers.answered(B.name(), B.boot(), NO_ANSWER_ALONE, at(11.5));
         assertThat(peers.peers()).containsExactlyInAnyOrder(C, D);
     }
 
@@ -263,7 +263,7 @@ class MemberTableTest {
     void withFewerThanThreePeersSilenceIsEnough() {
         gossip(0, B, C);
         gossip(10, C);
-        ask(10, SILENT_ALONE);
+        ask(10, NO_ANSWER_ALONE);
         assertThat(peers.peers()).containsExactly(C);
     }
 
@@ -272,7 +272,7 @@ class MemberTableTest {
         peers = table(false, false);
         gossip(0, B, C, D);
         gossip(10);
-        ask(10, SILENT_ALONE);
+        ask(10, NO_ANSWER_ALONE);
         assertThat(peers.peers()).isEmpty();
     }
 
@@ -291,7 +291,7 @@ class MemberTableTest {
         ask(10, Reachability.UNKNOWN);
         assertThat(peers.peers()).containsExactly(B, C);
         assertThat(peers.isolated()).isZero();
-        ask(12, SILENT);
+        ask(12, NO_ANSWER);
         assertThat(peers.peers()).containsExactly(C);
     }
 
@@ -319,7 +319,7 @@ class MemberTableTest {
         leaves(2, second, B, C);
         leaves(4, second, C);
         assertThat(peers.peers()).containsExactly(C);
-        assertThat(peers.lost()).isEmpty();
+        assertThat(peers.silent()).isEmpty();
     }
 
     @Test
@@ -368,7 +368,7 @@ class MemberTableTest {
     @Test
     void cachedPeersExpireIfNobodyAnswers() {
         peers.restore(List.of(B, C, D), Duration.ofHours(24), at(0));
-        ask(5, SILENT_ALONE);
+        ask(5, NO_ANSWER_ALONE);
         peers.expire(at(24 * 3600 - 1));
         assertThat(peers.peers()).hasSize(3);
         peers.expire(at(24 * 3600));
@@ -411,9 +411,9 @@ class MemberTableTest {
     void isolatedHostAsksFewUntilOneAnswers() {
         gossip(0, many());
         gossip(10);
-        askInRounds(0, 5, Reachability.SILENT_ALONE);
+        askInRounds(0, 5, Reachability.NO_ANSWER_ALONE);
 
-        assertThat(askInRounds(6, 15, Reachability.SILENT_ALONE)).hasSize(10 * QuestionPace.MAX_ASKED_ALONE);
+        assertThat(askInRounds(6, 15, Reachability.NO_ANSWER_ALONE)).hasSize(10 * QuestionPace.MAX_ASKED_ALONE);
         assertThat(peers.isolated()).isEqualTo(600);
         assertThat(askInRounds(16, 17, TUNNEL)).hasSize(QuestionPace.MAX_ASKED_ALONE + QuestionPace.MAX_ASKED);
     }
@@ -422,7 +422,7 @@ class MemberTableTest {
     void endOfAllEphemeralPeersIsNoIsolation() {
         gossip(0, Claims.ephemeral("x 172.16.0.1"), Claims.ephemeral("y 172.16.0.2"), Claims.ephemeral("z 172.16.0.3"));
         gossip(10);
-        ask(10, Reachability.SILENT_ALONE);
+        ask(10, Reachability.NO_ANSWER_ALONE);
         assertThat(peers.peers()).isEmpty();
     }
 
@@ -430,7 +430,7 @@ class MemberTableTest {
     void silentLastingPeerStillMeansIsolation() {
         gossip(0, B, Claims.ephemeral("y 172.16.0.2"), Claims.ephemeral("z 172.16.0.3"));
         gossip(10);
-        ask(10, Reachability.SILENT_ALONE);
+        ask(10, Reachability.NO_ANSWER_ALONE);
         assertThat(peers.isolated()).isEqualTo(3);
     }
 }

@@ -263,7 +263,7 @@ class NodeKeyCheckTest {
         hear(atHome("b", keyOfB).run(50, 5).signed());
         hear(reinstalled);
         now += LivenessTiming.BEHIND_NAT.toNanos();
-        members.due(now).forEach(lost -> members.answered(lost.name(), lost.boot(), Reachability.SILENT, now));
+        members.due(now).forEach(lost -> members.answered(lost.name(), lost.boot(), Reachability.NO_ANSWER, now));
 
         assertThat(hear(reinstalled)).containsExactly(reinstalled);
     }
