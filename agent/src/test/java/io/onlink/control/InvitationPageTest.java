@@ -10,7 +10,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,7 +119,7 @@ class InvitationPageTest {
                 List.of(),
                 0,
                 true,
-                Map.of(new NodeName("h2"), PeerState.UNDERLAY));
+                Map.of(new NodeName("h2"), Silence.UNDERLAY));
         NodeStatus.Builder node = new NodeStatus.Builder(new NodeStatus.Self("a", SELF, List.of(), "", "off"), false);
         Statuses.loop(status, null).describe(node);
         return InvitationPage.text(

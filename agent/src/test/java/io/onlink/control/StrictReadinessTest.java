@@ -9,7 +9,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ class StrictReadinessTest {
         NodeStatus.Builder status =
                 new NodeStatus.Builder(new NodeStatus.Self(a.name(), a.nodeIp(), a.subnets(), "test", encrypt), false);
         List<Peer> all = new ArrayList<>();
-        Map<NodeName, PeerState> lost = new HashMap<>();
+        Map<NodeName, Silence> lost = new HashMap<>();
         for (String setting : peers.isEmpty() ? List.<String>of() : List.of(peers.split(" "))) {
             NodeName name = new NodeName("n" + all.size());
             Set<Feature> features = switch (setting) {
@@ -42,7 +42,7 @@ class StrictReadinessTest {
                     0,
                     features));
             if (setting.equals("silent")) {
-                lost.put(name, PeerState.REACHABLE);
+                lost.put(name, Silence.REACHABLE);
             }
         }
         status.view(new PeerView(all, List.of()), true, lost);

@@ -17,7 +17,7 @@ class TransitionTableTest {
                         .dropWhile(line -> !line.contains("<pre>"))
                         .skip(1)
                         .takeWhile(line -> !line.contains("</pre>"))
-                        .map(line -> line.replaceFirst(" \\* ", ""))
+                        .map(line -> line.replaceFirst(" \\* ?", ""))
                         .toList();
         assertThat(table).hasSizeGreaterThan(8);
         assertThat(Files.readString(Path.of("../docs/internals/failures.md")))

@@ -297,7 +297,8 @@ public final class SignOfLife implements Suspects {
     private void tidy() {
         early.values().removeIf(question -> {
             Reachability result = question.result;
-            boolean silent = result == null || result == Reachability.NO_ANSWER || result == Reachability.NO_ANSWER_ALONE;
+            boolean silent =
+                    result == null || result == Reachability.NO_ANSWER || result == Reachability.NO_ANSWER_ALONE;
             boolean useless = !silent || io.now() - question.steppedAt > SILENCE_NANOS;
             if (useless) {
                 question.cancel();

@@ -12,11 +12,13 @@ import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.claim.SubnetAcks;
 import io.onlink.core.mesh.claim.SubnetChoice;
 import io.onlink.core.mesh.claim.ViewHash;
+import io.onlink.core.mesh.member.Absence;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.PeerIndex;
+import io.onlink.core.route.plan.Way;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
@@ -57,7 +59,6 @@ public final class Agent {
     private final Set<Ipv4> seedAddresses = new HashSet<>();
     private final AgentContext context;
     private final MemberTable members;
-    private final AbsentHosts absent;
     private final LocalClaim claim;
     private final Admission admission;
     private final PassSchedule schedule;
@@ -85,7 +86,7 @@ public final class Agent {
     private @Nullable Decided decided;
 
     /** Most passes have the same claims as the one before. */
-    private record Decided(LocalConstraints here, List<Advertisement> claims, Set<NodeName> late, PeerView view) {}
+    private record Decided(LocalConstraints here, List<Advertisement> claims, Set<NodeName> yielding, PeerView view) {}
 
     /** Why the loop has woken up. */
     private enum Wake {
@@ -112,9 +113,8 @@ public final class Agent {
                 new MemberTable.Policy(
                         settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible),
                 context.keyProofs,
-                context.probes::isUntried);
+                new PeerEvidence());
         this.admission = new Admission(self, settings, context, members, claim, problems);
-        this.absent = new AbsentHosts(members, settings, this::mustNotReturn, context.reconciler::relaysFor);
         List<Advertisement> cached = context.cachedPeers.stream()
                 .filter(peer ->
                         !peer.name().equals(self.name()) && isCredible(peer) && !context.exclusions.isRemoved(peer))
@@ -133,12 +133,34 @@ public final class Agent {
                 && settings.rules().refuse(peer).isEmpty();
     }
 
-    /** After any deleted key or removal, a kernel cannot show that its host still belongs to the mesh, and its IPsec keys are gone. */
-    private boolean mustNotReturn(Advertisement host) {
-        return admission.authentic().left().contains(host.boot())
-                || context.exclusions.isRemoved(host)
-                || context.exclusions.hasRemovedLately(context.clock.getAsLong())
-                || context.keyProofs.isPending();
+    /** Answers from the last pass. */
+    private final class PeerEvidence implements MemberTable.Evidence {
+        @Override
+        public boolean isUntried(NodeName name) {
+            return context.probes.isUntried(name);
+        }
+
+        /** A neighbour that still waits for its trial is not asked, because a route to it would count as a passed trial. */
+        @Override
+        public Optional<Absence> absence(NodeName name) {
+            return index.named(name)
+                    .filter(ways -> !ways.uses(way -> way.carrier().isDeadEnd()))
+                    .flatMap(ways -> view.named(name)
+                            .map(peer -> new Absence(
+                                    peer,
+                                    ways.uses(Way::isRelayed),
+                                    context.reconciler.relaysFor(peer)
+                                            || ways.uses(way -> way.carrier().needsTrial() && !way.isDirect()))));
+        }
+
+        /** After any deleted key or removal, a kernel cannot show that its host still belongs to the mesh, and its IPsec keys are gone. */
+        @Override
+        public boolean mustNotReturn(Advertisement host) {
+            return admission.authentic().left().contains(host.boot())
+                    || context.exclusions.isRemoved(host)
+                    || context.exclusions.hasRemovedLately(context.clock.getAsLong())
+                    || context.keyProofs.isPending();
+        }
     }
 
     /** Runs until a stop or leave event. Returns true for leave. */
@@ -236,11 +258,9 @@ public final class Agent {
         boolean changed = false;
         for (EventQueue.Answer answer : batch.answers()) {
             changed |= members.answered(answer.name(), answer.boot(), answer.reachability(), now);
-            changed |= absent.answered(answer.name(), answer.boot(), answer.reachability(), now);
         }
         for (Advertisement peer : batch.deleted()) {
             changed |= members.deleted(peer, now);
-            changed |= absent.remove(peer.name());
         }
         return changed;
     }
@@ -251,7 +271,7 @@ public final class Agent {
             pass(trigger, false);
         } else {
             members.due(now).forEach(context.askHost);
-            absent.due(now).forEach(context.askHost);
+            members.dueAbsent(now).forEach(context.askHost);
             schedule.skipped(view.peers().size(), now);
         }
     }
@@ -260,8 +280,8 @@ public final class Agent {
         return view.peers().size() > LARGE_MESH
                 && status.viewComplete() == admission.isComplete()
                 && decided != null
-                && decided.late.equals(members.late())
-                && view.absent().equals(absent.routed())
+                && decided.yielding.equals(members.yielding())
+                && view.absent().equals(members.absentAddresses())
                 && decided.claims.equals(members.claims(now));
     }
 
@@ -271,14 +291,14 @@ public final class Agent {
     }
 
     private long untilQuestion(long now) {
-        return Math.min(members.untilDue(now).orElse(Long.MAX_VALUE), absent.untilDue(now));
+        return members.untilDue(now).orElse(Long.MAX_VALUE);
     }
 
     /** Nanoseconds until a pass is due without any event. */
     private long untilPass(long now) {
         return Math.min(
                 Math.min(schedule.untilPass(now), adoption.untilEnd(now)),
-                Math.min(members.untilChange(now).orElse(Long.MAX_VALUE), absent.untilEnd(now)));
+                members.untilChange(now).orElse(Long.MAX_VALUE));
     }
 
     /** How long kernel notifications alone must wait, in nanoseconds. */
@@ -336,7 +356,7 @@ public final class Agent {
                 new PassReport.News(
                         admission.authentic().alive(),
                         members.peers(),
-                        absent.claims(),
+                        members.absent(),
                         admission.authentic().left(),
                         gossipAt,
                         departures,
@@ -346,7 +366,7 @@ public final class Agent {
         drift.passed(report);
         context.reports.accept(report);
         // These questions need the routes of this pass.
-        absent.due(end).forEach(context.askHost);
+        members.dueAbsent(end).forEach(context.askHost);
         context.keyProofs.afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), end);
     }
 
@@ -355,13 +375,6 @@ public final class Agent {
         changeLog.members(members, departures);
         context.reconciler.departed(departures);
         members.due(now).forEach(context.askHost);
-        absent.add(members.silenced(), view.peers(), index, now);
-        departures.forEach((name, departure) -> {
-            if (departure.cause() != Departure.Cause.NO_ANSWER) {
-                absent.remove(name);
-            }
-        });
-        absent.review(now);
         adoption.claim(view.peers().stream().filter(peer -> departures.containsKey(peer.name())));
         List<Advertisement> claims = members.claims(now);
         schedule.wants(claims);
@@ -398,7 +411,7 @@ public final class Agent {
         Set<Ipv4> reserved = seedsInUse();
         reserved.addAll(dump.gateways());
         // The route to a LAN must leave the way to an absent host on the underlay.
-        absent.claims().stream()
+        members.absent().stream()
                 .map(Advertisement::nodeIp)
                 .filter(ip -> settings.rules().lans().stream().anyMatch(lan -> lan.contains(ip)))
                 .forEach(reserved::add);
@@ -409,12 +422,12 @@ public final class Agent {
                         List.of(settings.links().tunnel(), settings.links().bridge())),
                 reserved,
                 dump.addresses());
-        Set<NodeName> late = members.late();
+        Set<NodeName> yielding = members.yielding();
         if (decided == null
                 || !decided.here.equals(here)
                 || !decided.claims.equals(claims)
-                || !decided.late.equals(late)) {
-            decided = new Decided(here, claims, late, PeerView.of(here, claims, members::advertised));
+                || !decided.yielding.equals(yielding)) {
+            decided = new Decided(here, claims, yielding, PeerView.of(here, claims, members::advertised));
         }
         PeerView admitted = admission.isComplete() ? decided.view : adoption.withoutConflicts(decided.view, dump);
 
@@ -425,8 +438,8 @@ public final class Agent {
                 .others()
                 .malformed()
                 .forEach(m -> rejections.add(new Rejection(m.member(), Rejection.Reason.MALFORMED, m.reason())));
-        absent.giveWayTo(admitted.peers());
-        return new PeerView(admitted.peers(), rejections, admitted.lans(), absent.routed());
+        members.giveWayTo(admitted.peers());
+        return new PeerView(admitted.peers(), rejections, admitted.lans(), members.absentAddresses());
     }
 
     /** If this node's own claim is refused, adds what to change on this host. */

@@ -5,6 +5,8 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.MemberTable;
+import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.linux.model.Change;
 import java.util.HashMap;
@@ -51,21 +53,11 @@ final class ChangeLog {
     /** Logs what has happened to peers with silent agents since the last call. */
     void members(MemberTable members, Map<NodeName, Departure> departures) {
         for (MemberTable.Change change : members.changes()) {
-            switch (change.state()) {
-                case REACHABLE ->
-                    LOG.info(
-                            "{}: its agent is silent, but its host answers through the tunnel; routes stay",
-                            change.name());
-                case UNDERLAY ->
-                    LOG.warn(
-                            "{}: its agent is silent, and its host answers, but not through the tunnel; its routes stay"
-                                    + " for 'hold'",
-                            change.name());
-                case UNTRIED ->
-                    LOG.warn(
-                            "{}: its agent is silent, and no packet has passed the tunnel yet; its routes stay for 'hold'",
-                            change.name());
-                default -> {}
+            LOG.debug("{}: {} to {}: {}", change.name(), change.from(), change.to(), change.reason());
+            if (change.from() == PeerState.ABSENT && change.to() == PeerState.SILENT) {
+                LOG.info("{}: its host answers again through the tunnel; restoring its routes", change.name());
+            } else if (change.reason() instanceof Silence known) {
+                silent(change.name(), known);
             }
         }
         departures.forEach((name, departure) -> {
@@ -75,6 +67,23 @@ final class ChangeLog {
                 departed(name, departure);
             }
         });
+    }
+
+    private static void silent(NodeName name, Silence known) {
+        switch (known) {
+            case REACHABLE ->
+                LOG.info("{}: its agent is silent, but its host answers through the tunnel; routes stay", name);
+            case UNDERLAY ->
+                LOG.warn(
+                        "{}: its agent is silent, and its host answers, but not through the tunnel; its routes stay"
+                                + " for 'hold'",
+                        name);
+            case UNTRIED ->
+                LOG.warn(
+                        "{}: its agent is silent, and no packet has passed the tunnel yet; its routes stay for 'hold'",
+                        name);
+            default -> {}
+        }
     }
 
     private static void departed(NodeName name, Departure departure) {

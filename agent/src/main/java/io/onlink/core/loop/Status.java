@@ -2,7 +2,7 @@ package io.onlink.core.loop;
 
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import java.util.List;
@@ -35,7 +35,7 @@ public record Status(
         List<Problem> problems,
         int cachedPeers,
         boolean current,
-        Map<NodeName, PeerState> silent) {
+        Map<NodeName, Silence> silent) {
     public static final Status STARTING =
             new Status(false, false, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
 

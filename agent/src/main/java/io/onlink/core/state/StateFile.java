@@ -18,7 +18,7 @@ public enum StateFile {
             "the address (4) and port (2) of each member",
             "after a restart, this agent would not try to rejoin lost members"),
     SUBNETS(
-            "a line for each subnet or LAN of a present or lost peer that has an unreachable route",
+            "a line for each subnet or LAN of a peer that has an unreachable route",
             "after a reboot, the subnets of lost peers get no unreachable routes"),
     FINGERPRINTS(
             "a line for each mesh key, and for each deleted key whose peers are still being checked; the line `deleted` after the first such check",

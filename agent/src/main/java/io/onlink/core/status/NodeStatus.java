@@ -5,7 +5,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.Rejection;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -110,7 +110,7 @@ public record NodeStatus(
         private final Map<NodeName, PairStatus> pairs = new HashMap<>();
         private final Map<Prefix, String> unrouted = new HashMap<>();
         private PeerView view = PeerView.EMPTY;
-        private Map<NodeName, PeerState> silent = Map.of();
+        private Map<NodeName, Silence> silent = Map.of();
         private boolean viewComplete;
         private boolean ready = true;
         private String notProbing = "the agent is starting";
@@ -142,7 +142,7 @@ public record NodeStatus(
         }
 
         /** Sets the peers. What is added about other nodes is left out. */
-        public void view(PeerView peers, boolean complete, Map<NodeName, PeerState> silent) {
+        public void view(PeerView peers, boolean complete, Map<NodeName, Silence> silent) {
             view = peers;
             viewComplete = complete;
             this.silent = silent;

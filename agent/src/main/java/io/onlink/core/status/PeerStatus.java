@@ -4,7 +4,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 public record PeerStatus(
         Peer peer,
-        Optional<PeerState> silence,
+        Optional<Silence> silence,
         List<Route> routes,
         List<PathStatus> paths,
         Optional<PairStatus> encryption) {
@@ -33,7 +33,7 @@ public record PeerStatus(
     public record Route(Family family, String carrier, String link, String words, int mtu, Optional<NodeName> relay) {}
 
     /** What is known about a silent peer, for people. */
-    public static String describe(PeerState state) {
+    public static String describe(Silence state) {
         return switch (state) {
             case REACHABLE -> "its agent is silent; its host answers through the tunnel";
             case UNDERLAY -> "its agent is silent; its host answers, but not through the tunnel";

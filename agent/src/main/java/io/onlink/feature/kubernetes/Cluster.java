@@ -10,7 +10,7 @@ import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
@@ -208,13 +208,13 @@ public final class Cluster implements Subsystem {
 
     /** The Nodes of this cluster whose hosts answer without an agent, or may do so again. Hosts outside it have no Node here. */
     private List<Advertisement> silent(PassReport report) {
-        Map<NodeName, PeerState> silent = report.status().silent();
+        Map<NodeName, Silence> silent = report.status().silent();
         Stream<Advertisement> answering = (silent.isEmpty()
                         ? List.<Advertisement>of()
                         : report.news().known())
                 .stream()
-                        .filter(peer -> silent.get(peer.name()) == PeerState.REACHABLE
-                                || silent.get(peer.name()) == PeerState.UNDERLAY);
+                        .filter(peer -> silent.get(peer.name()) == Silence.REACHABLE
+                                || silent.get(peer.name()) == Silence.UNDERLAY);
         return Stream.concat(answering, report.news().absent().stream())
                 .filter(peer -> peer.attachment().cluster() == id)
                 .toList();

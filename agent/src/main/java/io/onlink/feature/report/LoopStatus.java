@@ -6,7 +6,7 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.Rejection;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.status.Code;
@@ -148,13 +148,13 @@ public final class LoopStatus implements Subsystem {
                                 : "correct the settings of one of the hosts; 'onlink config' shows them");
     }
 
-    private static Problem silent(Peer peer, PeerState state) {
+    private static Problem silent(Peer peer, Silence state) {
         Problem problem = Code.PEER_SILENT
                 .error(peer.name() + ": " + PeerStatus.describe(state))
                 .about(peer.name())
                 .advise(
                         "check the host " + peer.hostAddress()
                                 + ", and run 'systemctl status onlink' there; if its agent runs, it may be overloaded, or a firewall may drop the gossip port, UDP or TCP");
-        return state == PeerState.REACHABLE ? problem.asNote() : problem;
+        return state == Silence.REACHABLE ? problem.asNote() : problem;
     }
 }

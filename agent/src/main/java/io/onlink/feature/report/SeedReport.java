@@ -8,7 +8,7 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.FactsFile.Fact;
 import io.onlink.core.status.Code;
@@ -123,7 +123,7 @@ public final class SeedReport implements Subsystem {
     @Override
     public void afterPass(PassReport report) {
         boolean hears = report.members().alive() > 0;
-        boolean now = hears || report.status().silent().containsValue(PeerState.REACHABLE);
+        boolean now = hears || report.status().silent().containsValue(Silence.REACHABLE);
         boolean joined = !answered && (hears || report.status().viewComplete());
         answered |= joined;
         if (now != hasPeer || joined) {

@@ -27,7 +27,7 @@ import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.AuthorityKey;
 import io.onlink.core.mesh.grant.GrantToken;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PathVerdict;
@@ -162,8 +162,7 @@ class RisksTest {
     private static LivePeers live(boolean silent) {
         Peer b = new Peer(new NodeName("b"), Ipv4.parse("192.0.2.2"), List.of(Prefix.parse("10.42.2.0/24")));
         NodeStatus.Builder status = new NodeStatus.Builder(Statuses.A, true);
-        status.view(
-                new PeerView(List.of(b), List.of()), true, silent ? Map.of(b.name(), PeerState.REACHABLE) : Map.of());
+        status.view(new PeerView(List.of(b), List.of()), true, silent ? Map.of(b.name(), Silence.REACHABLE) : Map.of());
         status.route(
                 b.name(), new PeerStatus.Route(Family.IPV4, "relay via c", "ol-relay", "", 1400, Optional.empty()));
         status.paths(

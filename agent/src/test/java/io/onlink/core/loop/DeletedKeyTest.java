@@ -201,7 +201,8 @@ class DeletedKeyTest {
         alive(B, C, D);
         alive();
         for (int i = 0; i < 60; i++) {
-            Stream.of(B, C, D).forEach(peer -> a.events.answered(peer.name(), peer.boot(), Reachability.NO_ANSWER_ALONE));
+            Stream.of(B, C, D)
+                    .forEach(peer -> a.events.answered(peer.name(), peer.boot(), Reachability.NO_ANSWER_ALONE));
             a.step(1);
         }
         assertRoutesTo(B, C, D);

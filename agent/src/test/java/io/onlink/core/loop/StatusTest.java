@@ -6,7 +6,7 @@ import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.status.Code;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ class StatusTest {
                 List.of(),
                 0,
                 true,
-                Map.of(new NodeName("c"), PeerState.REACHABLE, new NodeName("d"), PeerState.ASKED));
+                Map.of(new NodeName("c"), Silence.REACHABLE, new NodeName("d"), Silence.ASKED));
         assertThat(Statuses.text(status)).endsWith("""
                 peer      b  172.16.165.244  10.42.2.0/24
                 peer      c  172.16.165.9    10.42.3.0/24  (its agent is silent; its host answers through the tunnel)

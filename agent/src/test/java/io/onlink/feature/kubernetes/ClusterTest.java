@@ -15,7 +15,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.member.PeerState;
+import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.state.AtomicFiles;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.kubernetes.FakeApi.Reply;
@@ -160,17 +160,7 @@ class ClusterTest {
         Advertisement b =
                 Claims.one("b 192.0.2.12 10.244.2.0/24").attached(new Attachment(List.of(), 0, 0, clusterOfB));
         Status status = new Status(
-                true,
-                true,
-                0,
-                0,
-                0,
-                PeerView.EMPTY,
-                () -> 0,
-                List.of(),
-                0,
-                true,
-                Map.of(b.name(), PeerState.REACHABLE));
+                true, true, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of(b.name(), Silence.REACHABLE));
         cluster.afterPass(Reports.of(
                 status,
                 new PassReport.News(

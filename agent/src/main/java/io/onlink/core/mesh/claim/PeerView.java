@@ -2,15 +2,19 @@ package io.onlink.core.mesh.claim;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -45,6 +49,13 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
     /** Without absent hosts. */
     public PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans) {
         this(peers, rejections, lans, List.of());
+    }
+
+    /** The accepted peer with this name. */
+    public Optional<Peer> named(NodeName name) {
+        int index =
+                Collections.binarySearch(peers, new Peer(name, Ipv4.ANY, List.of()), Comparator.comparing(Peer::name));
+        return index < 0 ? Optional.empty() : Optional.of(peers.get(index));
     }
 
     /** All hosts that need a route: the peers, and then the absent ones. */

@@ -1,11 +1,11 @@
 package io.onlink.core.mesh.member;
 
 /**
- * Why a peer is gone.
+ * Why a peer has lost its routes.
  *
- * @param lostAt when gossip lost it, or when its host stopped answering if that was later; monotonic clock, nanoseconds
+ * @param lostAt when it lost them. Without an answer: when it fell silent, or when its host last answered; monotonic clock, nanoseconds
  */
-public record Departure(Cause cause, long lostAt) {
+public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
     /** Whether the host may only be out of reach. */
     public boolean isDeath() {
         return cause == Cause.NO_ANSWER || cause == Cause.EXPIRED;

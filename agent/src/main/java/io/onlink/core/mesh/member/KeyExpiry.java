@@ -1,6 +1,7 @@
 package io.onlink.core.mesh.member;
 
 import io.onlink.core.mesh.Advertisement;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
@@ -24,22 +25,22 @@ final class KeyExpiry {
         this.keepsRoutesAlone = keepsRoutesAlone;
     }
 
-    /** The next state of a peer that gossip has lost at {@code lostAt}. It stays as it is while the peer has time. */
-    PeerState judge(Advertisement peer, PeerState state, long lostAt, long now) {
+    /** What is known about a silent peer, if its mesh key counts too. Empty if the peer is expelled. */
+    Optional<Silence> judge(Advertisement peer, Silence known, long silentSince, long now) {
         OptionalLong deletedAt = proofs.unprovenSince(peer);
         if (deletedAt.isEmpty()) {
-            return state;
+            return Optional.of(known);
         }
         long grace = KeyProofs.GRACE.toNanos();
-        boolean overdue = now - deletedAt.getAsLong() >= grace && now - lostAt >= grace;
+        boolean overdue = now - deletedAt.getAsLong() >= grace && now - silentSince >= grace;
         if (!hearsPeerWithKey.getAsBoolean()) {
             keyMayBeWrong |= overdue && proofs.isPending();
             if (keepsRoutesAlone.getAsBoolean()) {
                 interrupted(now);
-                return overdue ? PeerState.ISOLATED : state;
+                return Optional.of(overdue ? Silence.ISOLATED : known);
             }
         }
-        return overdue && now - interruptedAt.orElse(now - grace) >= grace ? PeerState.GONE : state;
+        return overdue && now - interruptedAt.orElse(now - grace) >= grace ? Optional.empty() : Optional.of(known);
     }
 
     void interrupted(long now) {

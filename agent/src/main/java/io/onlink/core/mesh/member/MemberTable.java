@@ -6,15 +6,14 @@ import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations.Held;
-import io.onlink.core.mesh.claim.DuplicateNames;
+import io.onlink.core.mesh.member.Departure.Cause;
+import io.onlink.core.mesh.member.PeerState.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,10 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers whose routes stay, each in one {@link PeerState}.
- *
- * <p>A peer that gossip loses is not removed at once, because the end of an agent is not the end of its host. Its host is
- * asked, on the underlay and through the tunnel, every {@link LivenessTiming#PERIOD}. {@link PeerState} has the rule.
+ * The peers, each in one {@link PeerState}. That comment explains the states, and only {@link #move} changes them.
  *
  * <p>Owned by the agent's thread. Times are arguments, in nanoseconds of a monotonic clock.
  */
@@ -53,98 +49,71 @@ public final class MemberTable {
     public record Policy(
             Duration hold, boolean holdLimitsTunnel, boolean keepWhenIsolated, Predicate<Advertisement> credible) {}
 
-    /** A peer entered this state. */
-    public record Change(NodeName name, PeerState state) {}
+    /** What the rest of the agent knows about a peer. */
+    public interface Evidence {
+        /** Whether only the tunnel leads to the peer, and no answer has come through it yet. */
+        boolean isUntried(NodeName name);
 
-    /**
-     * A peer that was removed for silence.
-     *
-     * @param wasReachable whether its host had answered through the tunnel while its agent was silent
-     * @param heldSince when {@code hold} began for it, or else when gossip lost it
-     */
-    public record Silenced(Advertisement claim, boolean wasReachable, long heldSince) {}
+        /** How the peer can be asked after the loss of its routes; empty if it cannot. */
+        default Optional<Absence> absence(NodeName name) {
+            return Optional.empty();
+        }
 
-    private static final class Entry {
-        Advertisement advertisement;
-        PeerState state = PeerState.ALIVE;
-
-        /** When gossip lost the peer. */
-        long lostAt;
-
-        /** When the peer's host was last known to answer: the basis of {@link Departure#lostAt}. */
-        long answeredAt;
-
-        /** When {@code hold} began; empty while nothing limits the peer. */
-        OptionalLong heldSince = OptionalLong.empty();
-
-        /** When its host is asked next, and when the open question was asked. */
-        long askAt;
-
-        OptionalLong askedAt = OptionalLong.empty();
-
-        /** The number of the last question to its host; 0 before the first. */
-        long turn;
-
-        /** Whether its host has answered through the tunnel since gossip lost it. */
-        boolean reached;
-
-        /** Whether the peer offers a LAN, and its host is {@link Reachability#LATE} or {@link PeerState#UNTRIED}. */
-        boolean late;
-
-        /** Whether the peer is known only from the previous run. */
-        boolean cached;
-
-        /** Runs that chose the peer's subnet. They claim nothing, and gossip may lose them later than the run after them. */
-        List<Advertisement> endedSearches = List.of();
-
-        Entry(Advertisement advertisement) {
-            this.advertisement = advertisement;
+        /** Whether an absent peer has left, was removed, or may have only a deleted mesh key. */
+        default boolean mustNotReturn(Advertisement claim) {
+            return false;
         }
     }
+
+    /** A peer has entered a state, or stays silent for another reason. */
+    public record Change(NodeName name, PeerState from, PeerState to, PeerState.Reason reason) {}
 
     private final Policy policy;
     private final KeyProofs proofs;
     private final KeyExpiry keyExpiry;
-    private final Predicate<NodeName> untried;
-
-    /** Mostly in the order of names, as gossip reports them. That saves sorting. */
-    private final Map<NodeName, Entry> entries = new LinkedHashMap<>();
-
-    /** Those that are not {@link PeerState#ALIVE}. */
-    private final Set<Entry> lost = new LinkedHashSet<>();
-
-    private final QuestionPace pace = new QuestionPace();
+    private final Evidence evidence;
+    private final HeardRuns runs;
     private final HeldSubnets subnets = new HeldSubnets();
-    private final List<Advertisement> refused = new ArrayList<>();
 
-    /** Live hosts that use the name of another one. */
-    private List<Advertisement> namesakes = List.of();
+    /** The alive, silent and absent peers. They are mostly in the order of names, as gossip reports them. That saves sorting. */
+    private final Map<NodeName, PeerRecord> records = new LinkedHashMap<>();
 
+    private final QuestionQueue silent = new QuestionQueue();
+    private final QuestionQueue absent = new QuestionQueue();
     private final List<Change> changes = new ArrayList<>();
-    private final List<Silenced> silenced = new ArrayList<>();
     private final Map<NodeName, Departure> departures = new HashMap<>();
-
-    /** The runs in the last snapshot. */
-    private List<Advertisement> previous = List.of();
-
-    /** Those that a leave has ended, although gossip still holds them alive. The name counts too, because a member can copy a boot id. */
-    private final Map<Long, NodeName> ended = new HashMap<>();
 
     private long cachedUntil;
     private OptionalLong lastAnswerAt = OptionalLong.empty();
     private @Nullable NodeName lastAnswerOf;
     private int left;
-    private long turns;
 
     /** Whether nothing was heard since the last question that left a peer isolated. */
     private boolean alone;
 
-    /** {@code untried} says whether only the tunnel leads to a peer, and no answer has come through it yet. */
-    public MemberTable(Policy policy, KeyProofs proofs, Predicate<NodeName> untried) {
-        this.untried = untried;
+    public MemberTable(Policy policy, KeyProofs proofs, Evidence evidence) {
+        this.evidence = evidence;
         this.proofs = proofs;
         this.keyExpiry = new KeyExpiry(proofs, this::hearsPeerWithKey, this::keepsRoutesAlone);
         this.policy = policy;
+        this.runs = new HeardRuns(policy.credible());
+    }
+
+    private void move(PeerRecord peer, PeerState next, PeerState.Reason reason) {
+        changes.add(new Change(peer.name(), peer.state, next, reason));
+        peer.state = next;
+        silent.include(peer, next == PeerState.SILENT);
+        absent.include(peer, next == PeerState.ABSENT);
+        if (next == PeerState.GONE || next == PeerState.FORMER) {
+            records.remove(peer.name());
+        } else {
+            records.put(peer.name(), peer);
+        }
+        if (reason instanceof Silence silence) {
+            peer.silence = silence;
+        } else if (reason instanceof Departure departure) {
+            departures.put(peer.name(), departure);
+        }
     }
 
     /**
@@ -153,151 +122,260 @@ public final class MemberTable {
      */
     public void restore(Collection<Advertisement> peers, Duration maxAge, long now) {
         cachedUntil = now + maxAge.toNanos();
-        for (Advertisement peer : peers) {
-            Entry entry = new Entry(peer);
-            entry.cached = true;
-            lose(entry, now);
-            entry.askAt = now + GRACE.plusSeconds(peers.size() / 1000).toNanos();
-            entries.put(peer.name(), entry);
-            proofs.restored(peer);
+        for (Advertisement claim : peers) {
+            PeerRecord peer = new PeerRecord(claim);
+            fallSilent(peer, now);
+            peer.cached = true;
+            peer.askAt = now + GRACE.plusSeconds(peers.size() / 1000).toNanos();
+            proofs.restored(claim);
         }
     }
 
     /** Takes in what gossip knows. */
     public void gossip(MembershipSnapshot snapshot, long now) {
-        refused.clear();
-        List<Advertisement> heard = new ArrayList<>();
-        snapshot.alive().forEach(one -> (policy.credible().test(one) ? heard : refused).add(one));
-        removeLeavers(snapshot, heard, now);
-        DuplicateNames names = DuplicateNames.resolve(heard);
-        Map<NodeName, Advertisement> alive = names.keepers();
-        namesakes = names.others();
+        Map<NodeName, Advertisement> alive = runs.update(snapshot.alive());
+        for (PeerRecord peer : snapshot.left().isEmpty() ? List.<PeerRecord>of() : routed().toList()) {
+            if (snapshot.left().contains(peer.claim.boot())) {
+                runs.left(peer.claim);
+                endRoutes(peer, Cause.LEFT, now);
+            }
+        }
         alive.values().forEach(this::hear);
-        noteEndedSearches(heard);
-        List<Entry> unheard = entries.size() == alive.size()
-                ? List.of()
-                : entries.values().stream()
-                        .filter(entry -> !alive.containsKey(entry.advertisement.name()))
-                        .toList();
+        runs.noteEndedSearches(name -> Optional.ofNullable(peer(name)));
+        if (routedCount() == alive.size()) {
+            return;
+        }
+        List<PeerRecord> unheard =
+                routed().filter(peer -> !alive.containsKey(peer.name())).toList();
         Set<Ipv4> vacant = new HashSet<>();
-        unheard.forEach(entry -> vacant.add(entry.advertisement.nodeIp()));
-        if (!unheard.isEmpty()) {
-            alive.values().forEach(one -> vacant.remove(one.nodeIp()));
-        }
-        for (Entry entry : unheard) {
-            if (entry.state == PeerState.ALIVE) {
-                lose(entry, now);
+        unheard.forEach(peer -> vacant.add(peer.claim.nodeIp()));
+        alive.values().forEach(one -> vacant.remove(one.nodeIp()));
+        for (PeerRecord peer : unheard) {
+            if (peer.state == PeerState.ALIVE) {
+                fallSilent(peer, now);
             }
-            if (entry.advertisement.name().equals(ended.get(entry.advertisement.boot()))) {
-                remove(entry, Departure.Cause.LEFT, now);
-            } else if (!vacant.contains(entry.advertisement.nodeIp()) && !entry.advertisement.hasPlaceholder()) {
-                remove(entry, Departure.Cause.REPLACED, entry.lostAt);
+            if (runs.hasLeft(peer.claim)) {
+                endRoutes(peer, Cause.LEFT, now);
+            } else if (!vacant.contains(peer.claim.nodeIp()) && !peer.claim.hasPlaceholder()) {
+                endRoutes(peer, Cause.REPLACED, now);
             }
         }
-        ended.keySet().removeIf(boot -> !wasHeard(boot));
+    }
+
+    private void hear(Advertisement run) {
+        PeerRecord peer = records.computeIfAbsent(run.name(), name -> new PeerRecord(run));
+        Advertisement before = peer.state.hasRoutes() ? peer.claim : run;
+        Advertisement claim = runs.follow(before, run).orElse(null);
+        if (claim == null) {
+            return;
+        }
+        if (claim.subnets().isEmpty()) {
+            subnets.remember(before);
+        }
+        peer.claim = claim;
+        alone &= peer.state != PeerState.SILENT;
+        if (peer.state != PeerState.ALIVE) {
+            move(peer, PeerState.ALIVE, Event.HEARD);
+        }
+    }
+
+    private void fallSilent(PeerRecord peer, long now) {
+        peer.beginSilence(now);
+        move(peer, PeerState.SILENT, Silence.ASKED);
+    }
+
+    /** Ends the routes of an alive or silent peer. */
+    private void endRoutes(PeerRecord peer, Cause cause, long now) {
+        runs.forget(peer.claim);
+        left += cause == Cause.LEFT || cause == Cause.DELETED || cause == Cause.REMOVED ? 1 : 0;
+        if (cause != Cause.LEFT && cause != Cause.REMOVED) {
+            subnets.remember(peer.claim);
+        }
+        Departure why = new Departure(cause, cause == Cause.NO_ANSWER ? peer.answeredAt : now);
+        if (peer.claim.isEphemeral() || !(why.isDeath() || cause == Cause.EXPELLED)) {
+            move(peer, PeerState.FORMER, why);
+        } else {
+            move(peer, cause == Cause.NO_ANSWER && beginAbsence(peer, now) ? PeerState.ABSENT : PeerState.GONE, why);
+        }
+    }
+
+    /** Returns false if the peer cannot be asked any more, or may have only a deleted mesh key. */
+    private boolean beginAbsence(PeerRecord peer, long now) {
+        Optional<Absence> how = absent.size() < Absence.MAX_PEERS
+                        && proofs.unprovenSince(peer.claim).isEmpty()
+                ? evidence.absence(peer.name())
+                : Optional.empty();
+        if (how.isPresent()) {
+            peer.holdSince = OptionalLong.of(peer.holdSince.orElse(peer.silentSince));
+            long ofHold = policy.holdLimitsTunnel()
+                    ? peer.holdSince.getAsLong() + policy.hold().toNanos() - now
+                    : Long.MAX_VALUE;
+            peer.beginAbsence(how.get(), now + Math.min(ofHold, Absence.LIMIT.toNanos()), now);
+        }
+        return how.isPresent();
     }
 
     /**
-     * A leave ends all runs of the agent up to then. Gossip may hold an earlier run alive for some seconds if the agent was
-     * killed and restarted just before it left. When gossip loses that run, it has left too.
+     * Takes in what came of asking a peer's host. Results about another run of its agent are ignored.
+     *
+     * @return whether a route or the status may have to change
      */
-    private void removeLeavers(MembershipSnapshot snapshot, List<Advertisement> heard, long now) {
-        for (Entry entry : snapshot.left().isEmpty() ? List.<Entry>of() : List.copyOf(entries.values())) {
-            Advertisement run = entry.advertisement;
-            if (!snapshot.left().contains(run.boot())) {
-                continue;
+    public boolean answered(NodeName name, long boot, Reachability answer, long now) {
+        PeerRecord peer = records.get(name);
+        if (peer == null || peer.claim.boot() != boot) {
+            return false;
+        }
+        return switch (peer.state) {
+            case SILENT -> peer.askedAt.isPresent() && answeredWhileSilent(peer, answer, now);
+            // The loop has to remove the routes before they can return.
+            case ABSENT -> !departures.containsKey(name) && answeredWhileAbsent(peer, answer, now);
+            default -> false;
+        };
+    }
+
+    private boolean answeredWhileSilent(PeerRecord peer, Reachability answer, long now) {
+        boolean yielded = peer.yieldsLans;
+        boolean isGateway = !peer.claim.attachment().lans().isEmpty();
+        if (answer == Reachability.LATE) {
+            peer.yieldsLans = isGateway;
+            return peer.yieldsLans != yielded;
+        }
+        Silence found = closeQuestion(peer, answer).orElse(null);
+        peer.yieldsLans |= isGateway && found == Silence.UNTRIED;
+        Silence judged = found == null
+                ? null
+                : keyExpiry.judge(peer.claim, found, peer.silentSince, now).orElse(null);
+        if (judged == null) {
+            endRoutes(peer, found == null ? Cause.NO_ANSWER : Cause.EXPELLED, now);
+        } else if (!updateHold(peer, judged, now)) {
+            endRoutes(peer, judged == Silence.UNTRIED ? Cause.NO_ANSWER : Cause.EXPIRED, now);
+        } else if (judged != peer.silence) {
+            move(peer, PeerState.SILENT, judged);
+        } else {
+            return peer.yieldsLans != yielded;
+        }
+        return true;
+    }
+
+    /** See {@link Silence#after}. */
+    private Optional<Silence> closeQuestion(PeerRecord peer, Reachability answer) {
+        boolean othersAnswer = lastAnswerAt.isPresent()
+                && !peer.name().equals(lastAnswerOf)
+                && lastAnswerAt.getAsLong() - peer.askedAt.orElseThrow() >= 0;
+        peer.askedAt = OptionalLong.empty();
+        Optional<Silence> found = Silence.after(answer, !keepsRoutesAlone() || othersAnswer);
+        // A failed question does not slow the next ones while gossip holds peers alive.
+        alone = found.equals(Optional.of(Silence.ISOLATED))
+                && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
+        return found.isEmpty() && evidence.isUntried(peer.name()) ? Optional.of(Silence.UNTRIED) : found;
+    }
+
+    /** Records whether the peer's host has answered. Returns false if the peer has used up its {@code hold}. */
+    private boolean updateHold(PeerRecord peer, Silence known, long now) {
+        if (known == Silence.REACHABLE || known == Silence.UNDERLAY) {
+            lastAnswerAt = OptionalLong.of(now);
+            lastAnswerOf = peer.name();
+            peer.answeredAt = now;
+            peer.cached = false;
+            peer.yieldsLans = false;
+            peer.reached |= known == Silence.REACHABLE;
+        }
+        boolean limited = known == Silence.UNDERLAY
+                || known == Silence.UNTRIED
+                || (known == Silence.REACHABLE && policy.holdLimitsTunnel());
+        peer.holdSince = limited ? OptionalLong.of(peer.holdSince.orElse(now)) : OptionalLong.empty();
+        return !limited || now - peer.holdSince.getAsLong() < policy.hold().toNanos();
+    }
+
+    private boolean answeredWhileAbsent(PeerRecord peer, Reachability answer, long now) {
+        boolean hadRoute = peer.hasRouteForQuestion();
+        if (answer == Reachability.TUNNEL && !endAbsenceIfDue(peer, nodeIps(), now)) {
+            peer.askFirst(now);
+            proofs.restored(peer.claim);
+            boolean unused = updateHold(peer, Silence.REACHABLE, now);
+            move(peer, PeerState.SILENT, Silence.REACHABLE);
+        } else if (answer == Reachability.UNDERLAY && !peer.absence().relayed()) {
+            peer.onUnderlaySince = OptionalLong.of(peer.onUnderlaySince.orElse(now));
+            if (now - peer.onUnderlaySince.getAsLong() >= policy.hold().toNanos()) {
+                move(peer, PeerState.GONE, Event.DISPLACED);
+            } else if (!hadRoute) {
+                peer.askFirst(now);
             }
-            heard.stream()
-                    .filter(one -> one.name().equals(run.name()) && one.nodeIp().equals(run.nodeIp()))
-                    .map(Advertisement::boot)
-                    .filter(this::wasHeard)
-                    .forEach(boot -> ended.put(boot, run.name()));
-            remove(entry, Departure.Cause.LEFT, now);
+        } else if (answer == Reachability.NO_ANSWER) {
+            peer.onUnderlaySince = OptionalLong.empty();
         }
-        previous = heard;
+        return peer.state != PeerState.ABSENT || peer.hasRouteForQuestion() != hadRoute;
     }
 
-    private boolean wasHeard(long boot) {
-        return previous.stream().anyMatch(run -> run.boot() == boot);
+    /** Returns whether it did. {@code used} has the node IPs of the peers with routes. */
+    private boolean endAbsenceIfDue(PeerRecord peer, Set<Ipv4> used, long now) {
+        if (now - peer.absentUntil >= 0) {
+            move(peer, PeerState.GONE, Event.TIME_IS_UP);
+        } else if (evidence.mustNotReturn(peer.claim)) {
+            move(peer, PeerState.GONE, Event.MUST_NOT_RETURN);
+        } else if (used.contains(peer.claim.nodeIp())) {
+            move(peer, PeerState.GONE, Event.DISPLACED);
+        }
+        return peer.state != PeerState.ABSENT;
     }
 
-    /** A node that has just started hears of a search and of the run after it at the same time. */
-    private void noteEndedSearches(List<Advertisement> heard) {
-        heard.stream()
-                .filter(run -> run.reservations().wanted().isPresent())
-                .collect(Collectors.groupingBy(Advertisement::name))
-                .forEach((name, searches) -> {
-                    Entry entry = entries.get(name);
-                    if (entry != null && !entry.advertisement.subnets().isEmpty()) {
-                        entry.endedSearches = searches.stream()
-                                .filter(run -> run.nodeIp().equals(entry.advertisement.nodeIp()))
-                                .toList();
-                    }
-                });
+    /** Gives up the cached peers that could be neither heard nor asked for too long, and the absent peers that cannot return. */
+    public void expire(long now) {
+        if (now - cachedUntil >= 0) {
+            silent.peers().filter(peer -> peer.cached).toList().forEach(peer -> endRoutes(peer, Cause.EXPIRED, now));
+        }
+        if (absent.size() > 0) {
+            Set<Ipv4> used = nodeIps();
+            absent.peers().toList().forEach(peer -> endAbsenceIfDue(peer, used, now));
+        }
     }
 
-    private void hear(Advertisement heard) {
-        Entry entry = entries.computeIfAbsent(heard.name(), name -> new Entry(heard));
-        Advertisement before = entry.advertisement;
-        if (entry.endedSearches.contains(heard)) {
-            return;
+    /** Gives up the absent peers of which one of these owners has a subnet, or a part of one. */
+    public void giveWayTo(List<Peer> owners) {
+        if (absent.size() > 0) {
+            OwnedSubnets owned = new OwnedSubnets(owners);
+            absent.peers()
+                    .filter(peer -> peer.absence().peer().subnets().stream()
+                            .anyMatch(subnet -> owned.ownerOf(subnet).isPresent()))
+                    .toList()
+                    .forEach(peer -> move(peer, PeerState.GONE, Event.DISPLACED));
         }
-        if (before.reservations().wanted().isPresent() && !heard.subnets().isEmpty()) {
-            entry.endedSearches = List.of(before);
-        }
-        if (heard.subnets().isEmpty()) {
-            subnets.remember(before);
-        }
-        boolean unrankedRestart = heard.seniority() == 0 && before.seniority() != 0 && heard.isRunOf(before);
-        entry.advertisement = unrankedRestart ? heard.ranked(heard.generation(), before.seniority()) : heard;
-        alone &= entry.state == PeerState.ALIVE;
-        if (entry.state != PeerState.ALIVE) {
-            lost.remove(entry);
-        }
-        entry.state = PeerState.ALIVE;
-        entry.askedAt = OptionalLong.empty();
-        entry.heldSince = OptionalLong.empty();
-        entry.cached = false;
-        entry.late = false;
     }
 
-    private void lose(Entry entry, long now) {
-        lost.add(entry);
-        entry.state = PeerState.ASKED;
-        entry.lostAt = now;
-        entry.answeredAt = now;
-        entry.askAt = now;
-        entry.turn = 0;
-        entry.reached = false;
-    }
-
-    private void remove(Entry entry, Departure.Cause cause, long since) {
-        ended.remove(entry.advertisement.boot());
-        left += cause == Departure.Cause.LEFT || cause == Departure.Cause.DELETED || cause == Departure.Cause.REMOVED
-                ? 1
-                : 0;
-        NodeName name = entry.advertisement.name();
-        if (cause != Departure.Cause.LEFT && cause != Departure.Cause.REMOVED) {
-            subnets.remember(entry.advertisement);
+    /** The peer's Kubernetes Node was deleted. That counts unless gossip has heard the peer again. Returns whether it counts. */
+    public boolean deleted(Advertisement run, long now) {
+        PeerRecord peer = records.get(run.name());
+        if (peer != null && peer.state == PeerState.ABSENT) {
+            move(peer, PeerState.FORMER, Event.NODE_DELETED);
+        } else if (peer != null && peer.state == PeerState.SILENT && peer.claim.boot() == run.boot()) {
+            endRoutes(peer, Cause.DELETED, now);
         }
-        entries.remove(name);
-        lost.remove(entry);
-        departures.put(name, new Departure(cause, since));
-        changes.add(new Change(name, PeerState.GONE));
+        return peer != null && peer.state == PeerState.FORMER;
     }
 
-    private boolean isLost(NodeName name) {
-        Entry entry = entries.get(name);
-        return entry != null && entry.state != PeerState.ALIVE;
+    /** Another node answers at this one's address. */
+    void replaced(Advertisement claim, long now) {
+        Optional.ofNullable(routed(claim.name())).ifPresent(peer -> endRoutes(peer, Cause.REPLACED, now));
+    }
+
+    /** Takes a host out by a command, in any state. A host without routes is among the {@link #departures} again. */
+    void exclude(NodeName name, long now) {
+        PeerRecord peer = records.get(name);
+        if (peer == null) {
+            departures.put(name, new Departure(Cause.REMOVED, now));
+        } else if (peer.state.hasRoutes()) {
+            endRoutes(peer, Cause.REMOVED, now);
+        } else {
+            move(peer, PeerState.FORMER, new Departure(Cause.REMOVED, now));
+        }
     }
 
     /** See {@link HeldSubnets#toTell}. {@code routed} are the peers that have routes here; {@code promised} is {@code SubnetAcks.promised}. */
     public List<Held> held(List<Peer> routed, List<Peer> promised, List<Held> told) {
+        Set<NodeName> unheard = silent().keySet();
         return subnets.toTell(
-                () -> entries.values().stream()
-                        .filter(entry -> entry.state == PeerState.ALIVE)
-                        .map(entry -> entry.advertisement),
-                () -> Stream.concat(routed.stream().filter(peer -> isLost(peer.name())), promised.stream()),
+                () -> routed().filter(peer -> peer.state == PeerState.ALIVE).map(peer -> peer.claim),
+                () -> Stream.concat(routed.stream().filter(peer -> unheard.contains(peer.name())), promised.stream()),
                 told);
     }
 
@@ -306,156 +384,43 @@ public final class MemberTable {
         return subnets.hadAnother(chooser);
     }
 
-    /** The peers whose hosts are to be asked now. Each result comes back by {@link #answered}. */
+    /** The silent peers whose hosts are to be asked now. Each result comes back by {@link #answered}. */
     public List<Advertisement> due(long now) {
-        List<Entry> due = lost.stream()
-                .filter(entry -> nextAsk(entry) - now <= 0)
-                .sorted(Comparator.comparingLong(entry -> entry.turn))
-                .toList();
-        if (due.isEmpty()) {
-            return List.of();
-        }
-        List<Entry> asked = pace.allowed(due, entry -> alone && entry.state == PeerState.ISOLATED, now);
-        for (Entry entry : asked) {
-            entry.askedAt = OptionalLong.of(now);
-            entry.askAt = now + LivenessTiming.PERIOD.toNanos();
-            entry.turn = ++turns;
-        }
-        return asked.stream().map(entry -> entry.advertisement).toList();
+        return silent.due(peer -> alone && peer.is(Silence.ISOLATED), now);
     }
 
-    private long nextAsk(Entry entry) {
-        long own =
-                entry.askedAt.isPresent() ? entry.askedAt.getAsLong() + LivenessTiming.TIMEOUT.toNanos() : entry.askAt;
-        return pace.notBefore(own);
+    /** The same for the absent peers. These questions need the routes to the {@link #absentAddresses}. */
+    public List<Advertisement> dueAbsent(long now) {
+        return absent.due(peer -> true, now);
     }
 
-    /**
-     * Takes in what came of asking a peer's host. Results about another run of its agent are ignored.
-     *
-     * @return whether the state of the peer has changed
-     */
-    public boolean answered(NodeName name, long boot, Reachability answer, long now) {
-        Entry entry = entries.get(name);
-        if (entry == null || entry.advertisement.boot() != boot || entry.askedAt.isEmpty()) {
-            return false;
-        }
-        boolean wasLate = entry.late;
-        boolean isGateway = !entry.advertisement.attachment().lans().isEmpty();
-        if (answer == Reachability.LATE) {
-            entry.late = isGateway;
-            return entry.late != wasLate;
-        }
-        boolean othersAnswer = lastAnswerAt.isPresent()
-                && !name.equals(lastAnswerOf)
-                && lastAnswerAt.getAsLong() - entry.askedAt.getAsLong() >= 0;
-        PeerState before = entry.state;
-        PeerState after = PeerState.after(answer, !keepsRoutesAlone() || othersAnswer);
-        entry.askedAt = OptionalLong.empty();
-        entry.state = after == PeerState.GONE && untried.test(name) ? PeerState.UNTRIED : after;
-        entry.late |= isGateway && entry.state == PeerState.UNTRIED;
-        // A failed question does not slow the next ones while gossip holds peers alive.
-        alone = entry.state == PeerState.ISOLATED && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
-        if (entry.state == PeerState.GONE) {
-            removeForSilence(entry);
-            return true;
-        }
-        entry.state = keyExpiry.judge(entry.advertisement, entry.state, entry.lostAt, now);
-        if (entry.state == PeerState.GONE) {
-            remove(entry, Departure.Cause.EXPELLED, now);
-        } else if (!updateHold(entry, now)) {
-            if (entry.state == PeerState.UNTRIED) {
-                removeForSilence(entry);
-            } else {
-                remove(entry, Departure.Cause.EXPIRED, entry.lostAt);
-            }
-        } else if (entry.state != before) {
-            changes.add(new Change(name, entry.state));
-        } else {
-            return entry.late != wasLate;
-        }
-        return true;
+    /** Nanoseconds until a peer's host is due to be asked. */
+    public OptionalLong untilDue(long now) {
+        return LongStream.concat(silent.waits(now), absent.waits(now)).min();
     }
 
-    private void removeForSilence(Entry entry) {
-        remove(entry, Departure.Cause.NO_ANSWER, entry.answeredAt);
-        if (proofs.unprovenSince(entry.advertisement).isEmpty()) {
-            silenced.add(new Silenced(entry.advertisement, entry.reached, entry.heldSince.orElse(entry.lostAt)));
-        }
-    }
-
-    /** Records whether a lost peer's host has answered. Returns false if the peer has used up its {@code hold}. */
-    private boolean updateHold(Entry entry, long now) {
-        if (entry.state == PeerState.REACHABLE || entry.state == PeerState.UNDERLAY) {
-            lastAnswerAt = OptionalLong.of(now);
-            lastAnswerOf = entry.advertisement.name();
-            entry.answeredAt = now;
-            entry.cached = false;
-            entry.late = false;
-            entry.reached |= entry.state == PeerState.REACHABLE;
-        }
-        boolean limited = entry.state == PeerState.UNDERLAY
-                || entry.state == PeerState.UNTRIED
-                || (entry.state == PeerState.REACHABLE && policy.holdLimitsTunnel());
-        entry.heldSince = limited ? OptionalLong.of(entry.heldSince.orElse(now)) : OptionalLong.empty();
-        return !limited || now - entry.heldSince.getAsLong() < policy.hold().toNanos();
-    }
-
-    /**
-     * Takes back a peer whose host has answered through the tunnel, unless it was just forgotten, or a member has its name or its node IP. Its claim ranks last
-     * until gossip hears it. Returns whether it did.
-     */
-    public boolean takeBack(Silenced peer, long now) {
-        Advertisement claim = peer.claim();
-        Departure lately = departures.get(claim.name());
-        if (entries.containsKey(claim.name())
-                || (lately != null && lately.cause() != Departure.Cause.NO_ANSWER)
-                || peers().stream().anyMatch(other -> other.nodeIp().equals(claim.nodeIp()))) {
-            return false;
-        }
-        Entry entry = new Entry(claim);
-        lose(entry, now);
-        entry.state = PeerState.REACHABLE;
-        entry.lostAt = now - policy.hold().toNanos();
-        entry.heldSince = OptionalLong.of(peer.heldSince());
-        entries.put(claim.name(), entry);
-        proofs.restored(claim);
-        boolean unused = updateHold(entry, now);
-        return true;
-    }
-
-    /** Removes the peer if gossip still does not hear this run of it. Returns whether it did. */
-    public boolean deleted(Advertisement run, long now) {
-        Entry entry = entries.get(run.name());
-        if (entry == null || entry.state == PeerState.ALIVE || entry.advertisement.boot() != run.boot()) {
-            return false;
-        }
-        remove(entry, Departure.Cause.DELETED, now);
-        return true;
-    }
-
-    /** Another node answers at this one's address. */
-    void replaced(Advertisement peer, long now) {
-        Optional.ofNullable(entries.get(peer.name())).ifPresent(entry -> remove(entry, Departure.Cause.REPLACED, now));
-    }
-
-    /** Removes a host, whether gossip hears it or not. One that has died before is among the {@link #departures} again. */
-    void exclude(NodeName name, long now) {
-        Optional.ofNullable(entries.get(name)).ifPresent(entry -> remove(entry, Departure.Cause.REMOVED, now));
-        departures.put(name, new Departure(Departure.Cause.REMOVED, now));
+    /** Nanoseconds until time alone changes something: a cached peer expires, a claim ranks last, or an absence ends. */
+    public OptionalLong untilChange(long now) {
+        LongStream ofSilent = silent.peers()
+                .flatMapToLong(peer -> LongStream.of(
+                        peer.cached ? Math.max(0, cachedUntil - now) : Long.MAX_VALUE,
+                        peer.ranksLast(policy.hold(), now)
+                                ? Long.MAX_VALUE
+                                : peer.silentSince + policy.hold().toNanos() - now));
+        return LongStream.concat(ofSilent, absent.peers().mapToLong(peer -> Math.max(0, peer.absentUntil - now)))
+                .min();
     }
 
     /** An autoscaler may end all short-lived peers at once, so their silence alone is no sign of isolation. */
     private boolean keepsRoutesAlone() {
         return policy.keepWhenIsolated()
-                && entries.size() >= FEW
-                && !entries.values().stream().allMatch(entry -> entry.advertisement.isEphemeral());
+                && routedCount() >= FEW
+                && !routed().allMatch(peer -> peer.claim.isEphemeral());
     }
 
     private boolean hearsPeerWithKey() {
-        return entries.values().stream()
-                .anyMatch(entry -> (entry.state == PeerState.ALIVE || entry.state == PeerState.REACHABLE)
-                        && proofs.unprovenSince(entry.advertisement).isEmpty());
+        return routed().anyMatch(peer -> (peer.state == PeerState.ALIVE || peer.is(Silence.REACHABLE))
+                && proofs.unprovenSince(peer.claim).isEmpty());
     }
 
     /**
@@ -463,7 +428,7 @@ public final class MemberTable {
      * after a deletion, and gossip has reached no other host.
      */
     public boolean expelsUnknown(int hosts) {
-        if (hosts == 0 || !entries.isEmpty()) {
+        if (hosts == 0 || routedCount() > 0) {
             return false;
         }
         keyExpiry.nobodyAnswers();
@@ -480,33 +445,6 @@ public final class MemberTable {
         return keyExpiry.keyMayBeWrong();
     }
 
-    /** Removes cached peers that could be neither heard nor asked for too long. */
-    public void expire(long now) {
-        if (now - cachedUntil >= 0) {
-            List.copyOf(lost).stream()
-                    .filter(entry -> entry.cached)
-                    .forEach(entry -> remove(entry, Departure.Cause.EXPIRED, entry.lostAt));
-        }
-    }
-
-    /** Nanoseconds until a peer's host is due to be asked. */
-    public OptionalLong untilDue(long now) {
-        return lost.stream()
-                .mapToLong(entry -> Math.max(0, nextAsk(entry) - now))
-                .min();
-    }
-
-    /** Nanoseconds until time alone changes something: a cached peer expires, or a claim ranks last. */
-    public OptionalLong untilChange(long now) {
-        return lost.stream()
-                .flatMapToLong(entry -> LongStream.of(
-                        entry.cached ? Math.max(0, cachedUntil - now) : Long.MAX_VALUE,
-                        isLostForHold(entry, now)
-                                ? Long.MAX_VALUE
-                                : entry.lostAt + policy.hold().toNanos() - now))
-                .min();
-    }
-
     /** What changed since the last call, for the log. */
     public List<Change> changes() {
         List<Change> all = List.copyOf(changes);
@@ -521,88 +459,98 @@ public final class MemberTable {
         return all;
     }
 
-    /** The peers removed for silence since the last call, without those that may have only a deleted mesh key. */
-    public List<Silenced> silenced() {
-        List<Silenced> all = List.copyOf(silenced);
-        silenced.clear();
-        return all;
+    private Stream<PeerRecord> routed() {
+        return records.values().stream().filter(peer -> peer.state.hasRoutes());
     }
 
-    /** The advertisement of a peer; null if it is not in the table. */
+    private @Nullable PeerRecord routed(NodeName name) {
+        PeerRecord peer = records.get(name);
+        return peer != null && peer.state.hasRoutes() ? peer : null;
+    }
+
+    private int routedCount() {
+        return records.size() - absent.size();
+    }
+
+    private Set<Ipv4> nodeIps() {
+        return routed().map(peer -> peer.claim.nodeIp()).collect(Collectors.toSet());
+    }
+
+    /** The advertisement of an alive or silent peer; null for any other name. */
     public @Nullable Advertisement peer(NodeName name) {
-        Entry entry = entries.get(name);
-        return entry == null ? null : entry.advertisement;
+        PeerRecord peer = routed(name);
+        return peer == null ? null : peer.claim;
     }
 
-    /** The advertisements of all peers in the table. */
+    /** The advertisements of all alive and silent peers. */
     public Collection<Advertisement> peers() {
-        return entries.values().stream().map(entry -> entry.advertisement).toList();
+        return routed().map(peer -> peer.claim).toList();
     }
 
     /**
      * All claims, also those of hosts that lost their name and those that the mesh's rules refuse. The claim of a peer that
-     * gossip has not heard for {@code hold} ranks last, so a live node can take over the subnet.
+     * has been silent for {@code hold}, or absent, ranks last. So a live node can take over the subnet.
      */
     public List<Advertisement> claims(long now) {
-        List<Advertisement> claims = new ArrayList<>(refused);
-        claims.addAll(namesakes);
-        entries.values().forEach(entry -> claims.add(claim(entry, now)));
+        List<Advertisement> claims = new ArrayList<>(runs.others());
+        routed().forEach(peer -> claims.add(peer.ranksLast(policy.hold(), now) ? peer.unranked() : peer.claim));
         return claims;
     }
 
-    /** One of the {@link #claims} with its rank as a gateway: the advertised seniority, or none while its host is late. */
+    /** One of the {@link #claims} with its rank as a gateway: the advertised seniority, or none while it is {@link #yielding}. */
     public Advertisement advertised(Advertisement claim) {
-        Entry entry = entries.get(claim.name());
-        if (entry == null || entry.advertisement.boot() != claim.boot()) {
+        PeerRecord peer = routed(claim.name());
+        if (peer == null || peer.claim.boot() != claim.boot()) {
             return claim;
         }
-        return entry.late ? claim.ranked(claim.generation(), 0) : entry.advertisement;
+        return peer.state == PeerState.SILENT && peer.yieldsLans ? claim.ranked(claim.generation(), 0) : peer.claim;
     }
 
-    /** The gateways whose hosts are late. */
-    public Set<NodeName> late() {
-        return lost.stream()
-                .filter(entry -> entry.late)
-                .map(entry -> entry.advertisement.name())
+    /** The silent gateways whose LANs a standby should take, because their hosts have not answered in time. */
+    public Set<NodeName> yielding() {
+        return silent.peers()
+                .filter(peer -> peer.yieldsLans)
+                .map(PeerRecord::name)
                 .collect(Collectors.toSet());
     }
 
-    private Advertisement claim(Entry entry, long now) {
-        return isLostForHold(entry, now)
-                ? entry.advertisement.ranked(entry.advertisement.generation(), 0)
-                : entry.advertisement;
+    /** The silent peers, and what is known about their hosts. */
+    public Map<NodeName, Silence> silent() {
+        return silent.peers().collect(Collectors.toMap(PeerRecord::name, peer -> peer.silence));
     }
 
-    private boolean isLostForHold(Entry entry, long now) {
-        return entry.state != PeerState.ALIVE
-                && now - entry.lostAt >= policy.hold().toNanos();
+    /** The last claims of the absent peers. */
+    public List<Advertisement> absent() {
+        return absent.peers().map(peer -> peer.claim).toList();
     }
 
-    /** The peers that gossip does not hear, with their states. */
-    public Map<NodeName, PeerState> silent() {
-        return lost.stream().collect(Collectors.toMap(entry -> entry.advertisement.name(), entry -> entry.state));
+    /** The absent peers that need a route for the question. Each has only its tunnel addresses as subnets. */
+    public List<Peer> absentAddresses() {
+        return absent.peers()
+                .filter(PeerRecord::hasRouteForQuestion)
+                .map(peer -> peer.absence().addresses())
+                .toList();
     }
 
     /** Number of peers that gossip hears. */
     public int alive() {
-        return entries.size() - lost.size();
+        return routedCount() - silent.size();
     }
 
     /** Number of peers that stay because this host may be isolated. */
     public int isolated() {
-        return (int)
-                lost.stream().filter(entry -> entry.state == PeerState.ISOLATED).count();
+        return (int) silent.peers().filter(peer -> peer.is(Silence.ISOLATED)).count();
     }
 
     /** Number of peers known only from the previous run. */
     public int cached() {
-        return (int) lost.stream().filter(entry -> entry.cached).count();
+        return (int) silent.peers().filter(peer -> peer.cached).count();
     }
 
     /** Whether a peer is known only from the previous run. */
     public boolean isCached(NodeName name) {
-        Entry entry = entries.get(name);
-        return entry != null && entry.cached;
+        PeerRecord peer = records.get(name);
+        return peer != null && peer.state == PeerState.SILENT && peer.cached;
     }
 
     /** Number of peers that have left since the start. */

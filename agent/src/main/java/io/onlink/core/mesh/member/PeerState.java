@@ -1,48 +1,63 @@
 package io.onlink.core.mesh.member;
 
 /**
- * What is known about a peer, which decides whether its routes stay.
+ * The states of a peer. {@link MemberTable} changes them.
+ *
+ * <p>The end of an agent is not the end of its host: the kernel goes on forwarding. So a peer that gossip no longer hears is only
+ * silent, and this agent asks the peer's kernel for a sign of life. {@link Silence} has the last answer. A peer whose kernel does not
+ * answer loses its routes. It is absent for ten minutes, in which an answer through the tunnel brings the routes back. After that it
+ * is gone, and only its agent can bring it back.
  *
  * <pre>
- * event                                                  next state  routes
- * gossip hears the peer's agent                          ALIVE       stay
- * gossip loses the agent: its host is asked              ASKED       stay
- * the host answers through the tunnel                    REACHABLE   stay
- * the host answers on the underlay only                  UNDERLAY    stay for `hold`, then GONE
- * this host cannot ask, while other peers are heard      ASKED       stay
- * no answer, and no other peer is heard                  ISOLATED    stay
- * no answer through a tunnel that has never worked       UNTRIED     stay for `hold`, then GONE
- * no answer, while other peers are heard                 GONE        removed
- * the agent announced that it leaves                     GONE        removed
- * the agent is silent, and its Node was deleted          GONE        removed
- * a live node has the peer's node IP                     GONE        removed
- * a key was deleted, and the peer shows no other one     GONE        removed
+ *         agent unheard            no answer            ten minutes          forget
+ *  ALIVE ---------------> SILENT ------------> ABSENT --------------> GONE ---------> FORMER
+ *                           ^                    |
+ *                           +--------------------+
+ *                        an answer through the tunnel
+ *
+ *  |------- has routes ---------|
+ *                         |-- its kernel is asked ---|
+ *  |--------------------- the mesh expects it back ----------------------|
+ *
+ * event                                            next state         routes
+ * gossip hears the peer's agent, in any state      ALIVE              stay or return
+ * gossip no longer hears the agent                 SILENT, asked      stay
+ * the host answers through the tunnel              SILENT, reachable  stay or return
+ * the host answers on the underlay only            SILENT, underlay   stay for `hold`, then GONE
+ * this host cannot ask, but hears other peers      SILENT, asked      stay
+ * no answer, and no other peer is heard            SILENT, isolated   stay
+ * no answer through a tunnel that never worked     SILENT, untried    stay for `hold`, then ABSENT
+ * no answer, while other peers are heard           ABSENT             removed
+ * a key was deleted, and the peer shows no other   GONE               removed
+ * the peer leaves, or a command removes it         FORMER             removed
+ * the agent is silent, and its Node was deleted    FORMER             removed
+ * a live node has the peer's node IP               FORMER             removed
+ * a short-lived peer loses its routes              FORMER             removed
  * </pre>
  *
- * <p>The next state does not depend on the present one, but an answer about an ALIVE peer is ignored.
+ * <p>The peers of the previous run start as silent. A peer that cannot be asked any more is gone at once; see {@link Absence}.
  */
 public enum PeerState {
     ALIVE,
-    ASKED,
-    REACHABLE,
-    UNDERLAY,
-    ISOLATED,
-    UNTRIED,
-    GONE;
+    SILENT,
+    ABSENT,
+    GONE,
+    FORMER;
 
-    /**
-     * The state after an answer.
-     *
-     * @param aloneIsEnough whether silence counts although no other peer is heard
-     */
-    static PeerState after(Reachability answer, boolean aloneIsEnough) {
-        return switch (answer) {
-            case TUNNEL -> REACHABLE;
-            case UNDERLAY -> UNDERLAY;
-            case NO_ANSWER -> GONE;
-            case NO_ANSWER_ALONE -> aloneIsEnough ? GONE : ISOLATED;
-            case UNKNOWN, LATE -> ASKED;
-            case NOT_ASKED -> ISOLATED;
-        };
+    boolean hasRoutes() {
+        return this == ALIVE || this == SILENT;
+    }
+
+    /** Why a peer enters a state: a {@link Departure} ends its routes, and a {@link Silence} keeps them. */
+    public sealed interface Reason permits Departure, Silence, Event {}
+
+    /** The other reasons. */
+    enum Event implements Reason {
+        HEARD,
+        TIME_IS_UP,
+        MUST_NOT_RETURN,
+        /** Another host has the address or a subnet of an absent peer. */
+        DISPLACED,
+        NODE_DELETED
     }
 }

@@ -80,7 +80,7 @@ class MemberTableTest {
             assertThat(ask(t, TUNNEL)).containsExactly(B);
         }
         assertThat(peers.peers()).contains(B);
-        assertThat(peers.silent()).containsEntry(B.name(), PeerState.REACHABLE);
+        assertThat(peers.silent()).containsEntry(B.name(), Silence.REACHABLE);
     }
 
     @Test
@@ -91,11 +91,10 @@ class MemberTableTest {
         gossip(10, C, D);
         ask(10, NO_ANSWER);
         ask(69, NO_ANSWER);
-        assertThat(peers.silent()).containsEntry(B.name(), PeerState.UNTRIED);
+        assertThat(peers.silent()).containsEntry(B.name(), Silence.UNTRIED);
 
         ask(71, NO_ANSWER);
         assertThat(peers.departures()).containsEntry(B.name(), new Departure(Departure.Cause.NO_ANSWER, at(10)));
-        assertThat(peers.silenced()).hasSize(1);
     }
 
     @Test
@@ -117,14 +116,14 @@ class MemberTableTest {
         gossip(0, B.attached(lan), C, D);
         gossip(10, C, D);
         ask(10, Reachability.LATE);
-        assertThat(peers.late()).containsExactly(B.name());
+        assertThat(peers.yielding()).containsExactly(B.name());
 
         peers.answered(B.name(), B.boot(), TUNNEL, at(12));
-        assertThat(peers.late()).isEmpty();
+        assertThat(peers.yielding()).isEmpty();
 
         ask(30, NO_ANSWER);
-        assertThat(peers.silent()).containsEntry(B.name(), PeerState.UNTRIED);
-        assertThat(peers.late()).containsExactly(B.name());
+        assertThat(peers.silent()).containsEntry(B.name(), Silence.UNTRIED);
+        assertThat(peers.yielding()).containsExactly(B.name());
     }
 
     private static Advertisement wanting(String node, String subnet) {
@@ -391,7 +390,7 @@ class MemberTableTest {
 
     private List<Advertisement> askInRounds(int first, int last, Reachability answer) {
         return IntStream.rangeClosed(first, last)
-                .mapToObj(round -> ask(10 + round * QuestionPace.ROUND.toMillis() / 1e3, answer))
+                .mapToObj(round -> ask(10 + round * QuestionQueue.ROUND.toMillis() / 1e3, answer))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -401,9 +400,9 @@ class MemberTableTest {
         gossip(0, many());
         gossip(10);
 
-        assertThat(ask(10, TUNNEL)).hasSize(QuestionPace.MAX_ASKED);
+        assertThat(ask(10, TUNNEL)).hasSize(QuestionQueue.MAX_ASKED);
         assertThat(peers.due(at(10.1))).isEmpty();
-        assertThat(peers.untilDue(at(10))).hasValue(QuestionPace.ROUND.toNanos());
+        assertThat(peers.untilDue(at(10))).hasValue(QuestionQueue.ROUND.toNanos());
         assertThat(askInRounds(1, 6, TUNNEL)).containsExactlyInAnyOrder(many());
     }
 
@@ -413,9 +412,9 @@ class MemberTableTest {
         gossip(10);
         askInRounds(0, 5, Reachability.NO_ANSWER_ALONE);
 
-        assertThat(askInRounds(6, 15, Reachability.NO_ANSWER_ALONE)).hasSize(10 * QuestionPace.MAX_ASKED_ALONE);
+        assertThat(askInRounds(6, 15, Reachability.NO_ANSWER_ALONE)).hasSize(10 * QuestionQueue.MAX_ASKED_ALONE);
         assertThat(peers.isolated()).isEqualTo(600);
-        assertThat(askInRounds(16, 17, TUNNEL)).hasSize(QuestionPace.MAX_ASKED_ALONE + QuestionPace.MAX_ASKED);
+        assertThat(askInRounds(16, 17, TUNNEL)).hasSize(QuestionQueue.MAX_ASKED_ALONE + QuestionQueue.MAX_ASKED);
     }
 
     @Test

@@ -1,0 +1,106 @@
+package io.onlink.core.mesh.member;
+
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.DuplicateNames;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the run that speaks for each peer. Gossip can hold several runs with one name: those before and after a restart, the run that
+ * chose the subnet, and the runs of another host with that name.
+ */
+final class HeardRuns {
+    private final Predicate<Advertisement> credible;
+
+    /** The credible runs of the last two snapshots. */
+    private List<Advertisement> heard = List.of();
+
+    private List<Advertisement> previous = List.of();
+    private final List<Advertisement> others = new ArrayList<>();
+
+    /** The runs that a leave has ended, although gossip still holds them alive. The name counts too, because a member can copy a boot id. */
+    private final Map<Long, NodeName> ended = new HashMap<>();
+
+    /** The runs that chose a peer's subnet. They claim nothing, and gossip may hold them for longer than the run after them. */
+    private final Map<NodeName, List<Advertisement>> endedSearches = new HashMap<>();
+
+    HeardRuns(Predicate<Advertisement> credible) {
+        this.credible = credible;
+    }
+
+    /** Takes the live runs of a snapshot, and returns the run that counts for each name. */
+    Map<NodeName, Advertisement> update(List<Advertisement> alive) {
+        previous = heard;
+        ended.keySet().removeIf(boot -> !wasHeard(boot));
+        heard = new ArrayList<>();
+        others.clear();
+        alive.forEach(run -> (credible.test(run) ? heard : others).add(run));
+        DuplicateNames names = DuplicateNames.resolve(heard);
+        others.addAll(names.others());
+        return names.keepers();
+    }
+
+    /** The claims that the mesh's rules refuse, and those of hosts that use the name of another host. */
+    List<Advertisement> others() {
+        return others;
+    }
+
+    /**
+     * A leave ends all runs of the agent up to then. Gossip may hold an earlier run alive for some seconds if the agent was
+     * killed and restarted just before it left. When gossip drops that run, it has left too.
+     */
+    void left(Advertisement run) {
+        heard.stream()
+                .filter(one -> one.name().equals(run.name()) && one.nodeIp().equals(run.nodeIp()))
+                .map(Advertisement::boot)
+                .filter(this::wasHeard)
+                .forEach(boot -> ended.put(boot, run.name()));
+    }
+
+    boolean hasLeft(Advertisement run) {
+        return run.name().equals(ended.get(run.boot()));
+    }
+
+    private boolean wasHeard(long boot) {
+        return previous.stream().anyMatch(run -> run.boot() == boot);
+    }
+
+    /** The claim of a peer after gossip has heard this run; empty if the run only chose the peer's subnet. */
+    Optional<Advertisement> follow(Advertisement before, Advertisement run) {
+        if (endedSearches.getOrDefault(run.name(), List.of()).contains(run)) {
+            return Optional.empty();
+        }
+        if (before.reservations().wanted().isPresent() && !run.subnets().isEmpty()) {
+            endedSearches.put(run.name(), List.of(before));
+        }
+        boolean unrankedRestart = run.seniority() == 0 && before.seniority() != 0 && run.isRunOf(before);
+        return Optional.of(unrankedRestart ? run.ranked(run.generation(), before.seniority()) : run);
+    }
+
+    /** A node that has just started hears of a search and of the run after it at the same time. */
+    void noteEndedSearches(Function<NodeName, Optional<Advertisement>> claims) {
+        heard.stream()
+                .filter(run -> run.reservations().wanted().isPresent())
+                .collect(Collectors.groupingBy(Advertisement::name))
+                .forEach((name, searches) -> claims.apply(name)
+                        .filter(claim -> !claim.subnets().isEmpty())
+                        .ifPresent(claim -> endedSearches.put(
+                                name,
+                                searches.stream()
+                                        .filter(run -> run.nodeIp().equals(claim.nodeIp()))
+                                        .toList())));
+    }
+
+    /** The peer with this claim has lost its routes. */
+    void forget(Advertisement claim) {
+        ended.remove(claim.boot());
+        endedSearches.remove(claim.name());
+    }
+}

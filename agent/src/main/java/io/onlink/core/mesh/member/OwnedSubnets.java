@@ -1,0 +1,28 @@
+package io.onlink.core.mesh.member;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Finds the peer that has a subnet, or a part of it. */
+final class OwnedSubnets {
+    private final NavigableMap<Prefix, NodeName> owners = new TreeMap<>();
+
+    OwnedSubnets(List<Peer> peers) {
+        peers.forEach(peer -> peer.subnets().forEach(subnet -> owners.put(subnet, peer.name())));
+    }
+
+    /** Owned subnets never overlap each other, so only the neighbours in order can overlap another one. */
+    Optional<NodeName> ownerOf(Prefix subnet) {
+        return Stream.of(owners.floorEntry(subnet), owners.higherEntry(subnet))
+                .filter(owned -> owned != null && owned.getKey().overlaps(subnet))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+}

@@ -1,0 +1,33 @@
+package io.onlink.core.mesh.member;
+
+import java.util.Optional;
+
+/** What is known about the host of a {@link PeerState#SILENT} peer, which is why its routes stay. */
+public enum Silence implements PeerState.Reason {
+    /** No question has had a result yet. */
+    ASKED,
+    /** The host answers through the tunnel. */
+    REACHABLE,
+    /** A machine answers at the node IP, but not through the tunnel. */
+    UNDERLAY,
+    /** The host does not answer, but neither does any other host. */
+    ISOLATED,
+    /** The host does not answer through a tunnel that has never worked, and there is no other way to ask. */
+    UNTRIED;
+
+    /**
+     * What follows from an answer; empty if nothing speaks for the routes any more.
+     *
+     * @param aloneIsEnough whether a missing answer counts although no other peer is heard
+     */
+    static Optional<Silence> after(Reachability answer, boolean aloneIsEnough) {
+        return switch (answer) {
+            case TUNNEL -> Optional.of(REACHABLE);
+            case UNDERLAY -> Optional.of(UNDERLAY);
+            case NO_ANSWER -> Optional.empty();
+            case NO_ANSWER_ALONE -> aloneIsEnough ? Optional.empty() : Optional.of(ISOLATED);
+            case UNKNOWN, LATE -> Optional.of(ASKED);
+            case NOT_ASKED -> Optional.of(ISOLATED);
+        };
+    }
+}
