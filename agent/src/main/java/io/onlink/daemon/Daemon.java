@@ -3,14 +3,12 @@ package io.onlink.daemon;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
-import io.onlink.base.http.Response;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.log.Logging;
 import io.onlink.base.thread.InputFaults;
 import io.onlink.base.thread.Resources;
-import io.onlink.base.thread.Worker;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.control.ControlApi;
 import io.onlink.control.LoopWatchdog;
@@ -23,33 +21,26 @@ import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
-import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.liveness.SignOfLife;
 import io.onlink.core.loop.Agent;
 import io.onlink.core.loop.AgentContext;
 import io.onlink.core.loop.EventQueue;
 import io.onlink.core.loop.PassReport;
-import io.onlink.core.loop.SubnetSearch;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Peer;
-import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.member.KnownNode;
-import io.onlink.core.route.Reconciler;
-import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.core.state.StateDirectory;
-import io.onlink.core.status.NodeStatus;
+import io.onlink.daemon.RunControl.End;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.Subsystems;
-import io.onlink.feature.address.AutoSubnet;
 import io.onlink.feature.address.NatHosts;
 import io.onlink.feature.kubernetes.Cluster;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.NameService;
-import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.report.DiskReport;
 import io.onlink.feature.report.LoopStatus;
 import io.onlink.feature.report.Roster;
@@ -59,12 +50,9 @@ import io.onlink.feature.report.StaleSeeds;
 import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Host;
 import io.onlink.feature.rotation.protocol.Self;
-import io.onlink.feature.workload.Workloads;
 import io.onlink.host.preflight.AccessGap;
-import io.onlink.host.preflight.EarlyAccess;
 import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.linux.model.Dump;
-import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.NetlinkCounts;
 import io.onlink.linux.rtnetlink.KernelMonitor;
@@ -81,27 +69,15 @@ import io.onlink.observe.metrics.Metric;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code onlink agent}: loads its files, prepares the host, joins the mesh, runs the loop and leaves. {@link #run} shows the order. */
-public final class Daemon implements ControlApi.Agent {
-    /** How long SIGTERM waits for the agent to end. */
-    private static final int STOP_SECONDS = 10;
-
-    /** A kernel that refuses one removal often refuses thousands. */
-    private static final int MAX_FAILURES_NAMED = 3;
-
+/** {@code onlink agent}: creates the parts of an agent, and connects them. {@link #run} shows the order. */
+public final class Daemon {
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
     private final Config given;
@@ -120,21 +96,7 @@ public final class Daemon implements ControlApi.Agent {
     private final PassMetrics passMetrics;
     private final Subsystems subsystems;
     private final LoopWatchdog watchdog;
-    private final CompletableFuture<Response> leaveResponse = new CompletableFuture<>();
-    private final CountDownLatch ended = new CountDownLatch(1);
-
-    private volatile Ipv4 nodeIp = Ipv4.ANY;
-
-    /** None as long as the agent looks for one. */
-    private volatile List<Prefix> subnets = List.of();
-
-    /** Whether the agent leaves because of {@code onlink renumber}. */
-    private volatile boolean renumbering;
-
-    private volatile boolean joined;
-    private volatile boolean startAgain;
-    private volatile boolean reloading;
-    private boolean nodeIpChanged;
+    private final RunControl control;
 
     /** A public address that a run of this process has found. The disk may be unable to store it. */
     private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
@@ -156,13 +118,14 @@ public final class Daemon implements ControlApi.Agent {
     private record Prepared(Node node, Platform.Routing routing, TrafficMetrics traffic) {}
 
     /** A node in the mesh. */
-    private record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
+    record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
 
     public Daemon(Config config, Version version, Platform platform, boolean renumber) {
         this.given = config;
         this.version = version;
         this.platform = platform;
         this.renumber = renumber;
+        this.control = new RunControl(config, version, events);
         this.watchdog = new LoopWatchdog(config.resync());
         this.metrics = new AgentMetrics(version.version(), version.revision(), config.metricsPeerSeries());
         this.passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
@@ -173,15 +136,15 @@ public final class Daemon implements ControlApi.Agent {
     public static int run(Config config, Version version) {
         Daemon agent = new Daemon(config, version, Platform.HOST, false);
         int status = agent.run();
-        while (agent.startAgain && !agent.reloading) {
+        while (agent.control.reason() == End.RESTART || agent.control.reason() == End.RENUMBER) {
             agent = agent.nextRun();
             status = agent.run();
         }
-        return agent.reloading ? OnlinkCommand.RELOAD : status;
+        return agent.control.reason() == End.RELOAD ? OnlinkCommand.RELOAD : status;
     }
 
     private Daemon nextRun() {
-        Daemon next = new Daemon(given, version, platform, renumbering);
+        Daemon next = new Daemon(given, version, platform, control.reason() == End.RENUMBER);
         next.foundAddress.set(foundAddress.get());
         next.accessGap = accessGap;
         return next;
@@ -189,14 +152,12 @@ public final class Daemon implements ControlApi.Agent {
 
     /** Runs until stopped; returns the exit status. */
     public int run() {
-        Thread hook = Worker.thread("shutdown", this::stopOnSignal);
-        try {
-            Runtime.getRuntime().addShutdownHook(hook);
-        } catch (IllegalStateException shuttingDown) {
-            return 0; // the signal came while the previous run ended
+        if (!control.open()) {
+            return 0;
         }
         Logging.begin(given.logLevel().name(), given.logFormat() == Config.LogFormat.JSON);
-        Shared shared = new Shared(resources, subsystems, events, history, watchdog, this::restart, foundAddress);
+        Shared shared = new Shared(
+                resources, subsystems, events, history, watchdog, () -> control.end(End.RESTART), foundAddress);
         try (resources) {
             subsystems.add(new LoopStatus(
                     given.nodeName(), given.tunnel(), given.autoSubnet().isPresent(), history));
@@ -205,12 +166,12 @@ public final class Daemon implements ControlApi.Agent {
                 Cluster.awaitKey(given);
             }
             Startup loaded = Startup.load(given, platform, shared);
-            nodeIp = loaded.links().nodeIp();
+            control.addresses(loaded.links().nodeIp(), List.of());
             metrics.add(passMetrics);
             subsystems.add(new DiskReport(loaded.memory().directory()));
             accessGap = accessGap.isPresent() ? accessGap : AccessGap.find(given);
             accessGap.ifPresent(subsystems::add);
-            ControlApi api = resources.add(new ControlApi(given, this, subsystems, watchdog, metrics, history));
+            ControlApi api = resources.add(new ControlApi(given, control, subsystems, watchdog, metrics, history));
             if (given.kubernetes()) {
                 subsystems.add(
                         Cluster.ofPod(given, new Cluster.Loop(api::isReady, events::deleted, events::stop), history));
@@ -219,17 +180,25 @@ public final class Daemon implements ControlApi.Agent {
             // Commands take the end of the control socket for the end of the agent, so the state is written before.
             resources.add(loaded.memory().directory()::flush);
             loaded.unreachable().install(loaded.kernel());
-            Startup startup = chooseSubnet(loaded).orElse(null);
+            EventRouter router =
+                    new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, loaded.keyProofs());
+            Startup startup = new SearchRun(loaded, shared, version, router)
+                    .chooseSubnet(renumber)
+                    .orElse(null);
             if (startup == null) {
-                return startAgain ? 0 : leaveWithoutSubnet(loaded);
+                return control.reason().startsAgain()
+                        ? 0
+                        : control.left(Leaving.withoutSubnet(loaded.kernel(), subsystems));
             }
             Prepared host = prepareHost(startup, shared);
             startup.links()
                     .subnet(Family.IPV4)
                     .ifPresent(subnet -> api.tunnelIsUp(subnet.tunnelAddress().v4()));
-            Joined mesh = join(startup, host, api);
+            Joined mesh = join(startup, host, api, router);
             boolean leave = mesh.agent.run();
-            return !leave ? stop(mesh) : renumbering ? giveUpSubnet(startup) : leave(startup, host, mesh);
+            return leave
+                    ? control.left(Leaving.member(startup, subsystems, mesh, host.node.reconciler()))
+                    : control.stopped(mesh, startup.state());
         } catch (ExitException e) {
             LOG.error("{}", e.text());
             return e.status();
@@ -244,92 +213,14 @@ public final class Daemon implements ControlApi.Agent {
             return ExitException.UNAVAILABLE;
         } finally {
             Logging.end();
-            ended.countDown();
-            release(hook);
+            control.close();
         }
-    }
-
-    /** The hook would keep all objects of this run in memory during the next ones. */
-    private static void release(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException shuttingDown) {
-            // The process ends anyway.
-        }
-    }
-
-    /**
-     * With {@code subnet: auto}, joins the mesh without a subnet until the other hosts leave one to this host. That run of
-     * gossip then ends, and the agent starts as if the subnet was set.
-     *
-     * @return empty if the agent is to stop before
-     */
-    private Optional<Startup> chooseSubnet(Startup loaded)
-            throws ExitException, KernelException, MembershipException, InterruptedException {
-        AutoSubnet auto = loaded.autoSubnet().orElse(null);
-        // The mesh may have given the subnet to another host while this one was out.
-        boolean newcomer = loaded.memory().isInvited()
-                && loaded.state().seniority(loaded.state().subnets()) == 0;
-        if (auto == null || (!renumber && !newcomer && auto.inUse().isPresent())) {
-            return Optional.of(loaded);
-        }
-        Workloads.removeFiles(given);
-        Node searching = loaded.node(version.version(), List.of(), loaded.kernel(), Platform.Routing.PLAIN);
-        GossipSockets sockets = new GossipSockets(searching.gossipSettings());
-        EventRouter router =
-                new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, loaded.keyProofs());
-        Optional<Prefix> chosen;
-        try (GossipDriver driver =
-                searching.gossip(sockets, new RejoinFile(loaded.memory().directory()), router)) {
-            SubnetSearch search = auto.search(searching.self(), loaded.rules(), driver, System::nanoTime);
-            if (loaded.memory().startsNewMesh(loaded.keys().keyring())) {
-                search.startsNewMesh();
-            }
-            new Messenger(sockets, driver).listen(FrameType.SUBNET_ACK, (from, boot, payload) -> {
-                boolean valid = search.receive(boot, payload);
-                events.pathsChanged();
-                return valid;
-            });
-            start(loaded, sockets, driver);
-            chosen = search.run(events, () -> duringSearch(loaded));
-            if (chosen.isEmpty()) {
-                driver.leave();
-                return Optional.empty();
-            }
-        }
-        sockets.awaitClosed();
-        loaded.memory().directory().flush();
-        events.forgetGossip();
-        return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));
-    }
-
-    private void duringSearch(Startup loaded) {
-        watchdog.passed(LoopWatchdog.ROUTES);
-        try {
-            loaded.unreachable().install(loaded.kernel());
-            if (EarlyAccess.restore(given)) {
-                LOG.info("the access rules were missing; wrote them");
-            }
-        } catch (KernelException e) {
-            LOG.warn("{}; trying again", e.text());
-        }
-    }
-
-    private int leaveWithoutSubnet(Startup loaded) throws KernelException {
-        subsystems.all().forEach(subsystem -> subsystem.leave(false));
-        List<Failure> failures = loaded.kernel()
-                .apply(UnreachableRoutes.deleteAll(loaded.kernel().dump()));
-        String text = "stopped; this host had no subnet yet";
-        leaveResponse.complete(
-                failures.isEmpty()
-                        ? Response.text(200, text)
-                        : Response.text(202, text + "; " + failures.get(0) + ". Fix that, then run 'onlink cleanup'"));
-        return 0;
     }
 
     /** Creates the packet guard and the tunnel. */
     private Prepared prepareHost(Startup startup, Shared shared) throws ExitException, KernelException, IOException {
-        subnets = startup.links().subnets();
+        List<Prefix> subnets = startup.links().subnets();
+        control.addresses(startup.links().nodeIp(), subnets);
         startup.unreachable().ownSubnets(subnets);
         startup.autoSubnet().ifPresent(auto -> {
             LOG.info("this host has the subnet {}", Prefix.joined(subnets));
@@ -351,9 +242,8 @@ public final class Daemon implements ControlApi.Agent {
     }
 
     /** Connects gossip and kernel notifications to the loop, and starts them and the subsystems. */
-    private Joined join(Startup startup, Prepared host, ControlApi api) throws KernelException, MembershipException {
-        ConvergenceTimer convergence = new ConvergenceTimer(metrics::converged);
-        EventRouter router = new EventRouter(events, convergence, attribution, startup.keyProofs());
+    private Joined join(Startup startup, Prepared host, ControlApi api, EventRouter router)
+            throws KernelException, MembershipException {
         StateDirectory disk = startup.memory().directory();
         PeerCacheFile peerCache = new PeerCacheFile(disk);
         recorder.continueWith(host.node.gossipSettings().remembered());
@@ -373,21 +263,21 @@ public final class Daemon implements ControlApi.Agent {
                 .newMesh(startup.memory().startsNewMesh(startup.keys().keyring()))
                 .keyProofs(startup.keyProofs())
                 .exclusions(startup.exclusions())
-                .reportTo(observers(startup, host, sockets, monitor, convergence));
+                .reportTo(observers(startup, host, sockets, monitor, router.convergence()));
         startup.autoSubnet().ifPresent(auto -> context.subnetAdvice("run 'onlink renumber' to choose another one"));
         Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
         addMetrics(startup, self, sockets, driver, monitor, mesh.agent);
 
-        start(startup, sockets, driver);
-        startup.memory().started(nodeIp, startup.nodeKey().key());
+        start(startup, subsystems, sockets, driver);
+        startup.memory().started(self.nodeIp(), startup.nodeKey().key());
         LOG.info(
                 "node {} at {} advertises {} (onlink {}, protocol 114, {} seeds)",
                 self.name(),
-                nodeIp,
+                self.nodeIp(),
                 self.subnets(),
                 version.version(),
                 given.seeds().size());
-        joined = true;
+        control.joined();
         return mesh;
     }
 
@@ -409,7 +299,7 @@ public final class Daemon implements ControlApi.Agent {
                         given, startup.keys().keyring(), startup.grants().authority()),
                 rotations::gone,
                 driver.delivery()::send));
-        Peer host = new Peer(self.name(), nodeIp, subnets, 0, self.features());
+        Peer host = new Peer(self.name(), self.nodeIp(), startup.links().subnets(), 0, self.features());
         subsystems.add(
                 new HostNames(given, host, HostsFile.SYSTEM, () -> api.status().paths()));
         if (NameService.isNeeded(given)) {
@@ -446,7 +336,7 @@ public final class Daemon implements ControlApi.Agent {
             GossipDriver driver,
             KernelMonitor monitor,
             Agent agent) {
-        metrics.node(given.nodeName(), nodeIp, self.subnets());
+        metrics.node(given.nodeName(), self.nodeIp(), self.subnets());
         metrics.add(new GossipMetrics(sockets::counters, driver::suspicions, driver.counts(), recorder.events()));
         driver.counts().onRoundTrip(metrics::roundTrip);
         NetlinkCounts netlink = startup.linux().counts();
@@ -477,10 +367,11 @@ public final class Daemon implements ControlApi.Agent {
                 history);
     }
 
-    private void start(Startup startup, GossipSockets sockets, GossipDriver driver)
+    /** Starts gossip, and then the subsystems. */
+    static void start(Startup startup, Subsystems subsystems, GossipSockets sockets, GossipDriver driver)
             throws KernelException, MembershipException {
         startup.keepSeedsReachable(driver::seeds);
-        if (given.kubernetes()) {
+        if (startup.config().kubernetes()) {
             driver.awaitDiscovery();
         }
         driver.start();
@@ -504,150 +395,9 @@ public final class Daemon implements ControlApi.Agent {
                 .ifPresent(now -> {
                     LOG.error(
                             "the node IP changed from {} to {}; stopping, so that the service manager starts the agent with the new one",
-                            nodeIp,
+                            startup.links().nodeIp(),
                             now);
-                    nodeIpChanged = true;
-                    events.stop();
+                    control.end(End.NEW_NODE_IP);
                 });
-    }
-
-    /**
-     * Leaves the mesh and removes this host's routes.
-     *
-     * @return 0 even if the kernel refused to remove something: after a failure systemd would start the agent again
-     */
-    private int leave(Startup startup, Prepared host, Joined mesh) {
-        // No new workload may get an address of the subnet.
-        subsystems.find(Workloads.class).ifPresent(workloads -> workloads.leave(false));
-        startup.memory().leave(startup.keys().keyring());
-        mesh.peerCache.keep(List.of());
-        startup.state().surrender();
-        mesh.membership.leave();
-        // A probe needs no route through the tunnel. Without one, no IPsec policy would match it.
-        subsystems.find(PathSubsystem.class).ifPresent(PathSubsystem::close);
-        Response response = withdraw(host.node.reconciler());
-        subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
-        leaveResponse.complete(response);
-        return 0;
-    }
-
-    /** Removes routes and the tunnel's address. The response is 202 if something is left to do. */
-    static Response withdraw(Reconciler reconciler) {
-        List<String> failures;
-        try {
-            failures = reconciler.withdraw().stream().map(Failure::toString).toList();
-        } catch (KernelException e) {
-            failures = List.of(e.text());
-        }
-        if (failures.isEmpty()) {
-            String text = "left the mesh; Onlink's routes are removed from this host";
-            LOG.info("{}", text);
-            return Response.text(200, text);
-        }
-        String named = failures.stream().limit(MAX_FAILURES_NAMED).collect(Collectors.joining("; "));
-        String more =
-                failures.size() > MAX_FAILURES_NAMED ? "; and " + (failures.size() - MAX_FAILURES_NAMED) + " more" : "";
-        String text = "left the mesh, but could not remove everything from this host: " + named + more
-                + ". Fix that, then run 'onlink cleanup'";
-        LOG.warn("{}", text);
-        return Response.text(202, text);
-    }
-
-    /** Ends this run after the pass, and starts the next one in the same process. Any thread. */
-    private void restart() {
-        startAgain = true;
-        events.stop();
-    }
-
-    @Override
-    public void reload() {
-        reloading = true;
-        restart();
-    }
-
-    /** Ends without removing routes, so that traffic goes on. */
-    private int stop(Joined mesh) {
-        if (given.onStop() == Config.OnStop.LEAVE && !startAgain) {
-            mesh.membership.leave();
-        }
-        LOG.info(startAgain ? "starting again; routes stay" : "stopped; routes stay. To remove them: onlink cleanup");
-        refuseLeave();
-        return nodeIpChanged ? ExitException.UNAVAILABLE : 0;
-    }
-
-    /** Answers {@code onlink leave}, also if it comes later, when the agent stops for another reason. */
-    void refuseLeave() {
-        leaveResponse.complete(
-                Response.text(
-                        503,
-                        "the agent is already stopping; run 'onlink cleanup' when it has stopped, or 'onlink leave' after its next start"));
-    }
-
-    @Override
-    public NodeStatus.Self self() {
-        return new NodeStatus.Self(
-                given.nodeName(),
-                nodeIp,
-                subnets,
-                version.version(),
-                given.encrypt().name().toLowerCase(Locale.ROOT));
-    }
-
-    @Override
-    public CompletionStage<Response> requestLeave() {
-        events.leave();
-        return leaveResponse;
-    }
-
-    /** Refused as long as this host gets the traffic of its subnet. */
-    @Override
-    public CompletionStage<Response> requestRenumber(NodeStatus status) {
-        String subnet = Prefix.joined(subnets);
-        if (given.autoSubnet().isEmpty()) {
-            return CompletableFuture.completedFuture(Response.text(
-                    409,
-                    "this host's settings have the subnet " + subnet
-                            + "; change it with 'onlink set --force subnet=PREFIX'"));
-        }
-        if (status.refused().stream()
-                .noneMatch(one -> one.member().equals(given.nodeName())
-                        && one.subnets().stream().anyMatch(subnets::contains)
-                        && one.reason() != Rejection.Reason.NODE_IP)) {
-            return CompletableFuture.completedFuture(
-                    Response.text(200, "no other host has the subnet " + subnet + "; this host keeps it"));
-        }
-        renumbering = true;
-        return requestLeave();
-    }
-
-    /** Ends this run, so that the next one chooses another subnet. Routes to peers stay. */
-    private int giveUpSubnet(Startup startup) {
-        startAgain = true;
-        startup.state().surrender();
-        String text =
-                "another host has " + subnets.stream().map(Prefix::toString).collect(Collectors.joining(" or "))
-                        + ", so this host chooses another subnet now; 'onlink status' shows it in a few seconds. Then give the"
-                        + " workloads of this host addresses from it";
-        LOG.info("{}", text);
-        leaveResponse.complete(Response.text(200, text));
-        return 0;
-    }
-
-    /** On SIGTERM and SIGINT, stops the loop and waits until everything is closed. Before the loop runs, it waits for nothing. */
-    private void stopOnSignal() {
-        if (joined) {
-            events.stop();
-            try {
-                if (!ended.await(STOP_SECONDS, TimeUnit.SECONDS)) {
-                    LOG.warn("the agent did not stop within {} s; exiting without waiting for it", STOP_SECONDS);
-                    Logging.end();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        } else if (ended.getCount() > 0) {
-            LOG.info("stopped by a signal before this host had joined the mesh");
-            Logging.end();
-        }
     }
 }

@@ -8,12 +8,12 @@ import io.onlink.base.config.Version;
 import io.onlink.base.http.Response;
 import io.onlink.base.thread.Resources;
 import io.onlink.cli.call.ControlClient;
+import io.onlink.core.loop.EventQueue;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.daemon.Daemon;
-import io.onlink.daemon.Platform;
+import io.onlink.daemon.RunControl;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.Subsystems;
 import io.onlink.observe.metrics.AgentMetrics;
@@ -36,7 +36,7 @@ class ControlApiTest {
         AgentMetrics metrics = new AgentMetrics("0", "0", 0);
         Subsystems subsystems = new Subsystems(new Resources(), metrics);
         Subsystem loop = subsystems.add(Statuses.loop(Status.STARTING, null));
-        Daemon agent = new Daemon(config, new Version("0", "0"), Platform.HOST, false);
+        RunControl agent = new RunControl(config, new Version("0", "0"), new EventQueue());
         try (ControlApi api = new ControlApi(config, agent, subsystems, watchdog, metrics, Statuses.history())) {
             assertThat(api.live()).isEqualTo(Response.text(200, "alive"));
             assertThat(api.ready().status()).isEqualTo(503);
@@ -59,7 +59,7 @@ class ControlApiTest {
         Config config =
                 FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--http=off", "--run-dir=" + run), Map.of());
         AgentMetrics metrics = new AgentMetrics("0", "0", 0);
-        Daemon agent = new Daemon(config, new Version("0", "0"), Platform.HOST, false);
+        RunControl agent = new RunControl(config, new Version("0", "0"), new EventQueue());
         try (ControlApi api = new ControlApi(
                 config, agent, new Subsystems(new Resources(), metrics), watchdog, metrics, Statuses.history())) {
             api.open();

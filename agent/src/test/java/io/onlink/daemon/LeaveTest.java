@@ -35,14 +35,14 @@ class LeaveTest {
 
     @Test
     void leavingRemovesTheRoutes() {
-        assertThat(Daemon.withdraw(reconciler))
+        assertThat(Leaving.withdraw(reconciler))
                 .isEqualTo(Response.text(200, "left the mesh; Onlink's routes are removed from this host"));
     }
 
     @Test
     void whatCannotBeRemovedIsNamed() {
         kernel.hand("ip route add 10.99.0.0/24 via 172.16.165.250 dev tunl0 proto static onlink");
-        assertThat(Daemon.withdraw(reconciler))
+        assertThat(Leaving.withdraw(reconciler))
                 .isEqualTo(Response.text(
                         202,
                         "left the mesh, but could not remove everything from this host: ip address del 10.42.1.0/32 dev"
@@ -55,13 +55,13 @@ class LeaveTest {
             kernel.hand("ip route add 10.99." + hop + ".0/24 nhid 11400000" + hop + " proto static");
         }
         kernel.hand("ip route add 10.99.0.0/24 via 172.16.165.250 dev tunl0 proto static onlink");
-        assertThat(Daemon.withdraw(reconciler).body()).contains("; and 1 more. Fix that, then run 'onlink cleanup'");
+        assertThat(Leaving.withdraw(reconciler).body()).contains("; and 1 more. Fix that, then run 'onlink cleanup'");
     }
 
     @Test
     void anUnreadableKernelDoesNotPreventLeaving() {
         kernel.breakDumps(1);
-        assertThat(Daemon.withdraw(reconciler))
+        assertThat(Leaving.withdraw(reconciler))
                 .satisfies(answer -> assertThat(answer.status()).isEqualTo(202))
                 .satisfies(answer -> assertThat(answer.body()).contains("the dump of routes was interrupted 5 times"));
     }

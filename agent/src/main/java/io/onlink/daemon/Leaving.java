@@ -1,0 +1,71 @@
+package io.onlink.daemon;
+
+import io.onlink.base.http.Response;
+import io.onlink.core.route.Reconciler;
+import io.onlink.core.route.UnreachableRoutes;
+import io.onlink.feature.Subsystems;
+import io.onlink.feature.path.PathSubsystem;
+import io.onlink.feature.workload.Workloads;
+import io.onlink.linux.model.Failure;
+import io.onlink.linux.model.Kernel;
+import io.onlink.linux.model.KernelException;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out {@code onlink leave}. Each method returns the answer to the command, with the status 202 if something is left to do. */
+final class Leaving {
+    /** A kernel that refuses one removal often refuses thousands. */
+    private static final int MAX_FAILURES_NAMED = 3;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Leaving.class);
+
+    private Leaving() {}
+
+    /** Leaves the mesh and removes this host's routes. */
+    static Response member(Startup startup, Subsystems subsystems, Daemon.Joined mesh, Reconciler reconciler) {
+        // No new workload may get an address of the subnet.
+        subsystems.find(Workloads.class).ifPresent(workloads -> workloads.leave(false));
+        startup.memory().leave(startup.keys().keyring());
+        mesh.peerCache().keep(List.of());
+        startup.state().surrender();
+        mesh.membership().leave();
+        // A probe needs no route through the tunnel. Without one, no IPsec policy would match it.
+        subsystems.find(PathSubsystem.class).ifPresent(PathSubsystem::close);
+        Response response = withdraw(reconciler);
+        subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
+        return response;
+    }
+
+    static Response withoutSubnet(Kernel kernel, Subsystems subsystems) throws KernelException {
+        subsystems.all().forEach(subsystem -> subsystem.leave(false));
+        List<Failure> failures = kernel.apply(UnreachableRoutes.deleteAll(kernel.dump()));
+        String text = "stopped; this host had no subnet yet";
+        return failures.isEmpty()
+                ? Response.text(200, text)
+                : Response.text(202, text + "; " + failures.get(0) + ". Fix that, then run 'onlink cleanup'");
+    }
+
+    /** Removes routes and the tunnel's address. */
+    static Response withdraw(Reconciler reconciler) {
+        List<String> failures;
+        try {
+            failures = reconciler.withdraw().stream().map(Failure::toString).toList();
+        } catch (KernelException e) {
+            failures = List.of(e.text());
+        }
+        if (failures.isEmpty()) {
+            String text = "left the mesh; Onlink's routes are removed from this host";
+            LOG.info("{}", text);
+            return Response.text(200, text);
+        }
+        String named = failures.stream().limit(MAX_FAILURES_NAMED).collect(Collectors.joining("; "));
+        String more =
+                failures.size() > MAX_FAILURES_NAMED ? "; and " + (failures.size() - MAX_FAILURES_NAMED) + " more" : "";
+        String text = "left the mesh, but could not remove everything from this host: " + named + more
+                + ". Fix that, then run 'onlink cleanup'";
+        LOG.warn("{}", text);
+        return Response.text(202, text);
+    }
+}

@@ -1,0 +1,85 @@
+package io.onlink.daemon;
+
+import io.onlink.base.config.Version;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Prefix;
+import io.onlink.control.LoopWatchdog;
+import io.onlink.core.gossip.GossipDriver;
+import io.onlink.core.gossip.MembershipException;
+import io.onlink.core.gossip.transport.GossipSockets;
+import io.onlink.core.gossip.transport.Messenger;
+import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.loop.EventQueue;
+import io.onlink.core.loop.SubnetSearch;
+import io.onlink.core.state.RejoinFile;
+import io.onlink.feature.address.AutoSubnet;
+import io.onlink.feature.workload.Workloads;
+import io.onlink.host.preflight.EarlyAccess;
+import io.onlink.linux.model.KernelException;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * With {@code subnet: auto}, a host first joins the mesh without a subnet, until the other hosts leave one to it. That run of
+ * gossip then ends, and the agent starts as if the subnet was set.
+ */
+record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRouter router) {
+    private static final Logger LOG = LoggerFactory.getLogger(SearchRun.class);
+
+    /**
+     * The start with this host's subnets; empty if the agent is to stop before.
+     *
+     * @param renumber whether the host must not simply keep the subnet of its tunnel
+     */
+    Optional<Startup> chooseSubnet(boolean renumber)
+            throws ExitException, KernelException, MembershipException, InterruptedException {
+        AutoSubnet auto = loaded.autoSubnet().orElse(null);
+        // The mesh may have loaded.config() the subnet to another host while this one was out.
+        boolean newcomer = loaded.memory().isInvited()
+                && loaded.state().seniority(loaded.state().subnets()) == 0;
+        if (auto == null || (!renumber && !newcomer && auto.inUse().isPresent())) {
+            return Optional.of(loaded);
+        }
+        Workloads.removeFiles(loaded.config());
+        Node searching = loaded.node(version.version(), List.of(), loaded.kernel(), Platform.Routing.PLAIN);
+        GossipSockets sockets = new GossipSockets(searching.gossipSettings());
+        EventQueue events = shared.events();
+        Optional<Prefix> chosen;
+        try (GossipDriver driver =
+                searching.gossip(sockets, new RejoinFile(loaded.memory().directory()), router)) {
+            SubnetSearch search = auto.search(searching.self(), loaded.rules(), driver, System::nanoTime);
+            if (loaded.memory().startsNewMesh(loaded.keys().keyring())) {
+                search.startsNewMesh();
+            }
+            new Messenger(sockets, driver).listen(FrameType.SUBNET_ACK, (from, boot, payload) -> {
+                boolean valid = search.receive(boot, payload);
+                events.pathsChanged();
+                return valid;
+            });
+            Daemon.start(loaded, shared.subsystems(), sockets, driver);
+            chosen = search.run(events, this::duringSearch);
+            if (chosen.isEmpty()) {
+                driver.leave();
+                return Optional.empty();
+            }
+        }
+        sockets.awaitClosed();
+        loaded.memory().directory().flush();
+        events.forgetGossip();
+        return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));
+    }
+
+    private void duringSearch() {
+        shared.watchdog().passed(LoopWatchdog.ROUTES);
+        try {
+            loaded.unreachable().install(loaded.kernel());
+            if (EarlyAccess.restore(loaded.config())) {
+                LOG.info("the access rules were missing; wrote them");
+            }
+        } catch (KernelException e) {
+            LOG.warn("{}; trying again", e.text());
+        }
+    }
+}
